@@ -1,7 +1,7 @@
 /** Rules for one operation: its name, its request, and the way around the key layer. Paths start at the operation. */
 import { contracts } from "../contracts/list.ts";
 import { namesIn } from "../placeholder.ts";
-import { operationName } from "../target.ts";
+import { operationName } from "../target-operation.ts";
 import { withoutKeyLayer } from "./baseline-rule.ts";
 import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import { formRules } from "./forms.ts";

@@ -1,0 +1,28 @@
+/** `deliveries` in a target file: the webhooks and messages that a target receives. */
+import { z } from "zod";
+import { signSchema } from "./delivery.ts";
+import { headers, jsonObject, pointer, text } from "./schema-text.ts";
+import { condition, slow } from "./target-operation.ts";
+
+export const delivery = z.strictObject({
+  webhook: text(/^POST \/[!-~]*$/, "POST and a path such as POST /hooks/payments")
+    .optional()
+    .describe("Where the target receives the webhook"),
+  queue: text(/^[!-~]{1,255}$/, "the name of a queue such as orders")
+    .optional()
+    .describe(
+      "Instead of `webhook`: the queue from which the target takes the message. ${amqp} in `start.env` names the broker. The target makes the queue before it is ready",
+    ),
+  id: pointer
+    .optional()
+    .describe(
+      "Where the id of the message stands in the body. Every delivery of a message has the same id. Default for a queue: the property `messageId`",
+    ),
+  headers: headers.optional().describe("Headers of the request or the message"),
+  body: jsonObject.describe(
+    "The message. ${message} becomes its id, and ${operation} a reference that is unique to the message",
+  ),
+  sign: signSchema.optional().describe("How the sender signs the message"),
+  slow: slow.optional().describe("How to make the handler slow"),
+  fails: condition.optional().describe("How to make the handler fail with a 5xx before it has any effect"),
+});

@@ -1,0 +1,111 @@
+/** `operations` in a target file: what a client sends, and its other spellings and conditions. */
+import { z } from "zod";
+import { answers, status } from "./contract.ts";
+import { signSchema } from "./delivery.ts";
+import { pending } from "./job.ts";
+import { headers, json, jsonObject, path, pointer, text } from "./schema-text.ts";
+
+/** Fields that replace those of the body, or the whole body as text for spellings that YAML would not preserve. */
+export const variation = z
+  .union([z.strictObject({ raw: z.string() }), jsonObject])
+  .meta({ title: "a map of fields that replace those of the body, or { raw: text }" });
+
+export const condition = z.strictObject({
+  headers: headers.describe(
+    "Request headers that ask the target for this behaviour. The target must not fingerprint them",
+  ),
+});
+export const slow = condition.extend({
+  ms: z.int().min(20).max(5_000).describe("How long the handler takes then, in milliseconds"),
+});
+
+/** A rule checks these names, not zod: zod would skip the values under a wrong name. */
+export const operationName = { pattern: "^[a-z0-9-]+$", title: "a name of lower-case letters, digits and dashes" };
+
+export const operation = z.strictObject({
+  request: z
+    .strictObject({
+      method: z.enum(["POST", "PUT", "PATCH", "DELETE"]).describe("The method of the request"),
+      path: path.describe("The path of the request. It may contain ${operation}, like the body"),
+      headers: headers.optional().describe("Headers in addition to those of the caller"),
+      body: z
+        .union([z.string(), jsonObject])
+        .optional()
+        .describe("JSON, or the whole body as text. ${operation} becomes a reference that is unique to the operation"),
+      form: jsonObject
+        .optional()
+        .describe(
+          "The body as the fields of a form, instead of `body`. A field inside another one is sent as `card[number]`",
+        ),
+    })
+    .describe("The request that a client sends for this operation"),
+  success: z.array(status).min(1).describe("Statuses that acknowledge the operation"),
+  pending: pending
+    .optional()
+    .describe("For an operation that finishes after its answer: how to find its job, and when the job has ended"),
+  outcome: z
+    .union([z.array(pointer), z.record(pointer, json)])
+    .meta({ title: "a list of JSON pointers such as /amount, or a map of them" })
+    .default([])
+    .describe(
+      "Fields that the target must fingerprint: a list of JSON pointers, or a map from each pointer to another valid value",
+    ),
+  equal: z.array(variation).default([]).describe("Other spellings of the body that mean the same request"),
+  different: z
+    .array(z.tuple([variation, variation]))
+    .meta({ title: "a list of pairs" })
+    .default([])
+    .describe("Pairs of bodies that look alike but mean two different requests"),
+  invalid: variation.optional().describe("A body that the target must refuse as invalid"),
+  invalidStatus: z.array(status).default([400, 422]).describe("The statuses of that refusal"),
+  refused: answers
+    .optional()
+    .describe(
+      "Answers that refuse the request although their status is one of `success`, such as `{ status: 200, pointer: /userErrors/0 }`. A GraphQL answer with errors and no data needs no entry",
+    ),
+  query: text(/^[!"$->@-~]+$/, "a query without its question mark, such as channel=phone")
+    .optional()
+    .describe("A query that makes this another request"),
+  slow: slow.optional().describe("How to make the handler slow"),
+  fails: condition.optional().describe("How to make the handler fail with a 5xx before it has any effect"),
+  downstream: z
+    .boolean()
+    .default(false)
+    .describe("`true`: the handler calls the lab's payment processor at ${processor}"),
+  failpoints: condition
+    .extend({
+      phases: z
+        .array(text(/^[a-z][a-z-]*$/, "a phase such as claimed"))
+        .min(1)
+        .describe("The phases at which the target asks, in the order of an operation"),
+    })
+    .optional()
+    .describe(
+      "For targets that cooperate: at certain phases of an operation the target asks the URL in ${failpoints} what to do. `headers` turn this on for a request. ${phases} in them becomes the phases with a possible fault, separated by spaces",
+    ),
+  sign: signSchema.optional().describe("How each request is signed, for targets that verify it"),
+  baseline: z
+    .strictObject({
+      path: path.optional().describe("Another path"),
+      headers: headers.optional().describe("Headers in addition to those of the request"),
+    })
+    .optional()
+    .describe("For `bench`: how to reach the same operation without the key layer"),
+  large: z
+    .strictObject({
+      path: path.optional().describe("Another path"),
+      headers: headers.optional().describe("Headers in addition to those of the request"),
+      body: jsonObject.optional().describe("Fields that replace those of the body"),
+    })
+    .optional()
+    .describe(
+      "For `bench`: how to get a large answer from the same operation, to measure storage with small and large answers",
+    ),
+  answer: z
+    .record(z.string(), pointer)
+    .meta({ title: "a map of JSON pointers" })
+    .optional()
+    .describe(
+      "Which field of the answer must equal which column of the effects: a map from column names to JSON pointers. Default: fields at the top level with the name of a column",
+    ),
+});
