@@ -14,6 +14,8 @@ export interface LabOptions extends Partial<Backends> {
    * second start.
    */
   readonly isBench?: boolean;
+  /** The server has a change stream, which shows the rows that a request wrote. */
+  readonly showsChanges?: boolean;
   /** A replica is ready when it answers anything at all, because no path that shows it is known yet. */
   readonly takesAnyAnswer?: boolean;
   /** Shared by the labs of one run. */

@@ -34,8 +34,8 @@ export async function startPostgres(keeper: Keeper, logs: string, options = OPTI
 }
 
 function startServer(keeper: Keeper, logs: string, options: PostgresOptions): Promise<PostgresServer> {
-  const { database = EMBEDDED, isBench = false } = options;
-  const settings = isBench ? { ...SETTINGS, ...BENCH_SETTINGS } : SETTINGS;
+  const { database = EMBEDDED, isBench, showsChanges } = options;
+  const settings = { ...SETTINGS, ...(isBench && BENCH_SETTINGS), ...(showsChanges && { wal_level: "logical" }) };
   switch (database.kind) {
     case "embedded":
       return embeddedPostgres(settings, keeper, logs, options);
