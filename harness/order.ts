@@ -19,6 +19,8 @@ export interface OrderLimits {
   readonly switchesMax: number | null;
   /** No further order begins after this time. */
   readonly ms: number;
+  /** Nor after this moment, on the clock of `performance.now()`. */
+  readonly endsAt?: number;
   /** Every endpoint is played, not only the first one. */
   readonly isWhole: boolean;
   /** Play only this order, `times` times. */

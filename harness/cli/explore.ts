@@ -19,6 +19,7 @@ import type { DescribedTarget } from "../target.ts";
 import { chosenTarget } from "./chosen-target.ts";
 import { durationMs } from "./duration.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
+import { ExploreBudget } from "./explore-budget.ts";
 import { interruption } from "./interruption.ts";
 import { addLabOptions, backendsOf, type LabChoices, labArguments } from "./lab-options.ts";
 import { keepFailures } from "./open-failures.ts";
@@ -32,19 +33,12 @@ import { terminalOptions, writeReports } from "./run-reports.ts";
 import { loadScenarios } from "./scenarios.ts";
 import { sourceArguments, sourceOf } from "./target-source.ts";
 
-/** Ending the lab and judging take this time, and longer on a machine that took long to load this program. */
-const END_MS = 2_000;
-const END_PER_LOAD = 1;
-/** Another lab, which repeats the order that failed. */
-const REPEATS_MS = 2_500;
-const REPEATS_PER_LOAD = 2;
-/** A busy machine has no time for repeats: they may take this part of the budget. */
-const REPEATS_SHARE = 0.25;
+const BUDGET_MS = 20_000;
 const REPEATS = 10;
 const TIMEOUT_MS = 10_000;
 
 interface Options extends LabChoices {
-  readonly budget: number;
+  readonly budget?: number;
   readonly json?: boolean;
   readonly reportDir: string;
 }
@@ -54,7 +48,11 @@ export function exploreCommand(): Command {
     .description("play every order of the statements that two requests send to the database")
     .argument("[target]", "a target file, or a folder with a target.yaml (default: the reference target)");
   return addLabOptions(command)
-    .option("--budget <time>", "how long the whole command may take, such as 20s or 5m", durationMs, 20_000)
+    .option(
+      "--budget <time>",
+      "how long the whole command may take, such as 20s or 5m (default: 20s, longer for a target that starts slowly)",
+      durationMs,
+    )
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
     .option("--json", "print report.json instead of the readable report")
     .action(async (path: string | undefined, options: Options) => {
@@ -63,10 +61,8 @@ export function exploreCommand(): Command {
 }
 
 async function explore(path: string | undefined, options: Options): Promise<number> {
-  const loadedAt = performance.now();
-  const endMs = END_MS + END_PER_LOAD * loadedAt;
-  const repeatsMs = REPEATS_MS + REPEATS_PER_LOAD * loadedAt;
-  const reservedMs = endMs + (repeatsMs > REPEATS_SHARE * options.budget ? 0 : repeatsMs);
+  const ms = options.budget ?? BUDGET_MS;
+  const budget = new ExploreBudget(ms, options.budget !== undefined);
   const target = await chosenTarget(path);
   if (target.file.start === undefined) {
     throw new Failure(
@@ -74,16 +70,16 @@ async function explore(path: string | undefined, options: Options): Promise<numb
       `no order was played: ${target.file.name} is already running, so nothing can stand between it and its database. Say in \`start\` how to start it`,
     );
   }
-  const scenarios = (await loadScenarios()).filter(({ usesGate }) => usesGate);
+  const scenarios = (await loadScenarios()).filter(({ usesGate }) => usesGate).map((one) => budget.limit(one));
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
-  const orders: OrderLimits = { switchesMax: null, ms: options.budget, isWhole: true };
+  const orders: OrderLimits = { switchesMax: null, ms, isWhole: true };
   const size = { ...sizeOf({ quick: true }, false), orders };
   const source = sourceOf(target, path, {});
   const runOptions: RunOptions = {
-    size: { ...size, ordersUntil: options.budget - reservedMs },
+    size,
     backends: backendsOf(options),
     timeoutMs: TIMEOUT_MS,
     directory,
@@ -95,10 +91,10 @@ async function explore(path: string | undefined, options: Options): Promise<numb
   };
   try {
     const judgement = await run(forOrders(target), scenarios, invariants, runOptions);
-    const report = reportOf(judgement);
-    const hasTime = !signal.aborted && performance.now() + repeatsMs < options.budget;
-    const size = { ...runOptions.size, ordersUntil: options.budget - endMs };
-    const again = hasTime ? await withRepeats(report, target, scenarios, { ...runOptions, size }) : report;
+    const found = reportOf(judgement);
+    const report = { ...found, notes: [...found.notes, ...budget.notes] };
+    const hasTime = !signal.aborted && budget.hasTimeForRepeats;
+    const again = hasTime ? await withRepeats(report, target, scenarios, runOptions) : report;
     progress.end();
     process.stdout.write(
       options.json ? jsonReport(again) : exploredReport(again, terminalOptions(judgement, directory)),

@@ -8,6 +8,8 @@ import { type RunOptions, run } from "../run.ts";
 import type { Scenario } from "../scenario.ts";
 import type { DescribedTarget } from "../target.ts";
 
+type ReportedOrder = NonNullable<ReportedViolation["order"]>;
+
 /** No run plays more orders than this fits. */
 const REPEATS_MS_MAX = 600_000;
 
@@ -22,7 +24,7 @@ export function forOrders(target: DescribedTarget): DescribedTarget {
 export async function playOrderAgain(
   target: DescribedTarget,
   scenario: Scenario,
-  violation: ReportedViolation & { readonly order: NonNullable<ReportedViolation["order"]> },
+  violation: ReportedViolation & { readonly order: ReportedOrder },
   times: number,
   options: RunOptions,
 ): Promise<{ readonly judgement: Judgement; readonly repeats: readonly Repeat[] }> {
@@ -31,6 +33,20 @@ export async function playOrderAgain(
   const size = { ...options.size, orders };
   const judgement = await run(forOrders(target), [scenario], invariants, { ...options, size });
   return { judgement, repeats: repeatsIn(judgement, violation) };
+}
+
+/** Why the order was played less often than asked. */
+export function whyNotPlayed({ scenarios: [played], reasons }: Judgement): string {
+  const why = played?.history.explored[0]?.reason ?? played?.reasons[0] ?? reasons[0];
+  return `the order could not be played: ${why ?? "the target file no longer has its operation or its lease"}`;
+}
+
+/** Did no repeat have the statements of the report? Then the same choices were made at other places. */
+export function hasOtherStatements({ scenarios: [played] }: Judgement, { steps }: ReportedOrder): boolean {
+  const orders = played?.history.orders ?? [];
+  return (
+    orders.length > 0 && !orders.some((order) => steps.every(({ text }, index) => order.steps[index]?.text === text))
+  );
 }
 
 function repeatsIn({ scenarios, reasons }: Judgement, { invariant }: ReportedViolation): readonly Repeat[] {

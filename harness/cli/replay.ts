@@ -15,7 +15,7 @@ import { checkHosts } from "./hosts.ts";
 import { interruption } from "./interruption.ts";
 import { addLabOptions, backendsOf, type LabChoices } from "./lab-options.ts";
 import { collect, folderPath, several, upTo } from "./options.ts";
-import { playOrderAgain } from "./order-again.ts";
+import { hasOtherStatements, playOrderAgain, whyNotPlayed } from "./order-again.ts";
 import { version } from "./package.ts";
 import { progressOn } from "./progress.ts";
 import { recipeOf } from "./recipe.ts";
@@ -25,6 +25,7 @@ import type { GivenAgain } from "./target-source.ts";
 
 /** Each repeat starts a database and a target. */
 const TIMES_MAX = 1_000;
+const OTHER_STATEMENTS = "the target now sends other statements than in the report; `explore` plays all their orders";
 
 interface Options extends GivenAgain, LabChoices {
   readonly times: number;
@@ -114,7 +115,13 @@ async function ordersPlayed(
       runOptions,
     );
     await writeReports(reportOf(judgement), judgement, directory);
-    return repeats;
+    if (signal.aborted) return repeats;
+    if (countOf(repeats, "failed") === 0 && hasOtherStatements(judgement, order)) {
+      progress.end();
+      process.stderr.write(`note: ${OTHER_STATEMENTS}\n`);
+    }
+    const unplayed: Repeat = { result: "inconclusive", because: whyNotPlayed(judgement) };
+    return Array.from({ length: options.times }, (_, index) => repeats[index] ?? unplayed);
   } finally {
     progress.end();
   }

@@ -5,21 +5,23 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { GatedSession } from "./gated-session.ts";
-import type { HeldSession, Step } from "./held-session.ts";
-import { MysqlSession } from "./mysql-session.ts";
-import { RedisSession } from "./redis-session.ts";
+import { type HeldSession, mentions, type Step } from "./held-session.ts";
+import { MysqlDialect } from "./mysql-dialect.ts";
+import { PostgresDialect } from "./postgres-dialect.ts";
+import { RedisDialect } from "./redis-dialect.ts";
 import type { Statement } from "./statement.ts";
-import type { Upstream } from "./upstream.ts";
+import type { Upstream } from "./wire.ts";
 
 /** Protocols that the gate reads. */
-const SESSIONS = { postgres: GatedSession, mysql: MysqlSession, redis: RedisSession } as const;
-export type Protocol = keyof typeof SESSIONS;
+const DIALECTS = { postgres: PostgresDialect, mysql: MysqlDialect, redis: RedisDialect } as const;
+export type Protocol = keyof typeof DIALECTS;
 
 export class Gate implements AsyncDisposable {
   readonly #doors: Server[] = [];
   readonly #sessions = new Set<HeldSession>();
   /** Statements that the replica sends by itself, such as a cleanup on a timer. They pass a closed gate. */
   readonly #background = new Set<string>();
+  #keyNames: readonly string[] = [];
   #isClosed = false;
   #isLearning = false;
   readonly #waiters = new Set<() => void>();
@@ -28,18 +30,17 @@ export class Gate implements AsyncDisposable {
 
   /** Opens a door to a store, and resolves to its port on this machine. */
   async addDoor(protocol: Protocol, upstream: Upstream): Promise<number> {
-    const Session = SESSIONS[protocol];
     const door = createServer({ noDelay: true }, (client) => {
-      const session = new Session(client, upstream, {
-        passes: (statement) => this.#passes(statement),
+      const session = new GatedSession(client, upstream, DIALECTS[protocol], {
+        isBackground: (statement, identity) => this.#isBackground(statement, identity),
         isClosed: () => this.#isClosed,
         onHeld: (step) => {
           this.#escort?.(step);
           this.#change();
         },
-        onEnded: (ended, byStore) => {
+        onEnded: (ended, isLost) => {
           this.#sessions.delete(ended);
-          if (byStore) this.#hasLostSession = true;
+          if (isLost) this.#hasLostSession = true;
           this.#change();
         },
       });
@@ -57,16 +58,17 @@ export class Gate implements AsyncDisposable {
 
   /** The statements that wait here, the one that came first at the front. */
   get held(): readonly Step[] {
-    return [...this.#sessions].flatMap(({ held }) => held ?? []);
+    return [...this.#sessions].flatMap(({ held }) => held ?? []).sort((one, other) => one.heldAt - other.heldAt);
   }
 
-  /** Has the store ended a session since the gate was closed? */
+  /** Has the store ended a session, or a client given up on a step, since the gate was closed? */
   get hasLostSession(): boolean {
     return this.#hasLostSession;
   }
 
-  /** Holds every statement from now on. */
-  close(): void {
+  /** Holds every statement from now on. One with a name of `keyNames` is held even if a timer sends the same text. */
+  close(keyNames: readonly string[] = []): void {
+    this.#keyNames = keyNames;
     this.#hasLostSession = false;
     this.#escort = null;
     this.#isClosed = true;
@@ -118,9 +120,9 @@ export class Gate implements AsyncDisposable {
     await Promise.all(this.#doors.map((door) => once(door.close(), "close")));
   }
 
-  #passes({ text }: Statement): boolean {
+  #isBackground({ text }: Statement, identity: string): boolean {
     if (this.#isLearning) this.#background.add(text);
-    return this.#background.has(text);
+    return this.#background.has(text) && !mentions(identity, this.#keyNames);
   }
 
   #change(): void {

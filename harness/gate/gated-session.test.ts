@@ -72,3 +72,13 @@ test("a session that the database ends is not taken for one that its client has 
   await isEmpty();
   expect(gate.hasLostSession).toBe(true);
 });
+
+test("a COPY that was released gets its data, which the client sends only when it is asked", async () => {
+  const answers: Record<string, Buffer[]> = { Q: [message("G")], c: [message("C", "COPY 1"), READY] };
+  await using postgres = await ScriptedPostgres.start(({ type }) => answers[type] ?? []);
+  const client = await postgres.client();
+  postgres.gate.close();
+  const step = await heldAfter(postgres.gate, client, message("Q", "copy lines from stdin"));
+  client.once("data", () => client.write(Buffer.concat([message("d", "1"), message("c")])));
+  expect(await step?.session.release()).toEqual({ result: "COPY 1", hasFailed: false });
+});

@@ -11,6 +11,8 @@ export interface Step {
   readonly identity: string;
   /** The second half of a write outside of a transaction. */
   readonly isSplitCommit: boolean;
+  /** Since when it is held, on the clock of `performance.now()`. */
+  readonly heldAt: number;
 }
 
 export interface StepResult {
@@ -23,8 +25,8 @@ export interface HeldSession {
   /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
   readonly pid: number | null;
   readonly held: Step | null;
-  /** Is a statement at work whose answer is not there? */
-  readonly isWorking: boolean;
+  /** Does it keep its locks until the player releases a step? A timer's session goes on by itself. */
+  readonly standsStill: boolean;
   readonly isEnded: boolean;
   /** Does the next statement belong to the same transaction as the last one? */
   readonly isInTransaction: boolean;
@@ -34,17 +36,30 @@ export interface HeldSession {
   refuse(): Promise<StepResult>;
   /** Gives the client its answer. */
   deliver(): void;
-  /** Lets everything go that is held, and delivers what was kept. */
+  /** Lets everything go that is held, and delivers what was kept. A step at work is delivered when it ends. */
   open(): void;
   /** Ends the connection on both sides. What was kept back is lost, as on a cut wire. */
   cut(): void;
 }
 
 export interface SessionEvents {
-  /** Does a statement with this text pass although the gate is closed? */
-  readonly passes: (statement: Statement) => boolean;
+  /** Does the replica send this by itself, so that it passes a closed gate? */
+  readonly isBackground: (statement: Statement, identity: string) => boolean;
   readonly isClosed: () => boolean;
   readonly onHeld: (step: Step) => void;
-  /** `byStore`: the store ended it unasked, as it does when a transaction stands idle for too long. */
-  readonly onEnded: (session: HeldSession, byStore: boolean) => void;
+  /** `isLost`: the store ended it unasked, as after a long idle time, or the client stopped waiting for a step. */
+  readonly onEnded: (session: HeldSession, isLost: boolean) => void;
+}
+
+/** How many rows a statement has found or changed. Null: its result does not say that. */
+export function rowsIn(result: string): number | null {
+  const [, postgres, mysql] = /^[A-Z]+(?: \d+)? (\d+)$|^(\d+) rows/.exec(result) ?? [];
+  const rows = postgres ?? mysql;
+  return rows === undefined ? null : Number(rows);
+}
+
+/** Is one of these names, each in lower case, among the values of a statement? */
+export function mentions(identity: string, names: readonly string[]): boolean {
+  const values = identity.toLowerCase();
+  return names.some((name) => values.includes(name));
 }

@@ -4,7 +4,8 @@
  */
 import { createHash } from "node:crypto";
 import type { Side } from "../order.ts";
-import { depends, publishes, type Statement } from "./statement.ts";
+import { rowsIn } from "./held-session.ts";
+import { depends, lockedBy, publishes, type Statement } from "./statement.ts";
 
 export interface Made {
   readonly side: Side;
@@ -12,10 +13,14 @@ export interface Made {
   readonly publishes: readonly string[];
   readonly identity: string;
   readonly result: string;
+  /** It had to wait for a lock of the other request. It may then have read older rows than one that came later. */
+  readonly hasWaited: boolean;
 }
 
 /** Repeated groups of so many statements are a poll. */
 const POLL_STEPS_MAX = 4;
+/** So many rounds show a poll with equal values, and one whose values change, such as the time. */
+const ROUNDS = { equal: 2, changing: 3 };
 
 export class Interleaving {
   readonly #made: readonly [Made[], Made[]] = [[], []];
@@ -24,10 +29,10 @@ export class Interleaving {
   readonly #inOrder: Made[] = [];
 
   add(made: Made): void {
-    const { side, statement } = made;
+    const { side, statement, hasWaited } = made;
     const felt = this.#made[side === 0 ? 1 : 0].flatMap((other, index) => (feels(made, other) ? [index] : []));
     this.#past[side] = createHash("sha1")
-      .update(JSON.stringify([this.#past[side], statement.text, felt]))
+      .update(JSON.stringify([this.#past[side], statement.text, felt, hasWaited]))
       .digest("base64");
     this.#made[side].push(made);
     this.#inOrder.push(made);
@@ -44,15 +49,29 @@ export class Interleaving {
 
   /** Does this side repeat the same statements with the same results, while the other one stands still? */
   isPolling(side: Side): boolean {
-    const latest = this.#inOrder.slice(-2 * POLL_STEPS_MAX);
-    const last = latest.findLastIndex((one) => one.side !== side);
-    const alone = latest.slice(last + 1).map(({ identity, result }) => `${identity} → ${result}`);
-    for (let steps = 1; steps <= POLL_STEPS_MAX && 2 * steps <= alone.length; steps += 1) {
-      const [repeated, before] = [alone.slice(-steps), alone.slice(-2 * steps, -steps)];
-      if (repeated.every((one, index) => one === before[index])) return true;
-    }
-    return false;
+    const latest = this.#inOrder.slice(-ROUNDS.changing * POLL_STEPS_MAX);
+    const alone = latest.slice(latest.findLastIndex((one) => one.side !== side) + 1);
+    if (roundOf(alone, ROUNDS.equal, ({ identity }) => identity).length > 0) return true;
+    const round = roundOf(alone, ROUNDS.changing, ({ statement }) => statement.text);
+    // A loop over the lines of an order repeats a text too. It changes rows, or reads what the other request leaves alone.
+    if (round.length === 0 || round.some(hasChangedRows)) return false;
+    const locked = this.#made[side === 0 ? 1 : 0].flatMap(({ statement }) => lockedBy(statement));
+    return locked.length > 0 && round.some(({ statement }) => locked.includes("*") || publishes(locked, statement));
   }
+}
+
+/** The last steps, if they came so many times in a row with the same names and results. Otherwise none. */
+function roundOf(made: readonly Made[], rounds: number, nameOf: (one: Made) => string): readonly Made[] {
+  const lines = made.map((one) => `${nameOf(one)} → ${one.result}`);
+  for (let steps = 1; steps <= POLL_STEPS_MAX && rounds * steps <= made.length; steps += 1) {
+    const last = lines.slice(-rounds * steps);
+    if (last.every((line, index) => line === last[index % steps])) return made.slice(-steps);
+  }
+  return [];
+}
+
+function hasChangedRows({ statement, result }: Made): boolean {
+  return /^(insert|update|delete|merge)\b/.test(statement.text) && (rowsIn(result) ?? 0) > 0;
 }
 
 function feels(one: Made, other: Made): boolean {

@@ -16,7 +16,7 @@ const END = 0xfe;
 const ERROR = 0xff;
 const LOCAL_FILE = 0xfb;
 
-const STATUS = { inTransaction: 0x0001, moreResults: 0x0008, cursor: 0x0040 };
+const STATUS = { inTransaction: 0x0001, autocommit: 0x0002, moreResults: 0x0008, cursor: 0x0040 };
 
 export class AnswerReader {
   #stage: "first" | "columns" | "rows" | "definitions";
@@ -36,6 +36,11 @@ export class AnswerReader {
   /** Null: the answer did not say it. */
   get isInTransaction(): boolean | null {
     return this.#status === null ? null : (this.#status & STATUS.inTransaction) !== 0;
+  }
+
+  /** Null: the answer did not say it. */
+  get isAutocommit(): boolean | null {
+    return this.#status === null ? null : (this.#status & STATUS.autocommit) !== 0;
   }
 
   /** Returns whether this packet ends the answer. */

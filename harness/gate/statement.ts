@@ -18,20 +18,23 @@ export interface Statement {
   readonly locks: boolean;
 }
 
+export const NOTHING: Statement = { text: "", kind: "none", reads: [], writes: [], touchesAll: false, locks: false };
+export const COMMIT: Statement = { ...NOTHING, text: "commit", kind: "commit" };
+
 /** Words that change a session or look at the catalogue. */
 const SETTINGS = /^(set|show|reset|discard|deallocate|listen|unlisten|prepare|close)\b/;
 const BEGIN = /^(begin|start transaction)\b/;
-const COMMIT = /^(commit|end)\b/;
+const COMMITS = /^(commit|end)\b/;
 const ROLLBACK = /^(rollback|abort)\b(?!.*\bto\b)/;
 /** Marks inside a transaction. They publish nothing. */
 const SAVEPOINT = /^(savepoint|release|rollback\b.*\bto)\b/;
 
-/** Functions that read nothing but their arguments and the clock. Any other may do anything. */
+/** Functions that use nothing but their arguments, their session, and the clock. Any other may do anything. */
 const PLAIN_FUNCTIONS = new Set(
   (
     "abs array_agg avg bool_and bool_or cardinality cast ceil clock_timestamp coalesce concat count current_setting date date_trunc " +
     "encode exists extract floor gen_random_uuid greatest interval json_agg json_build_object jsonb_build_object jsonb_agg least length " +
-    "lower ltrim make_interval max md5 min now nullif numeric octet_length random replace round row row_number row_to_json rtrim sha256 " +
+    "lower ltrim make_interval max md5 min now nullif numeric octet_length random replace round row row_number row_to_json rtrim set_config sha256 " +
     "string_agg substr substring sum timestamptz timezone to_char to_json to_jsonb to_timestamp trim trunc unnest upper uuid_generate_v4 values varchar char"
   ).split(" "),
 );
@@ -58,10 +61,10 @@ export function readStatement(sql: string): Statement {
 
 function read(sql: string): Statement {
   const text = plainText(sql);
-  const nothing = { text, reads: [], writes: [], touchesAll: false, locks: false };
+  const nothing = { ...NOTHING, text };
   if (text === "" || SETTINGS.test(text) || SAVEPOINT.test(text) || isCheck(text)) return { ...nothing, kind: "none" };
   if (BEGIN.test(text)) return { ...nothing, kind: "begin" };
-  if (COMMIT.test(text)) return { ...nothing, kind: "commit" };
+  if (COMMITS.test(text)) return { ...nothing, kind: "commit" };
   if (ROLLBACK.test(text)) return { ...nothing, kind: "rollback" };
   const writes = namesAfter(
     text,
@@ -139,7 +142,16 @@ export function publishes(written: readonly string[], other: Statement): boolean
   return other.touchesAll || shares(written, touched(other));
 }
 
-export function touched({ reads, writes }: Statement): readonly string[] {
+/** The tables that it changes or locks until its transaction ends. `*`: any table. */
+export function lockedBy(statement: Statement): readonly string[] {
+  return [...(statement.locks ? touched(statement) : []), ...(statement.touchesAll ? ["*"] : [])];
+}
+
+export function isEnd({ kind }: Statement): boolean {
+  return kind === "commit" || kind === "rollback";
+}
+
+function touched({ reads, writes }: Statement): readonly string[] {
   return [...reads, ...writes];
 }
 

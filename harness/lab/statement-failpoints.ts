@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Gate } from "../gate/gate.ts";
+import { mentions } from "../gate/held-session.ts";
 import type { Moment, Moments, SeenStatement } from "../gate/moments.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../gate/statement-watch.ts";
 import type { Directive } from "../injection.ts";
@@ -140,9 +141,10 @@ export class StatementFailpoints {
     const names = key === null ? [] : namesOfKey(key);
     this.#record = ({ owner, name, step: { statement, identity, publishes, isSplitCommit } }) => {
       if (owner !== (key ?? reference)) return;
-      const values = identity.toLowerCase();
-      const hasKey = names.some((name) => values.includes(name));
-      const isPublished = publishes.length > 0 && statement.kind !== "rollback";
+      const hasKey = mentions(identity, names);
+      // A function that is called by itself, such as for a lock, is not known to write.
+      const tables = isSplitCommit ? publishes.filter((table) => table !== "*") : publishes;
+      const isPublished = tables.length > 0 && statement.kind !== "rollback";
       seen.push({ name, statement, hasKey, isPublished, isSplitCommit });
     };
     const stop = this.#watch.begin();

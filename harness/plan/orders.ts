@@ -3,7 +3,7 @@ import type { InvariantId } from "../invariant.ts";
 import { ORDER_STARTS, type OrderStart } from "../order.ts";
 import type { AttemptPlan, Endpoint, OrderCase, Plan, PlanContext, Scenario } from "../scenario.ts";
 import { waitableLease } from "./lease.ts";
-import { warmUp } from "./warm-up.ts";
+import { warmUpInTurn } from "./warm-up.ts";
 
 export interface Orders {
   /** The scenario's id. */
@@ -51,7 +51,7 @@ export function ordersOf({ pair, lacks, fits = () => true, isSymmetric, share, t
         only === undefined ? limits.isWhole || endpoint === first.name : isCase(only, endpoint, start),
       );
       return [
-        ...warmUp(context, first.name),
+        ...warmUpInTurn(context, first.name),
         {
           do: "orders",
           cases: chosen,

@@ -1,5 +1,5 @@
 /** Requests that get the target's processes ready before a fault strikes. */
-import type { PlanContext, Step } from "../scenario.ts";
+import type { AttemptPlan, PlanContext, Step } from "../scenario.ts";
 import { times } from "./attempts.ts";
 
 const ATTEMPTS_PER_REPLICA = 3;
@@ -8,12 +8,20 @@ const ATTEMPTS_PER_REPLICA = 3;
  * A cold process may still be getting ready when the fault strikes, and may take longer than a lease. So these clients
  * retry until they have their answers.
  */
-export function warmUp({ callers, replicas }: PlanContext, endpoint: string): readonly Step[] {
-  const attempts = times(replicas * ATTEMPTS_PER_REPLICA, (number) => ({
+export function warmUp(context: PlanContext, endpoint: string): readonly Step[] {
+  return [{ do: "persist", attempts: attemptsOf(context, endpoint, ATTEMPTS_PER_REPLICA) }];
+}
+
+/** One request after the other, so that nothing races but the orders that follow. */
+export function warmUpInTurn(context: PlanContext, endpoint: string): readonly Step[] {
+  return attemptsOf(context, endpoint, 1).map((attempt) => ({ do: "persist", attempts: [attempt] }));
+}
+
+function attemptsOf({ callers, replicas }: PlanContext, endpoint: string, perReplica: number): readonly AttemptPlan[] {
+  return times(replicas * perReplica, (number) => ({
     operation: `warm-up-${number}`,
     endpoint,
     caller: callers[0],
     replica: number % replicas,
   }));
-  return [{ do: "persist", attempts }];
 }

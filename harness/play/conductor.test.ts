@@ -18,7 +18,7 @@ async function requestsOf(replicas: readonly [ScriptedPostgres, ScriptedPostgres
       }
     };
     const { gate } = replicas[side as Side];
-    return { gate, send };
+    return { gate, keyNames: [key], send };
   }) as [Request, Request];
 }
 

@@ -26,21 +26,25 @@ const HELD_MS_MAX = 4_000;
 
 export interface Request {
   readonly gate: Gate;
+  /** Under which names its key can appear in statements. */
+  readonly keyNames: readonly string[];
   /** Sends the request; resolves when it has its answer, or none. */
   readonly send: () => Promise<unknown>;
 }
 
 export interface TimedStep extends Made {
+  /** How long it had been held when its request was answered without it. Zero: the request waited for it. */
+  readonly leftAfterMs: number;
   /** When the database had answered. */
   readonly at: Micros;
-  /** It had to wait for a lock of the other request. */
-  readonly hasWaited: boolean;
+  /** From its arrival at the gate until then. */
+  readonly heldMs: number;
 }
 
 export interface Played {
   readonly choices: readonly Choice[];
   readonly steps: readonly TimedStep[];
-  /** The requests went on by themselves before their last statement: neither could be held, or the time was over. */
+  /** The requests went on by themselves before their last statement, because the time was over. */
   readonly isCutShort: boolean;
 }
 
@@ -70,7 +74,7 @@ export async function playOrder(
   const players = requests.map(
     ({ gate }, side): Player => ({ side: side as Side, gate, isAnswered: false, answeredAt: 0, waiting: null }),
   ) as [Player, Player];
-  for (const { gate } of requests) gate.close();
+  for (const { gate, keyNames } of requests) gate.close(keyNames);
   const answers: Promise<unknown>[] = [];
   const conductor = new Conductor(players, prefix, options);
   try {
@@ -121,26 +125,21 @@ class Conductor {
       this.#options.signal.throwIfAborted();
       await this.#wake();
       const ready = this.#players.filter((player) => this.#heldBy(player) !== null);
-      if (ready.length === 0) {
-        if (this.#players.every(isDone)) return;
-        if (
-          this.#players.some(({ waiting }) => waiting !== null) &&
-          this.#players.every((one) => one.waiting !== null || isDone(one))
-        ) {
-          // Both wait for locks: the database ends one of them.
-          await Promise.race([sleep(AWAY_MS), ...this.#players.flatMap(({ waiting }) => waiting?.over ?? [])]);
-          continue;
-        }
-        for (const player of this.#players) if (!isDone(player) && player.waiting === null) await this.settle(player);
-        if (this.#players.every((one) => this.#heldBy(one) === null && one.waiting === null && !isDone(one))) {
-          this.#isCutShort = true;
-          return;
-        }
-        continue;
-      }
-      await this.#step(this.#choose(ready));
+      if (ready.length > 0) await this.#step(this.#choose(ready));
+      else if (this.#players.every(isDone)) return;
+      else await this.#idle();
     }
     this.#isCutShort = true;
+  }
+
+  /** No request can go on: they are away at other work, or wait for locks until the database ends one of them. */
+  async #idle(): Promise<void> {
+    // A statement can wait for another connection of its own replica, such as that of a timer that was not recognised.
+    for (const { session } of this.#players.flatMap(({ gate }) => gate.held)) {
+      void session.release().then(() => session.deliver());
+    }
+    await sleep(LOCK_PAUSE_MS);
+    for (const player of this.#players) if (player.isAnswered) await this.settle(player);
   }
 
   /** Waits until the player holds a statement, is done, or is away. */
@@ -149,7 +148,7 @@ class Conductor {
     while (this.#heldBy(player) === null && player.waiting === null) {
       const now = performance.now();
       if (player.isAnswered && now - player.answeredAt >= QUIET_MS) return;
-      if (now - from >= AWAY_MS) return;
+      if (now - from >= AWAY_MS || now >= this.#until) return;
       await player.gate.change(player.isAnswered ? QUIET_MS : LOCK_PAUSE_MS);
     }
   }
@@ -184,46 +183,36 @@ class Conductor {
     const step = this.#heldBy(player);
     if (step === null) return;
     this.#last = player.side;
-    const { session, statement, identity } = step;
     const waiting = { step, isOver: false, result: "", over: Promise.resolve() };
-    waiting.over = session.release().then(({ result }) => {
+    waiting.over = step.session.release().then(({ result }) => {
       waiting.isOver = true;
       waiting.result = result;
     });
     player.waiting = waiting;
     await this.#untilOverOrBlocked(player);
-    if (!waiting.isOver) return;
-    this.#add(
-      { side: player.side, statement, publishes: step.publishes, identity, result: waiting.result },
-      { hasWaited: false },
-    );
-    await this.#deliver(player);
+    await this.#deliverIfOver(player, { hasWaited: false });
   }
 
-  #add(made: Made, { hasWaited }: Pick<TimedStep, "hasWaited">): void {
+  async #deliverIfOver(player: Player, { hasWaited }: Pick<Made, "hasWaited">): Promise<void> {
+    const { side, waiting, answeredAt } = player;
+    if (!waiting?.isOver) return;
+    const { result } = waiting;
+    const { session, statement, publishes, identity, heldAt } = waiting.step;
+    const made: Made = { side, statement, publishes, identity, result, hasWaited };
     this.#interleaving.add(made);
-    const { publishes, statement, result } = made;
     this.#mayHaveWoken = publishes.length > 0 || statement.touchesAll || result.startsWith("error");
-    this.#steps.push({ ...made, hasWaited, at: this.#options.now() });
-  }
-
-  async #deliver(player: Player): Promise<void> {
-    const { waiting } = player;
+    const times = { heldMs: performance.now() - heldAt, leftAfterMs: Math.max(0, answeredAt - heldAt) };
+    this.#steps.push({ ...made, ...times, at: this.#options.now() });
     player.waiting = null;
-    waiting?.step.session.deliver();
+    session.deliver();
     await this.settle(player);
   }
 
   /** After a step of one request the statement of the other one may have got its lock. */
   async #wake(): Promise<void> {
     for (const player of this.#players) {
-      const { waiting } = player;
-      if (waiting === null) continue;
       if (this.#mayHaveWoken) await this.#untilOverOrBlocked(player);
-      if (!waiting.isOver) continue;
-      const { statement, identity, publishes } = waiting.step;
-      this.#add({ side: player.side, statement, publishes, identity, result: waiting.result }, { hasWaited: true });
-      await this.#deliver(player);
+      await this.#deliverIfOver(player, { hasWaited: true });
     }
   }
 
@@ -235,15 +224,20 @@ class Conductor {
       if (waiting.isOver || performance.now() >= this.#until) return;
       const { pid } = waiting.step.session;
       if (pid === null && performance.now() - from >= UNTOLD_MS) return;
-      const blockers = pid === null ? [] : await this.#options.blockersOf(pid);
-      if (!waiting.isOver && blockers.length > 0 && blockers.every((one) => this.#standsStill(one))) return;
+      if (pid !== null && (await this.#isBlocked(pid, []))) return;
     }
   }
 
-  #standsStill(pid: number): boolean {
-    return this.#players.some(({ gate }) =>
-      [...gate.sessions].some((session) => session.pid === pid && !session.isWorking),
-    );
+  /** Does it wait for a session that the gates hold, directly or behind others? `behind`: those that wait for it. */
+  async #isBlocked(pid: number, behind: readonly number[]): Promise<boolean> {
+    // The database ends a deadlock by itself.
+    if (behind.includes(pid)) return false;
+    const sessions = this.#players.flatMap(({ gate }) => [...gate.sessions]);
+    for (const blocker of await this.#options.blockersOf(pid)) {
+      if (sessions.some((session) => session.pid === blocker && session.standsStill)) return true;
+      if (await this.#isBlocked(blocker, [...behind, pid])) return true;
+    }
+    return false;
   }
 }
 

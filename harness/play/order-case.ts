@@ -3,23 +3,22 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Completion } from "../burst/burst.ts";
 import type { OrderFault } from "../fault.ts";
 import { type Order, OrderSearch } from "../gate/order-search.ts";
+import { namesOfKey } from "../lab/key-names.ts";
 import type { OrderLimits, Side } from "../order.ts";
 import type { AttemptPlan, OrderCase } from "../scenario.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
-import { playOrder, type Request, type TimedStep } from "./conductor.ts";
+import { type Played, playOrder, type Request, type TimedStep } from "./conductor.ts";
 import { loseHolder } from "./lost-holder.ts";
 import type { Stage } from "./stage.ts";
+import { hasMetTimeLimit } from "./time-limits.ts";
 
 /** Claims without a holder are made together, so that one wait for their leases is enough. */
 const ORPHANS = 8;
 /** How long it takes to make them, at least. */
 const ORPHANS_MS = 300;
+/** Making them may take this part of the time that is left. */
+const ORPHANS_SHARE = 0.2;
 const LEASE_MARGIN_MS = 100;
-/**
- * Errors by which PostgreSQL, and after them MySQL and MariaDB, end a statement or a session that took too long, or one
- * side of a deadlock.
- */
-const TIME_LIMITS = /^error (55P03|57014|25P03|25P04|57P05|40P01|1205|1213|1969|3024)\b/;
 
 export interface OrderTools {
   readonly stage: Stage;
@@ -46,6 +45,12 @@ export class OrderCasePlayer {
   #operations = 0;
   #played = 0;
   #cutShort = 0;
+  #excused = 0;
+  #hasHeld = false;
+  /** False: no write was seen to contain the key. The service may store it in a form of its own. */
+  #isKeyVisible = true;
+  /** Requests that got a server error, or no answer. */
+  readonly #failed = new WeakSet<BuiltAttempt>();
   #reason: string | null = null;
 
   constructor(orderCase: OrderCase, limits: OrderLimits, tools: OrderTools) {
@@ -62,6 +67,10 @@ export class OrderCasePlayer {
     if (only !== undefined) return this.#played < only.times ? 0 : null;
     const switches = this.#search.switchesLeft;
     return switches > (switchesMax ?? Number.MAX_SAFE_INTEGER) ? null : switches;
+  }
+
+  get played(): number {
+    return this.#played;
   }
 
   get isFresh(): boolean {
@@ -89,7 +98,7 @@ export class OrderCasePlayer {
       only === undefined ? this.#search.next(switchesMax ?? Infinity) : { prefix: only.sides, switches: 0, rank: 0 };
     const number = await this.#operation();
     if (order === null || number === null) return;
-    const { stage, blockersOf, build, recordFault, until } = this.#tools;
+    const { stage, blockersOf, build, until } = this.#tools;
     const pair = this.#case.pair.map((plan, side) => build({ ...renamed(plan, number), replica: side }));
     const from = stage.now();
     const played = await playOrder([this.#request(pair[0], 0), this.#request(pair[1], 1)], order.prefix, {
@@ -100,15 +109,12 @@ export class OrderCasePlayer {
     });
     this.#played += 1;
     if (played.isCutShort) this.#cutShort += 1;
-    for (const [side, built] of pair.entries()) {
-      // The client of the database may have given up meanwhile, or the database itself.
-      const isOurs = played.isCutShort || stage.running.gates[side]?.hasLostSession;
-      if (isOurs) recordFault("held-statement", built, from);
-    }
+    if (played.steps.length > 0) this.#hasHeld = true;
+    this.#excuse(pair, played, from);
     if (only === undefined) this.#search.learn(order, played.choices);
     const sides = played.choices.map(({ chosen }) => chosen);
     // What came after the end was left to luck, so it is no order that could be shown or played again.
-    this.#record(pair, played.steps, from, played.isCutShort ? null : { switches: switchesIn(played.choices), sides });
+    this.#record(pair, played.steps, played.isCutShort ? null : { switches: switchesIn(played.choices), sides });
     await this.#askAgain(number);
   }
 
@@ -117,7 +123,10 @@ export class OrderCasePlayer {
     const { stage, scenario, send } = this.#tools;
     if (this.#orphans.length > 0) await sleep(this.readyInMs, undefined, { signal: stage.signal });
     await Promise.all(this.#orphans.map((number) => send(this.#build(this.#case.pair[0], number, 1))));
-    const { switchesLeft, left } = this.#search;
+    const { switchesLeft } = this.#search;
+    const reason = this.#reason ?? this.#doubt();
+    // A start that this target does not have leaves nothing to play.
+    const left = this.#reason !== null && this.#played === 0 ? 0 : this.#search.left;
     stage.journal.record({
       type: "explored",
       at: stage.now(),
@@ -127,20 +136,36 @@ export class OrderCasePlayer {
       played: this.#played,
       left: this.#limits.only === undefined ? left : 0,
       switches: left === 0 ? null : switchesLeft - 1,
-      ...this.#doubt(),
+      ...(reason === null ? {} : { reason }),
     });
   }
 
-  #doubt(): { readonly reason?: string } {
-    if (this.#reason !== null) return { reason: this.#reason };
-    if (this.#cutShort === 0) return {};
-    return { reason: `in ${this.#cutShort} of them the requests took too long to be held to their end` };
+  /** The client of the database may have given up on a held request, or the database itself. */
+  #excuse(pair: readonly BuiltAttempt[], { isCutShort, steps }: Played, from: number): void {
+    const { stage, recordFault } = this.#tools;
+    const reached = pair.filter((built, side) => {
+      const own = steps.filter((step) => step.side === side);
+      return isCutShort || stage.running.gates[side]?.hasLostSession || hasMetTimeLimit(own, this.#failed.has(built));
+    });
+    for (const built of reached) recordFault("held-statement", built, from);
+    if (reached.some((built) => this.#failed.has(built))) this.#excused += 1;
+  }
+
+  #doubt(): string | null {
+    if (this.#cutShort > 0) return `in ${this.#cutShort} of them the requests took too long to be held to their end`;
+    if (this.#excused > 0) return `in ${this.#excused} of them a time limit or a deadlock ended a request`;
+    return this.#played > 0 && !this.#hasHeld ? "no statement came to the gate" : null;
   }
 
   #request(built: BuiltAttempt | undefined, side: Side): Request {
     const gate = this.#tools.stage.running.gates[side];
     if (built === undefined || gate === undefined) throw new Error("an order needs two replicas with a gate each");
-    return { gate, send: () => this.#tools.send(built) };
+    const { key } = built.attempt;
+    const send = async (): Promise<void> => {
+      const outcome = (await this.#tools.send(built))?.outcome;
+      if (outcome?.kind !== "responded" || outcome.status >= 500) this.#failed.add(built);
+    };
+    return { gate, keyNames: key === null ? [] : namesOfKey(key), send };
   }
 
   /** The number of an operation that is as the case begins. */
@@ -156,23 +181,30 @@ export class OrderCasePlayer {
   }
 
   async #makeOrphans(): Promise<void> {
-    const { stage, send, recordFault, whileCutting } = this.#tools;
-    const [gate] = stage.running.gates;
+    const { stage, until } = this.#tools;
     const { leaseMs } = stage.target.contract;
-    if (gate === undefined || leaseMs === "undocumented") throw new Error("only a documented lease can be waited for");
-    for (let made = 0; made < (this.#limits.only?.times ?? ORPHANS); made += 1) {
-      this.#operations += 1;
-      const built = this.#build(this.#case.pair[0], this.#operations, 0);
-      const from = stage.now();
-      const isLost = await whileCutting(() => loseHolder(gate, () => send(built), stage.signal));
-      if (!isLost) {
-        this.#reason = "a lost request leaves no claim behind: its first commit is its last";
-        return;
-      }
+    if (leaseMs === "undocumented") throw new Error("only a documented lease can be waited for");
+    const { only } = this.#limits;
+    const endAt = performance.now() + (until - leaseMs - performance.now()) * ORPHANS_SHARE;
+    do await this.#makeOrphan();
+    while (this.#reason === null && this.#orphans.length < (only?.times ?? ORPHANS) && performance.now() < endAt);
+    if (this.#orphans.length > 0) this.#orphansReadyAt = performance.now() + leaseMs + LEASE_MARGIN_MS;
+  }
+
+  async #makeOrphan(): Promise<void> {
+    const { stage, recordFault, whileCutting } = this.#tools;
+    this.#operations += 1;
+    const built = this.#build(this.#case.pair[0], this.#operations, 0);
+    const request = { ...this.#request(built, 0), ...(this.#isKeyVisible ? {} : { keyNames: [] }) };
+    const from = stage.now();
+    const loss = await whileCutting(() => loseHolder(request, stage.signal));
+    if (loss === "lost") {
       recordFault("lost-holder", built, from);
       this.#orphans.push(this.#operations);
-    }
-    this.#orphansReadyAt = performance.now() + leaseMs + LEASE_MARGIN_MS;
+    } else if (loss === "finished")
+      this.#reason = "a lost request leaves no claim behind: its first commit is its last";
+    else if (this.#isKeyVisible) this.#isKeyVisible = false;
+    else this.#reason = "no request was seen to commit a claim in an SQL database";
   }
 
   #build(plan: AttemptPlan, number: number, replica: number): BuiltAttempt {
@@ -190,10 +222,9 @@ export class OrderCasePlayer {
   #record(
     pair: readonly BuiltAttempt[],
     steps: readonly TimedStep[],
-    from: number,
     order: { readonly switches: number; readonly sides: readonly Side[] } | null,
   ): void {
-    const { stage, scenario, recordFault } = this.#tools;
+    const { stage, scenario } = this.#tools;
     for (const { side, at, statement, result, hasWaited } of steps) {
       const built = pair[side];
       if (built === undefined) continue;
@@ -206,7 +237,6 @@ export class OrderCasePlayer {
         result,
         ...(hasWaited ? { hasWaited } : {}),
       });
-      if (TIME_LIMITS.test(result)) recordFault("held-statement", built, from);
     }
     if (order === null) return;
     stage.journal.record({

@@ -11,6 +11,8 @@ import { OrderCasePlayer, type OrderTools } from "./order-case.ts";
 const LATE_SHARE = 3;
 /** An order that began in time may end so much later. */
 const LAST_MS = 1_000;
+/** After so many orders the next case has its turn: with one switch at most, and with more. */
+const TURN = { few: 4, more: 50 };
 
 export async function playOrders(
   { cases, limits }: Extract<Step, { do: "orders" }>,
@@ -21,11 +23,12 @@ export async function playOrders(
   await using session = postgres === null ? null : await PostgresSession.open(postgres, { signal });
   const blockersOf = async (pid: number): Promise<readonly number[]> =>
     (await session?.query<{ pids: number[] }>("select pg_blocking_pids($1) as pids", [pid]))?.rows[0]?.pids ?? [];
-  const until = performance.now() + limits.ms;
+  const until = Math.min(performance.now() + limits.ms, limits.endsAt ?? Infinity);
   // On a busy machine the orders that show most races are still played.
   const lateUntil = limits.isWhole ? until : until + LATE_SHARE * limits.ms;
-  const caseTools: OrderTools = { ...tools, blockersOf, until: lateUntil + LAST_MS };
+  const caseTools: OrderTools = { ...tools, blockersOf, until: Math.max(lateUntil, performance.now()) + LAST_MS };
   const players = cases.map((one: OrderCase) => new OrderCasePlayer(one, limits, caseTools));
+  const firstOrphaned = players[cases.findIndex(({ start }) => start === "orphaned")];
   for (let isFirst = true; isFirst || performance.now() < lateUntil; isFirst = false) {
     signal.throwIfAborted();
     const isLate = performance.now() >= until;
@@ -38,8 +41,12 @@ export async function playOrders(
     if (left.length === 0) break;
     // While the leases of lost requests run, other cases are played.
     const ready = left.filter(({ readyInMs }) => readyInMs <= waitMs);
-    const [next] = ready.sort((one, other) => rankOf(one.cost) - rankOf(other.cost));
-    await next?.playNext();
+    const [next] = ready.sort(
+      (one, other) => rankOf(one.cost) - rankOf(other.cost) || (limits.isWhole ? turnOf(one) - turnOf(other) : 0),
+    );
+    // The first lost requests are made early, so that the wait for their leases costs no time.
+    const isEarly = limits.isWhole && !isFirst && firstOrphaned?.played === 0 && ready.includes(firstOrphaned);
+    await (isEarly ? firstOrphaned : next)?.playNext();
   }
   await Promise.all(players.map((player) => player.finish()));
 }
@@ -47,4 +54,9 @@ export async function playOrders(
 /** One switch shows most races, so no case has to wait until another one was played with more of them. */
 function rankOf(switches: number | null): number {
   return switches !== null && switches > 1 ? 1 : 0;
+}
+
+/** A case with very many orders must not take all the time. */
+function turnOf({ cost, played }: OrderCasePlayer): number {
+  return Math.floor(played / (rankOf(cost) === 0 ? TURN.few : TURN.more));
 }

@@ -26,11 +26,15 @@ async function untilHeld(gate: Gate) {
   return step;
 }
 
+async function urlThrough(gate: Gate): Promise<URL> {
+  const gated = new URL(url);
+  gated.host = `127.0.0.1:${await gate.addDoor("mysql", { host: "127.0.0.1", port: Number(gated.port) })}`;
+  return gated;
+}
+
 test("the gate holds a write of MySQL twice: before it is executed, and before it is committed", async () => {
   await using gate = new Gate();
-  const port = await gate.addDoor("mysql", { host: "127.0.0.1", port: Number(new URL(url).port) });
-  const gated = new URL(url);
-  gated.host = `127.0.0.1:${port}`;
+  const gated = await urlThrough(gate);
   await using beside = await MysqlSession.open(url);
   await beside.query("create table `keys` (name varchar(10) primary key)");
   await using session = await MysqlSession.open(gated.href);
@@ -60,9 +64,7 @@ test("the gate holds a write of MySQL twice: before it is executed, and before i
 
 test("a session that MySQL ends while a statement is held is not taken for one that its client has closed", async () => {
   await using gate = new Gate();
-  const port = await gate.addDoor("mysql", { host: "127.0.0.1", port: Number(new URL(url).port) });
-  const gated = new URL(url);
-  gated.host = `127.0.0.1:${port}`;
+  const gated = await urlThrough(gate);
   const isEmpty = () => expect.poll(() => [...gate.sessions].length).toBe(0);
   const closed = await MysqlSession.open(gated.href);
   gate.close();
@@ -82,4 +84,15 @@ test("a session that MySQL ends while a statement is held is not taken for one t
   await lost;
   await isEmpty();
   expect(gate.hasLostSession).toBe(true);
+});
+
+test("the gate commits nothing for a client that has switched autocommit off", async () => {
+  await using gate = new Gate();
+  await using session = await MysqlSession.open((await urlThrough(gate)).href);
+  await session.query("create table undone (id int)");
+  await session.query("set autocommit = 0");
+  gate.watch((step) => void step.session.release().then(() => step.session.deliver()));
+  await session.query("insert into undone values (1)");
+  await session.query("rollback");
+  expect((await session.query("select id from undone")).rows).toEqual([]);
 });

@@ -10,9 +10,16 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const orders = report.orders ?? [];
-  const lines = [
+  const head = [
     colors.bold(`idemproof explore ${report.target}`),
     ...report.notes.map((note) => colors.yellow(`note: ${note}`)),
+  ];
+  // What keeps the first pair of requests from the gate keeps the others from it too.
+  const [why] = report.scenarios.every(({ verdict }) => verdict === "skip") ? (report.scenarios[0]?.reasons ?? []) : [];
+  if (why !== undefined)
+    return `${[...head, `${report.verdict.toUpperCase()}  no order was played: ${why}`].join("\n")}\n`;
+  const lines = [
+    ...head,
     "",
     ...report.scenarios.flatMap(({ id, title, verdict, reasons }) => {
       const played = orders.filter(({ scenario }) => scenario === id);

@@ -44,7 +44,7 @@ export function playedText({ endpoint, start, played, left, switches, reason }: 
   const doubt = reason === undefined ? "" : ` (${reason})`;
   if (left === 0) return `${name}: ${played} of ${played} orders${doubt}`;
   const whole =
-    switches === null || switches < 0
+    switches === null || switches < 1
       ? counted(played, "order")
       : `all orders with at most ${counted(switches, "switch", "switches")}`;
   return `${name}: ${whole}; ${left} left${doubt}`;

@@ -1,0 +1,36 @@
+/** What a session needs to know of a store's protocol. The session decides what is held, and the dialect speaks. */
+import type { StepResult } from "./held-session.ts";
+import type { Statement } from "./statement.ts";
+import type { Wire } from "./wire.ts";
+
+/** What a client sends before it waits for an answer. */
+export interface Command {
+  readonly statement: Statement;
+  /** Its text with its values. */
+  readonly identity: string;
+  /** Tables or keys that it would change for others at once, with no commit as a step of its own. */
+  publishes(): readonly string[];
+  /** Sends it unchanged. */
+  pass(): void;
+  /** Resolves when the store has answered. A write outside of a transaction stays uncommitted. */
+  execute(): Promise<StepResult>;
+  /** The client gets an error instead. A refused commit ends its transaction. */
+  refuse(): Promise<StepResult>;
+}
+
+export interface Dialect {
+  /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
+  readonly pid: number | null;
+  readonly isInTransaction: boolean;
+  /** Has the store answered everything that was sent? */
+  readonly isQuiet: boolean;
+  /** The client has announced that it ends the session. */
+  readonly hasSaidGoodbye: boolean;
+  /** The second half of a write that was executed outside of a transaction. */
+  readonly splitCommit: Pick<Command, "execute" | "refuse"> | null;
+  /** The commands that these bytes complete. Other messages, such as those of a login, go to the store at once. */
+  clientSent(bytes: Buffer): Iterable<Command>;
+  storeSent(bytes: Buffer): void;
+}
+
+export type DialectClass = new (wire: Wire) => Dialect;

@@ -1,0 +1,73 @@
+/** A connection of a replica, the connection to the store that belongs to it, and the answers kept back between them. */
+import { connect, type Socket } from "node:net";
+
+export interface Upstream {
+  readonly host: string;
+  readonly port: number;
+}
+
+interface WireEvents {
+  readonly clientSent: (bytes: Buffer) => void;
+  readonly storeSent: (bytes: Buffer) => void;
+  /**
+   * `byStore`: the store ended its connection first. A reset says so too: it answers a statement that was on its way when
+   * the store had ended the session.
+   */
+  readonly ended: (byStore: boolean) => void;
+}
+
+export class Wire {
+  readonly #client: Socket;
+  readonly #store: Socket;
+  /** Null: answers pass at once. */
+  #kept: Buffer[] | null = null;
+
+  constructor(client: Socket, upstream: Upstream, { clientSent, storeSent, ended }: WireEvents) {
+    const store = connect({ ...upstream, noDelay: true });
+    this.#client = client.on("data", clientSent);
+    this.#store = store.on("data", storeSent);
+    let byStore = false;
+    store.once("end", () => {
+      byStore = true;
+    });
+    store.on("error", () => ended(true));
+    client.on("error", () => ended(byStore));
+    for (const socket of [client, store]) socket.once("close", () => ended(byStore));
+  }
+
+  get isKeeping(): boolean {
+    return this.#kept !== null;
+  }
+
+  toStore(bytes: Buffer): void {
+    this.#store.write(bytes);
+  }
+
+  toClient(bytes: Buffer): void {
+    if (this.#kept === null) this.#client.write(bytes);
+    else this.#kept.push(bytes);
+  }
+
+  /** Keeps answers back until `flush`. */
+  keep(): void {
+    this.#kept ??= [];
+  }
+
+  /** Takes out the answers that were kept so far. The client does not get them. */
+  takeKept(): readonly Buffer[] {
+    return this.#kept?.splice(0) ?? [];
+  }
+
+  flush(): void {
+    const kept = this.takeKept();
+    this.#kept = null;
+    if (kept.length > 0) this.#client.write(Buffer.concat(kept));
+  }
+
+  /** What was kept back is lost. */
+  cut(): void {
+    this.#kept = null;
+    this.#client.destroy();
+    this.#store.destroy();
+  }
+}

@@ -1,0 +1,165 @@
+/** Orders at a real database, with the habits of real services: timers, polls, time limits, and stored functions. */
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import pg from "pg";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { Gate } from "../gate/gate.ts";
+import { Keeper } from "../lab/keeper.ts";
+import { startPostgres } from "../lab/postgres/postgres.ts";
+import type { Side } from "../order.ts";
+import { playOrder, type Request } from "./conductor.ts";
+import { loseHolder } from "./lost-holder.ts";
+
+const KEY = "the-key";
+const CLAIM = `insert into keys values ('${KEY}') on conflict do nothing`;
+const { signal } = new AbortController();
+
+interface Replica {
+  readonly gate: Gate;
+  readonly client: pg.Client;
+}
+type Handler = (client: pg.Client) => Promise<unknown>;
+
+const keeper = new Keeper();
+let folder = "";
+let url = "";
+let beside: pg.Client;
+let one: Replica;
+let other: Replica;
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "idemproof-order-habits-"));
+  ({ url } = await startPostgres(keeper, folder));
+  beside = await connected(url);
+  await beside.query(`create table keys (key text primary key, answer text); create table beats (at int);
+    create function claim() returns void language sql as $$ ${CLAIM} $$`);
+});
+beforeEach(async () => {
+  await beside.query("delete from keys");
+  [one, other] = [await replica(), await replica()];
+});
+afterEach(() => Promise.all([one, other].map(({ gate }) => gate[Symbol.asyncDispose]())));
+afterAll(async () => {
+  await beside.end();
+  await keeper[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true, force: true });
+});
+
+async function connected(connectionString: string): Promise<pg.Client> {
+  const client = new pg.Client({ connectionString }).on("error", () => undefined);
+  await client.connect();
+  return client;
+}
+
+async function replica(): Promise<Replica> {
+  const [gate, gated] = [new Gate(), new URL(url)];
+  gated.port = String(await gate.addDoor("postgres", { host: gated.hostname, port: Number(gated.port) }));
+  return { gate, client: await connected(gated.href) };
+}
+
+function sending(...statements: readonly string[]): Handler {
+  return async (client) => {
+    for (const statement of statements) await client.query(statement);
+  };
+}
+
+function requestOf({ gate, client }: Replica, handler: Handler): Request {
+  return { gate, keyNames: [KEY], send: () => handler(client).catch(() => undefined) };
+}
+
+function play(first: Handler, second = sending(), prefix: readonly Side[] = []) {
+  const blockersOf = async (pid: number) =>
+    (await beside.query("select pg_blocking_pids($1) as pids", [pid])).rows[0].pids;
+  const options = { blockersOf, now: () => 0, signal, until: Infinity };
+  return playOrder([requestOf(one, first), requestOf(other, second)], prefix, options);
+}
+
+async function learn(timer: Handler): Promise<void> {
+  one.gate.learnBackground();
+  await timer(one.client);
+  one.gate.stopLearning();
+}
+
+test.each([
+  ["outside of a transaction", sending(CLAIM)],
+  ["in a transaction", sending("begin", CLAIM, "commit")],
+])("a statement %s that is at work when the gate opens gets its answer", async (_, handler) => {
+  one.gate.close();
+  const answered = handler(one.client);
+  await expect.poll(() => one.gate.held.length, { timeout: 10_000 }).toBe(1);
+  void one.gate.held[0]?.session.release();
+  one.gate.reopen();
+  await answered;
+  expect((await one.client.query("select key from keys")).rows).toEqual([{ key: KEY }]);
+});
+
+test("a timer's transaction passes, and the commit of a request is still a step", async () => {
+  const timer = ["begin", "insert into beats values (1)", "commit"];
+  await learn(sending(...timer));
+  const { steps } = await play(sending(...timer, "begin", CLAIM, "commit"));
+  expect(steps.map(({ result }) => result)).toEqual(["INSERT 0 1", "COMMIT"]);
+});
+
+test("a statement with the request's key is a step, even if a timer sends the same text", async () => {
+  await learn(sending("select * from keys where key = 'health'"));
+  expect((await play(sending(`select * from keys where key = '${KEY}'`))).steps).toHaveLength(1);
+});
+
+test("a duplicate that polls with the time among its values lets the first request go on", async () => {
+  const poll: Handler = async (client) => {
+    let time = 0;
+    do time += 1;
+    while ((await client.query("select $1::int from keys where answer is not null", [time])).rowCount === 0);
+  };
+  const played = await play(sending(CLAIM, "update keys set answer = 'done'"), poll, [0, 0, 1]);
+  expect(played.isCutShort).toBe(false);
+});
+
+test("a loop that writes rows is no poll", async () => {
+  const loop = sending(...[1, 2, 3, 4, 5].map((at) => `insert into beats values (${at})`));
+  const { steps } = await play(loop, loop, [0, 1]);
+  expect(steps.map(({ side }) => side).join("")).toBe(`0${"1".repeat(10)}${"0".repeat(9)}`);
+});
+
+test.each([
+  ["select claim()", "*"],
+  [`begin; ${CLAIM}; commit`, "keys"],
+  [`${CLAIM}; select * from beats`, "keys"],
+])("the other request can feel what this publishes: %s", async (sql, table) => {
+  expect((await play(sending(sql))).steps.at(-1)?.publishes).toContain(table);
+});
+
+test("a Sync that follows the answer of a write is its commit, and a step", async () => {
+  // With a limit of rows, this client sends a Flush first.
+  const flushed = { text: CLAIM, rows: 2 };
+  const { steps } = await play((client) => client.query(flushed));
+  expect(steps.map(({ statement }) => statement.kind)).toEqual(["write", "commit"]);
+});
+
+test("an order in which a statement waited for a lock is not merged with one in which it came later", async () => {
+  const handler = sending(CLAIM, "select * from beats");
+  const waited = await play(handler, handler, [0, 1]);
+  await beside.query("delete from keys");
+  const later = await play(handler, handler, [0, 0, 1]);
+  expect(waited.steps[2]).toMatchObject({ side: 1, hasWaited: true });
+  expect(later.choices.map(({ state }) => state)).not.toContain(waited.choices[2]?.state);
+});
+
+test("a client that stops waiting for a held statement has lost its session", async () => {
+  one.gate.close();
+  void requestOf(one, sending(CLAIM)).send();
+  await one.gate.change(10_000);
+  await one.client.end();
+  await expect.poll(() => one.gate.hasLostSession).toBe(true);
+});
+
+test.each([
+  `delete from keys where key = '${KEY}'`,
+  "insert into beats values (1)",
+  "select set_config('TimeZone', 'UTC', false)",
+])("a request is lost after its claim, and not after %s", async (before) => {
+  const request = requestOf(one, sending(before, CLAIM, "update keys set answer = 'done'"));
+  expect(await loseHolder(request, signal)).toBe("lost");
+  expect((await beside.query("select * from keys")).rows).toEqual([{ key: KEY, answer: null }]);
+});
