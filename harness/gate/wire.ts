@@ -1,10 +1,8 @@
 /** A connection of a replica, the connection to the store that belongs to it, and the answers kept back between them. */
 import { connect, type Socket } from "node:net";
 
-export interface Upstream {
-  readonly host: string;
-  readonly port: number;
-}
+/** `path`: a socket file. */
+export type Upstream = { readonly host: string; readonly port: number } | { readonly path: string };
 
 interface WireEvents {
   readonly clientSent: (bytes: Buffer) => void;

@@ -1,6 +1,7 @@
 /** Puts a gate between each replica and its stores, so that statements can be held there. */
 import { Gate, type Protocol } from "../gate/gate.ts";
-import { asksForTls } from "../probes/postgres-address.ts";
+import type { Upstream } from "../gate/wire.ts";
+import { addressOf, asksForTls, atAddress } from "../probes/postgres-address.ts";
 import type { Names } from "./target-command.ts";
 
 export interface GatedRoutes {
@@ -11,7 +12,7 @@ export interface GatedRoutes {
 }
 
 const PROTOCOLS: readonly Protocol[] = ["postgres", "mysql", "redis"];
-const DEFAULT_PORTS: Readonly<Record<Protocol, number>> = { postgres: 5432, mysql: 3306, redis: 6379 };
+const DEFAULT_PORTS = { mysql: 3306, redis: 6379 };
 
 /** `routes`: how each replica reaches its servers. `servers`: the URLs of those that all replicas share. */
 export async function gatedRoutes(routes: readonly Names[], servers: Names, replicas: number): Promise<GatedRoutes> {
@@ -29,21 +30,23 @@ async function gatedRoute(urls: Names): Promise<{ readonly gate: Gate | null; re
   const names: Record<string, string> = {};
   for (const protocol of PROTOCOLS) {
     const url = urls[protocol];
-    const upstream = url === undefined ? null : plainAddress(new URL(url), DEFAULT_PORTS[protocol]);
+    const upstream = url === undefined ? null : plainAddress(protocol, url);
     if (url === undefined || upstream === null) continue;
-    names[protocol] = through(url, await gate.addDoor(protocol, upstream));
+    names[protocol] = through(protocol, url, await gate.addDoor(protocol, upstream));
   }
   return { gate: Object.keys(names).length === 0 ? null : gate, names };
 }
 
-/** The gate reads the protocol, so it cannot stand in a connection with TLS, nor in front of a socket file. */
-function plainAddress(url: URL, defaultPort: number): { readonly host: string; readonly port: number } | null {
-  const needsTls = url.protocol === "rediss:" || (url.protocol.startsWith("postgres") && asksForTls(url.href));
-  if (needsTls || url.searchParams.has("host") || url.hostname === "") return null;
-  return { host: url.hostname.replace(/^\[|\]$/g, ""), port: Number(url.port) || defaultPort };
+/** Null: the gate reads the protocol, so it cannot stand in a connection with TLS. */
+function plainAddress(protocol: Protocol, text: string): Upstream | null {
+  if (protocol === "postgres") return asksForTls(text) ? null : addressOf(text);
+  const url = new URL(text);
+  if (url.protocol === "rediss:" || url.searchParams.has("host") || url.hostname === "") return null;
+  return { host: url.hostname.replace(/^\[|\]$/g, ""), port: Number(url.port) || DEFAULT_PORTS[protocol] };
 }
 
-function through(url: string, port: number): string {
+function through(protocol: Protocol, url: string, port: number): string {
+  if (protocol === "postgres") return atAddress(url, "127.0.0.1", port);
   const changed = new URL(url);
   changed.host = `127.0.0.1:${port}`;
   return changed.href;

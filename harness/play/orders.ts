@@ -11,8 +11,8 @@ import { OrderCasePlayer, type OrderTools } from "./order-case.ts";
 const LATE_SHARE = 3;
 /** An order that began in time may end so much later. */
 const LAST_MS = 1_000;
-/** After so many orders the next case has its turn: with one switch at most, and with more. */
-const TURN = { few: 4, more: 50 };
+/** After so many orders the next case has its turn. A fresh key shows most races. */
+const TURN = { fresh: 12, used: 4, manySwitches: 50 };
 
 export async function playOrders(
   { cases, limits }: Extract<Step, { do: "orders" }>,
@@ -57,6 +57,7 @@ function rankOf(switches: number | null): number {
 }
 
 /** A case with very many orders must not take all the time. */
-function turnOf({ cost, played }: OrderCasePlayer): number {
-  return Math.floor(played / (rankOf(cost) === 0 ? TURN.few : TURN.more));
+function turnOf({ cost, played, isFresh }: OrderCasePlayer): number {
+  if (rankOf(cost) > 0) return Math.floor(played / TURN.manySwitches);
+  return Math.floor(played / (isFresh ? TURN.fresh : TURN.used));
 }
