@@ -6,30 +6,23 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { counted } from "./counted.ts";
-import type { Ending, StageName } from "./event.ts";
+import type { StageName } from "./event.ts";
 import { Failure, messageOf } from "./fail.ts";
 import type { Invariant } from "./invariant.ts";
 import { type Judgement, judge } from "./judge/judge.ts";
-import { type Backends, urlOf } from "./lab/backend.ts";
-import { usesGivenBroker } from "./lab/broker/rabbitmq.ts";
-import { SharedRabbitmq } from "./lab/broker/shared-rabbitmq.ts";
-import { ClusterTemplate } from "./lab/cluster-template.ts";
-import { Lab } from "./lab/lab.ts";
-import { isReached } from "./lab/port.ts";
+import { urlOf } from "./lab/backend.ts";
+import type { Lab } from "./lab/lab.ts";
 import type { RunningTarget } from "./lab/running-target.ts";
 import { watchWallClock } from "./lab/wall-clock.ts";
-import type { Micros } from "./operation.ts";
+import { type CopiesOptions, type Labs, openLabs } from "./play/copies.ts";
+import { type End, endingOf, watchLosses } from "./play/ending.ts";
 import { keyFormOf, withContract } from "./play/key-quotes.ts";
 import { readBooks } from "./play/last-reading.ts";
-import { learnStatements, needsStatements } from "./play/learn-statements.ts";
-import type { RunSize } from "./play/plan-context.ts";
-import type { Progress } from "./play/progress.ts";
+import { learnStatements } from "./play/learn-statements.ts";
 import { checkPlainRequests } from "./play/readiness.ts";
 import { runFactsOf } from "./play/run-facts.ts";
 import { playAll, type Stages } from "./play/running-order.ts";
 import { newRunId, openStage, type Stage } from "./play/stage.ts";
-import { addressOf } from "./probes/postgres-address.ts";
-import { placeOf } from "./probes/postgres-session.ts";
 import type { Recipe } from "./recipe.ts";
 import { Journal } from "./recording/journal.ts";
 import { readHistory } from "./recording/read-history.ts";
@@ -38,19 +31,13 @@ import type { Scenario } from "./scenario.ts";
 import { redacted, secretsOf } from "./secrets.ts";
 import type { Target } from "./target.ts";
 
-export interface RunOptions {
-  readonly size: RunSize;
-  /** Where the lab takes its parts from. */
-  readonly backends?: Partial<Backends>;
+export interface RunOptions extends CopiesOptions {
   readonly timeoutMs: number;
-  readonly directory: string;
   readonly version: string;
   /** The command line that repeats the run. */
   readonly command: string;
   /** How one violation of it is replayed; without one, none can be. */
   readonly recipe?: Recipe;
-  readonly signal: AbortSignal;
-  readonly progress: Progress;
   /** Called with the verdict while everything still runs. The lab is taken down when it has resolved. */
   readonly whileUp?: (judgement: Judgement, copies: Copies) => Promise<void>;
 }
@@ -146,75 +133,6 @@ async function endBackground(stages: Stages, { size, signal, progress }: RunOpti
   await Promise.all(stages.map(({ background }) => background.end(size.takesTurns || signal.aborted)));
 }
 
-/** What copies save is waiting for leases; what each costs is its start, which a quick run has little of. */
-const FAULTY_COPIES_MAX = { usual: 3, quick: 1 };
-
-/** One for each copy of the target, by the name of its stage. */
-class Labs implements AsyncDisposable {
-  readonly byStage: ReadonlyMap<StageName, Lab>;
-  #end: Promise<unknown> | null = null;
-
-  constructor(byStage: ReadonlyMap<StageName, Lab>) {
-    this.byStage = byStage;
-  }
-
-  /** Can be called again, to wait for the end. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#end ??= Promise.all([...this.byStage.values()].map((lab) => lab[Symbol.asyncDispose]()));
-    await this.#end;
-  }
-}
-
-async function openLabs(
-  target: Target,
-  scenarios: readonly Scenario[],
-  secrets: readonly string[],
-  { directory, backends, size, signal, progress }: RunOptions,
-): Promise<Labs> {
-  const shared = {
-    ...backends,
-    template: new ClusterTemplate(),
-    rabbitmq: new SharedRabbitmq(),
-    logs: join(directory, "logs"),
-    secrets,
-    signal,
-    onStep: progress.step,
-  };
-  const apart = scenarios.filter(({ faulty }) => faulty);
-  const usesLinks = apart.some((scenario) => scenario.usesLinks);
-  const isGated = Object.values(target.file.operations).some(needsStatements);
-  const usesGate = isGated || apart.some((scenario) => scenario.usesGate);
-  // One that the lab does not start exists once, and nothing but its clients' links can be disturbed.
-  const copiesMax = FAULTY_COPIES_MAX[size.takesTurns || size.orders?.isWhole ? "quick" : "usual"];
-  const copies = target.file.start === undefined ? 1 : copiesMax;
-  const names: StageName[] = Array.from(
-    { length: Math.min(copies, apart.length) },
-    (_, index) => `faulty-${index + 1}` as const,
-  );
-  // Two copies would take each other's messages.
-  if (usesGivenBroker(target.file)) names.splice(0, names.length, "faulty-1");
-  else if (names.length === 0 || apart.length < scenarios.length) names.unshift("calm");
-  const opening: Promise<readonly [StageName, Lab]>[] = [];
-  for (const stage of names) {
-    // What is to run once before the replicas may not run twice at once.
-    if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
-    const lab = Lab.open(target, {
-      ...shared,
-      stage,
-      usesLinks: usesLinks && stage !== "calm",
-      // The gate costs the calm copy time, so it is there only if it is needed.
-      usesGate: stage === "calm" ? isGated : usesGate,
-    });
-    opening.push(lab.then((opened) => [stage, opened]));
-  }
-  const settled = await Promise.allSettled(opening);
-  const labs = new Labs(new Map(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []))));
-  const failed = settled.find((one) => one.status === "rejected");
-  if (failed === undefined) return labs;
-  await labs[Symbol.asyncDispose]();
-  throw failed.reason;
-}
-
 function setStages(
   target: Target,
   { byStage }: Labs,
@@ -234,11 +152,6 @@ function setStages(
   return [first, ...others];
 }
 
-interface End {
-  readonly ending: Ending;
-  readonly message: string | null;
-}
-
 /** However the playing ends, the run goes on to read the books and to judge what there is. */
 async function playToTheEnd(
   stages: Stages,
@@ -246,48 +159,11 @@ async function playToTheEnd(
   { size, progress, signal }: RunOptions,
 ): Promise<End> {
   try {
-    await playAll(stages, scenarios, size, progress.scenario);
+    await playAll(stages, scenarios, size, progress);
     return { ending: "done", message: null };
   } catch (error) {
     if (signal.aborted) return { ending: "interrupted", message: null };
     const ending = error instanceof Failure && error.code === "target-lost" ? "target-lost" : "failed";
     return { ending, message: redacted(messageOf(error), stages[0].secrets) };
   }
-}
-
-/** Without the lab nothing counts; and a target may end after its last answer. */
-async function endingOf(stages: Stages, played: End): Promise<End> {
-  const losses = await Promise.all(stages.map(({ running }) => lossOf(running)));
-  const lost = losses.find((loss) => loss !== null) ?? null;
-  if (lost !== null) return { ending: "failed", message: lost };
-  const ended = stages.map(({ running }) => running.ended()).find((one) => one !== null) ?? null;
-  return played.ending === "done" && ended !== null ? { ending: "target-lost", message: ended } : played;
-}
-
-const LOOK_EVERY_MS = 50;
-
-/** Returns since when the lab has lacked a part of itself. What a fault ends on purpose is soon there again. */
-function watchLosses(stages: Stages): () => Micros | null {
-  const [{ now }] = stages;
-  let whole = now();
-  let isWhole = true;
-  const look = (): void => {
-    isWhole = stages.every(({ running }) => running.labEnded() === null);
-    if (isWhole) whole = now();
-  };
-  const timer = setInterval(look, LOOK_EVERY_MS).unref();
-  return () => {
-    clearInterval(timer);
-    look();
-    return isWhole ? null : whole;
-  };
-}
-
-/** What the lab lost, in words. A database server that it did not start is not watched, and is asked. */
-async function lossOf({ labEnded, postgres }: RunningTarget): Promise<string | null> {
-  const ended = labEnded();
-  if (ended !== null || postgres === null) return ended;
-  return (await isReached(addressOf(postgres)))
-    ? null
-    : `PostgreSQL at ${placeOf(postgres)} takes no connection any more`;
 }

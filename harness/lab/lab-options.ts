@@ -25,6 +25,8 @@ export interface LabOptions extends Partial<Backends> {
   readonly logs: string;
   readonly secrets: readonly string[];
   readonly signal: AbortSignal;
+  /** The run is over, so a download or build of Toxiproxy is given up. */
+  readonly over?: AbortSignal;
   /** Called with what the lab waits for, for the progress line. */
   readonly onStep: (step: string) => void;
 }

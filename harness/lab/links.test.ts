@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
@@ -10,6 +11,7 @@ import { inject } from "../faults/list.ts";
 import { Keeper } from "./keeper.ts";
 import { LinkRelay } from "./link-relay.ts";
 import { Links } from "./links.ts";
+import type { Toxiproxy } from "./toxiproxy/client.ts";
 import { startToxiproxy } from "./toxiproxy/toxiproxy.ts";
 
 /** A machine without Toxiproxy builds it first. */
@@ -19,6 +21,7 @@ const SLOW_CLOSE_MS = 290;
 
 let folder = "";
 let keeper: Keeper;
+let toxiproxy: Toxiproxy;
 let links: Links;
 /** Says "hello" and closes. */
 let onPort: Server;
@@ -27,7 +30,8 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-links-"));
   keeper = new Keeper();
   const options = { secrets: [], signal: new AbortController().signal, choice: "embedded", onStep: () => undefined };
-  links = new Links(await startToxiproxy(keeper, folder, options));
+  toxiproxy = await startToxiproxy(keeper, folder, options);
+  links = new Links(toxiproxy);
   [onPort, onSocket] = [0, 1].map(() => createServer((socket) => socket.end("hello"))) as [Server, Server];
   onPort.listen(0, "127.0.0.1");
   onSocket.listen(join(folder, ".s.PGSQL.5432"));
@@ -116,4 +120,49 @@ test("the relay of a link passes on a reset as a reset, and answers after the cl
   expect(await text(closing)).toBe("late answer");
   expect(relay.connections).toBe(2);
   server.close();
+});
+
+test("connections that are older than Toxiproxy lose no byte when it comes, and then feel its faults", async () => {
+  const echo = createServer((socket) => socket.on("error", () => undefined).pipe(socket)).listen(0, "127.0.0.1");
+  await once(echo, "listening");
+  await using late = new Links(null);
+  const entrance = await late.fromReplica("database", 9, {
+    host: "127.0.0.1",
+    port: (echo.address() as AddressInfo).port,
+  });
+  let isAttached = false;
+  const exchange = async (socket: Socket): Promise<void> => {
+    const sent = randomBytes(300_000);
+    socket.write(sent);
+    let heard = Buffer.alloc(0);
+    for await (const bytes of socket.iterator({ destroyOnReturn: false })) {
+      heard = Buffer.concat([heard, bytes]);
+      if (heard.length >= sent.length) break;
+    }
+    expect(heard.equals(sent)).toBe(true);
+  };
+  const pool = Array.from({ length: 5 }, () => connect(entrance));
+  await Promise.all(pool.map(exchange));
+  const talks = pool.map(async (socket) => {
+    while (!isAttached) await exchange(socket);
+    await exchange(socket);
+  });
+  const visits = async (): Promise<void> => {
+    while (!isAttached) {
+      const socket = connect(entrance);
+      await exchange(socket);
+      socket.destroy();
+    }
+  };
+  const attach = async (): Promise<void> => {
+    await late.attach(toxiproxy);
+    isAttached = true;
+  };
+  await Promise.all([...talks, visits(), attach()]);
+  const newer = connect(entrance);
+  await exchange(newer);
+  const ends = [...pool, newer].map((socket) => once(socket.resume(), "close"));
+  await late.get("database", 9)?.cut();
+  await Promise.allSettled(ends);
+  echo.close();
 });

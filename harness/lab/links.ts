@@ -16,12 +16,34 @@ interface Opened {
   readonly relay: LinkRelay | null;
 }
 
-export class Links implements AsyncDisposable {
-  readonly #toxiproxy: Toxiproxy;
-  readonly #links = new Map<string, Opened>();
+/** Leads straight to the server until Toxiproxy is there. */
+interface StandIn {
+  readonly name: LinkName;
+  readonly replica: number;
+  readonly address: Address;
+  readonly relay: LinkRelay;
+}
 
-  constructor(toxiproxy: Toxiproxy) {
+type Entrance = Pick<Link, "host" | "port">;
+
+export class Links implements AsyncDisposable {
+  #toxiproxy: Toxiproxy | null;
+  readonly #links = new Map<string, Opened>();
+  readonly #standIns = new Map<string, StandIn>();
+
+  /** Null: Toxiproxy comes later, with `attach`. */
+  constructor(toxiproxy: Toxiproxy | null) {
     this.#toxiproxy = toxiproxy;
+  }
+
+  /** Leads the links that replicas already use through a Toxiproxy on this machine. */
+  async attach(toxiproxy: Toxiproxy): Promise<void> {
+    this.#toxiproxy = toxiproxy;
+    for (const { name, replica, address, relay } of this.#standIns.values()) {
+      const exit = await LinkRelay.open(address);
+      const { host, port } = await this.#open(name, replica, entranceOf(exit), exit);
+      await relay.leadThrough({ host, port }, exit);
+    }
   }
 
   /** Opens a link from a client to a replica. The player knows which requests it sends through it. */
@@ -30,22 +52,26 @@ export class Links implements AsyncDisposable {
   }
 
   /** Opens a link from a replica to a server, and counts its connections. */
-  async fromReplica(name: LinkName, replica: number, address: Address): Promise<Link> {
+  async fromReplica(name: LinkName, replica: number, address: Address): Promise<Entrance> {
     // A Toxiproxy on another machine cannot reach a relay on this one.
-    if (!this.#toxiproxy.isHere) return this.#open(name, replica, address, null);
+    if (this.#toxiproxy?.isHere === false) return this.#open(name, replica, address, null);
     const relay = await LinkRelay.open(address);
-    return this.#open(name, replica, { host: "127.0.0.1", port: relay.port }, relay);
+    if (this.#toxiproxy !== null) return this.#open(name, replica, entranceOf(relay), relay);
+    this.#standIns.set(idOf(name, replica), { name, replica, address, relay });
+    return entranceOf(relay);
   }
 
   get(name: LinkName, replica: number): FaultyLink | null {
     const opened = this.#links.get(idOf(name, replica));
     if (opened === undefined) return null;
-    const { link, relay } = opened;
+    const { link } = opened;
+    const { relay } = this.#standIns.get(idOf(name, replica)) ?? opened;
     return { add: link.add, cut: link.cut, hasCarried: () => relay === null || relay.connections > 0 };
   }
 
   async #open(name: LinkName, replica: number, address: Address, relay: LinkRelay | null): Promise<Link> {
     const id = idOf(name, replica);
+    if (this.#toxiproxy === null) throw new Error(`the ${name} link cannot be opened before Toxiproxy is there`);
     if (!("host" in address)) throw new Error(`the ${name} link cannot lead to the socket ${address.path}`);
     const host = address.host.includes(":") ? `[${address.host}]` : address.host;
     const link = await this.#toxiproxy.openLink({ name: id, upstream: `${host}:${address.port}` });
@@ -55,8 +81,13 @@ export class Links implements AsyncDisposable {
 
   /** Toxiproxy ends its links itself. */
   async [Symbol.asyncDispose](): Promise<void> {
-    await settleAll([...this.#links.values()].map(async ({ relay }) => relay?.[Symbol.asyncDispose]()));
+    const all = [...this.#standIns.values(), ...this.#links.values()];
+    await settleAll(all.map(async ({ relay }) => relay?.[Symbol.asyncDispose]()));
   }
+}
+
+function entranceOf({ port }: LinkRelay): Entrance {
+  return { host: "127.0.0.1", port };
 }
 
 function idOf(name: LinkName, replica: number): string {

@@ -6,6 +6,7 @@ import type { LinkName } from "../fault.ts";
 import { hostOf } from "../host.ts";
 import { type Address, addressOf, atAddress, checksCertificate } from "../probes/postgres-address.ts";
 import type { LinkState } from "../scenario.ts";
+import { completed } from "./network.ts";
 import type { RunningTarget } from "./running-target.ts";
 import type { Servers } from "./servers.ts";
 import type { Names } from "./target-command.ts";
@@ -54,7 +55,7 @@ function addressIn({ name, url }: LinkedDatabase): Address {
 
 /** Adds the links from the client to each replica, and the state of every link. */
 export async function withLinks(running: RunningTarget, servers: Servers): Promise<RunningTarget> {
-  const { links, state } = servers.network;
+  const { links, state, fetching } = servers.network;
   // Toxiproxy passes TLS on unchanged, and the certificate of a replica does not name the address of a link.
   const isPlain = running.urls.every(({ protocol }) => protocol === "http:");
   const linked = {
@@ -66,6 +67,11 @@ export async function withLinks(running: RunningTarget, servers: Servers): Promi
     } satisfies Record<LinkName, LinkState>,
   };
   if (links === null) return linked;
+  if (fetching !== undefined) {
+    const open = async (): Promise<RunningTarget> =>
+      withLinks(running, { ...servers, network: await completed(servers.network) });
+    return { ...linked, lateLinks: { fetching, open } };
+  }
   const clientLink = async (url: URL, replica: number): Promise<URL> => {
     const { host, port } = await links.toReplica(replica, webAddress(url.href));
     return new URL(atAddress(url.href, host, port));

@@ -36,6 +36,8 @@ export interface RunningTarget {
   /** Failpoints for operations without their own. Null: no statement can be held. */
   readonly statements: StatementFailpoints | null;
   readonly links: Readonly<Record<LinkName, LinkState>>;
+  /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can strike a link yet. */
+  readonly lateLinks?: LateLinks;
   readonly powers: Powers;
   /** Null: the lab did not start the target. */
   readonly supervision: Supervision | null;
@@ -43,6 +45,12 @@ export interface RunningTarget {
   readonly ended: () => string | null;
   /** Says which other server of the lab has ended. The target is not to blame for that. */
   readonly labEnded: () => string | null;
+}
+
+interface LateLinks {
+  readonly fetching: Promise<unknown>;
+  /** Resolves to the same target with its links, or with the reason why they are lacking. Call it once. */
+  open(): Promise<RunningTarget>;
 }
 
 /** A target that the lab did not start. */

@@ -1,20 +1,15 @@
-/** The servers that the lab starts beside a target, as far as the target file names them. */
-import { Failure } from "../fail.ts";
 import { namesIn } from "../placeholder.ts";
-import type { LinkState } from "../scenario.ts";
 import { settleAll } from "../settle-all.ts";
 import type { TargetFile } from "../target.ts";
-import type { Backend } from "./backend.ts";
 import { Broker } from "./broker/broker.ts";
 import { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
 import { type Databases, isDatabase, startDatabases } from "./databases.ts";
 import { Failpoints } from "./failpoints.ts";
 import type { Keeper } from "./keeper.ts";
 import type { LabOptions } from "./lab-options.ts";
-import { Links } from "./links.ts";
+import { type Network, NO_NETWORK, startNetwork } from "./network.ts";
 import { Processor } from "./processor/processor.ts";
 import type { RunningServer } from "./server.ts";
-import { startToxiproxy } from "./toxiproxy/toxiproxy.ts";
 
 export interface Servers {
   readonly databases: Databases;
@@ -26,20 +21,8 @@ export interface Servers {
   readonly ended: () => string | null;
 }
 
-/** The links between the parts of a lab that faults can touch. */
-export interface Network {
-  readonly links: Links | null;
-  /** `absent`: the run uses no links. */
-  readonly state: LinkState;
-  /** Says how Toxiproxy ended, or null while it runs. */
-  readonly ended: () => string | null;
-}
-
-const NO_NETWORK: Network = { links: null, state: "absent", ended: () => null };
-
 export async function startServers(keeper: Keeper, file: TargetFile, options: LabOptions): Promise<Servers> {
   const names = namesInStart(file);
-  // Together, because a first run downloads Toxiproxy and makes a database cluster.
   const [network, databases, processor, rabbitmq] = await settleAll([
     options.usesLinks ? startNetwork(keeper, options) : NO_NETWORK,
     startDatabases(databasesOf(file), keeper, options),
@@ -63,21 +46,6 @@ export async function startServers(keeper: Keeper, file: TargetFile, options: La
 function startRabbitmq(keeper: Keeper, options: LabOptions): Promise<RunningServer> {
   options.onStep("starting RabbitMQ");
   return (options.rabbitmq ?? new SharedRabbitmq()).start(keeper, options.logs, options.stage, options);
-}
-
-/** Without Toxiproxy a run still plays the scenarios that need no links. */
-async function startNetwork(keeper: Keeper, options: LabOptions): Promise<Network> {
-  try {
-    const toxiproxy = await startToxiproxy(keeper, options.logs, { ...options, choice: choiceOf(options.toxiproxy) });
-    return { links: new Links(toxiproxy), state: "there", ended: toxiproxy.ended };
-  } catch (error) {
-    if (!(error instanceof Failure && error.code === "unavailable")) throw error;
-    return { ...NO_NETWORK, state: { lacking: error.message } };
-  }
-}
-
-function choiceOf(backend: Backend | undefined): string | undefined {
-  return backend?.kind === "url" ? backend.url : backend?.kind;
 }
 
 /** What each `${name}` of a server stands for. */

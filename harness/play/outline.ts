@@ -5,7 +5,7 @@ import { kindOf, namesIn } from "../placeholder.ts";
 import type { AttemptPlan, Scenario, Step } from "../scenario.ts";
 import type { Target, TargetFile } from "../target.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
-import { longScenariosLeftOut } from "./running-order.ts";
+import { longScenariosLeftOut, ONE_OF_THE_LONG } from "./running-order.ts";
 
 export interface Outline {
   readonly target: string;
@@ -15,8 +15,6 @@ export interface Outline {
   readonly scenarios: readonly string[];
   readonly skipped: readonly { readonly id: string; readonly reason: string }[];
 }
-
-const ONE_OF_THE_LONG = "a quick run plays only one of the long scenarios, which the seed chooses";
 
 /** Assumes a machine that has everything, such as Toxiproxy. */
 export function outlineOf(target: Target, scenarios: readonly Scenario[], size: RunSize): Outline {

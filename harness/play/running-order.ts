@@ -6,15 +6,16 @@
 import { setMaxListeners } from "node:events";
 import { Failure } from "../fail.ts";
 import type { Plan, Scenario } from "../scenario.ts";
+import { FaultyQueue, type Turn } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import { type Again, play } from "./play.ts";
+import type { Progress } from "./progress.ts";
 import type { Stage } from "./stage.ts";
-
-export type OnScenario = (number: number, of: number, title: string) => void;
 
 /** One of them is `calm`, unless every scenario is `faulty`. The others play the faulty scenarios. */
 export type Stages = readonly [Stage, ...Stage[]];
 
+export const ONE_OF_THE_LONG = "a quick run plays only one of the long scenarios, which the seed chooses";
 const BUDGET_SPENT = "left out, because the time of --budget was over";
 
 /** Throws the first error. That error also stops all other scenarios. */
@@ -22,52 +23,46 @@ export async function playAll(
   stages: Stages,
   scenarios: readonly Scenario[],
   size: RunSize,
-  onScenario: OnScenario,
+  progress: Progress,
 ): Promise<void> {
   let begun = 0;
+  const until = size.scenariosUntil ?? Infinity;
   const calm = stages.find(({ name }) => name === "calm") ?? stages[0];
   const faulty = stages.filter(({ name }) => name !== "calm");
   const [first = calm] = faulty;
   const leftOut = longScenariosLeftOut(first, scenarios, size);
-  const playEach = async (on: Stage, some: Iterable<Scenario>): Promise<void> => {
+  const playEach = async (turns: Iterable<Turn> | AsyncIterable<Turn>): Promise<void> => {
     const again: Again[] = [];
     let longestMs = 0;
-    for (const scenario of some) {
-      if (performance.now() + longestMs > (size.scenariosUntil ?? Infinity)) {
+    for await (const { stage: on, scenario } of turns) {
+      if (performance.now() + longestMs > until) {
         skip(on, scenario, { reason: BUDGET_SPENT });
         continue;
       }
-      if (leftOut.has(scenario)) {
-        skip(on, scenario, { reason: "a quick run plays only one of the long scenarios, which the seed chooses" });
+      // A lacking Toxiproxy is reported whatever the seed chose, so that the verdict does not change with the seed.
+      if (leftOut.has(scenario) && !(scenario.usesLinks && "lacking" in planOf(on, scenario, size))) {
+        skip(on, scenario, { reason: ONE_OF_THE_LONG });
         continue;
       }
       begun += 1;
-      onScenario(begun, scenarios.length, scenario.title);
+      progress.scenario(begun, Math.max(begun, scenarios.length - leftOut.size), scenario.title);
       const from = performance.now();
       const missed = await playOne(on, scenario, size);
       longestMs = Math.max(longestMs, performance.now() - from);
       if (missed !== null) again.push(missed);
     }
-    if (again.length > AGAIN_MAX || performance.now() + longestMs > (size.scenariosUntil ?? Infinity)) return;
+    if (again.length > AGAIN_MAX || performance.now() + longestMs > until) return;
     // The machine has less to do by now.
     for (const playAgain of again) await playAgain();
   };
-  // Orders come first, since they need whole connections. Long scenarios come last: the others need requests that feel
-  // nothing of an earlier fault.
-  const rank = ({ usesGate, isLong }: Scenario): number => (usesGate ? 0 : isLong ? 2 : 1);
-  const queue = scenarios
-    .filter((scenario) => scenario.faulty)
-    .sort((one, other) => rank(one) - rank(other))
-    .values();
+  const queue = new FaultyQueue(scenarios);
   const background = scenarios.filter((scenario) => scenario.isBackground && !scenario.faulty);
   const others = scenarios.filter((scenario) => !scenario.isBackground && !scenario.faulty);
-  const undisturbed = (signal: AbortSignal): readonly Promise<void>[] => [
-    ...background.map((one) => playEach({ ...calm, signal }, [one])),
-    playEach({ ...calm, signal }, others),
-  ];
-  // The faulty copies share one queue.
+  const calmLanes = [...background.map((one) => [one]), others];
+  const undisturbed = (signal: AbortSignal): readonly Promise<void>[] =>
+    calmLanes.map((lane) => playEach(lane.map((scenario) => ({ stage: { ...calm, signal }, scenario }))));
   const disturbed = (signal: AbortSignal): readonly Promise<void>[] =>
-    faulty.map((stage) => playEach({ ...stage, signal }, queue));
+    faulty.map((stage) => playEach(queue.turnsOf({ ...stage, signal }, until, progress)));
   if (!faulty.includes(calm)) {
     await allOrNone(calm.signal, (signal) => [...undisturbed(signal), ...disturbed(signal)]);
     return;

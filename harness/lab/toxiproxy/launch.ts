@@ -19,6 +19,7 @@ export interface StartContext {
   readonly secrets: readonly string[];
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
+  readonly onFetch?: (() => void) | undefined;
 }
 
 export interface Launch {

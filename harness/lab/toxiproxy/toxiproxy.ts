@@ -22,6 +22,8 @@ export interface ToxiproxyOptions extends ServerOptions {
   readonly choice?: string | undefined;
   /** Called with what the run waits for, for the progress line. */
   readonly onStep: (step: string) => void;
+  /** Called when the machine has no server, so that getting one will take a while. */
+  readonly onFetch?: () => void;
 }
 
 /** Where to look for a server. Tests replace both. */
@@ -37,10 +39,10 @@ export async function startToxiproxy(
   options: ToxiproxyOptions,
   surroundings: Surroundings = { env: ownEnvironment(), releases: RELEASES },
 ): Promise<Toxiproxy> {
-  const { secrets, signal, onStep } = options;
+  const { secrets, signal, onStep, onFetch } = options;
   const { env, releases } = surroundings;
   await mkdir(logs, { recursive: true });
-  const context: StartContext = { keeper, logs, env, secrets, signal, onStep };
+  const context: StartContext = { keeper, logs, env, secrets, signal, onStep, onFetch };
   const url = env[RELEASES_VARIABLE]?.replace(/\/+$/, "") || releases.url;
   return linksOf(await serverFor(options.choice, context, { ...releases, url }));
 }
@@ -115,6 +117,7 @@ function waysTo(context: StartContext, releases: Releases): readonly Way[] {
     {
       advice: `let this machine reach its release, or a copy that ${RELEASES_VARIABLE} names, to download it once`,
       start: async () => {
+        context.onFetch?.();
         onStep(`downloading Toxiproxy ${TOXIPROXY_VERSION} (10 MB), once`);
         const downloaded = await cache(keeper, cached, (directory) => download(directory, releases, context));
         return startFile(downloaded, "downloaded", context);
