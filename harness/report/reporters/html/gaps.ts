@@ -10,25 +10,43 @@ export interface Gap {
   readonly isOpen: boolean;
 }
 
+type Judged = Pick<Report["scenarios"][number], "verdict" | "reasons">;
+
 /** What cannot be told comes first, then what would add most. */
-export function gapsOf({ scenarios, invariants }: Pick<Report, "scenarios" | "invariants">): readonly Gap[] {
+export function gapsOf({
+  scenarios,
+  invariants,
+}: Record<"scenarios" | "invariants", readonly Judged[]>): readonly Gap[] {
   const found = [...gapsIn(scenarios, "scenario"), ...gapsIn(invariants, "invariant")];
   const seen = new Set<string>();
-  const gaps = found.filter(({ reason }) => !seen.has(reason) && seen.add(reason));
+  const gaps = found.filter((gap) => !seen.has(kindOf(gap)) && seen.add(kindOf(gap)));
   return gaps.sort((one, other) => Number(other.isOpen) - Number(one.isOpen));
 }
 
-type Judged = Pick<Report["scenarios"][number], "verdict" | "reasons">;
-
 function gapsIn(judged: readonly Judged[], noun: string): readonly Gap[] {
   const open = judged.filter(({ verdict }) => verdict === "inconclusive" || verdict === "skip");
-  const counts = new Map<string, { count: number; isOpen: boolean }>();
+  const kinds = new Map<string, { reason: string; isOpen: boolean; count: number; varies: boolean }>();
   for (const { verdict, reasons } of open) {
-    const reason = reasons[0] ?? "it was not played";
-    const { count, isOpen } = counts.get(reason) ?? { count: 0, isOpen: false };
-    counts.set(reason, { count: count + 1, isOpen: isOpen || verdict === "inconclusive" });
+    const gap = { reason: reasons[0] ?? "it was not played", isOpen: verdict === "inconclusive" };
+    const first = kinds.get(kindOf(gap)) ?? { ...gap, count: 0, varies: false };
+    kinds.set(kindOf(gap), {
+      reason: first.reason,
+      isOpen: first.isOpen || gap.isOpen,
+      count: first.count + 1,
+      varies: first.varies || gap.reason !== first.reason,
+    });
   }
-  return [...counts]
-    .sort(([, one], [, other]) => other.count - one.count)
-    .map(([reason, { count, isOpen }]) => ({ reason, extent: counted(count, noun), isOpen }));
+  return [...kinds.values()]
+    .sort((one, other) => other.count - one.count)
+    .map(({ reason, count, isOpen, varies }) => {
+      return { reason, extent: counted(count, noun) + (varies ? "; the numbers are those of the first" : ""), isOpen };
+    });
+}
+
+/** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
+const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
+
+/** Reasons that differ only in what was measured are one reason. */
+function kindOf({ reason }: Pick<Gap, "reason">): string {
+  return reason.replace(MEASURES, "#$1");
 }
