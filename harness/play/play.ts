@@ -1,26 +1,23 @@
 /** Plays the steps of a plan, and writes down what happened. It knows nothing of right and wrong. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../burst/receipt.ts";
-import type { FaultStep } from "../fault.ts";
 import type { Watch } from "../lab/supervision.ts";
 import { isRetryInTime } from "../patience.ts";
 import type { AttemptPlan, Scenario, Step } from "../scenario.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./attempt-builder.ts";
 import { Disturbances } from "./disturbances.ts";
+import { FaultPlayer } from "./fault-player.ts";
 import type { Landed } from "./message-record.ts";
 import { playOrders } from "./orders.ts";
 import { askUntilFinal, type PatientClient } from "./patient-client.ts";
-import { Disturbance, type DisturbanceOptions } from "./placed-fault.ts";
 import { replicaWatch } from "./replica-watch.ts";
 import { Sender } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 
 /** How often a burst that did not overlap is repeated before it counts as one that never does. */
 const BURST_TRIES = 5;
-/** More connections than that no pool in use keeps for one request after the other. */
+/** Limit for the tries of a request that meets dead connections in a pool. */
 const APPROACHES_MAX = 10;
-/** For this share of a retention operations are struck before they are retried. The retries may wait for leases. */
-const STRIKES_SHARE = 0.25;
 
 /** Plays a scenario once more. */
 export type Again = () => Promise<unknown>;
@@ -54,7 +51,7 @@ class Player {
   readonly #builder: AttemptBuilder;
   readonly #watch: Watch;
   #started: Promise<unknown>[] = [];
-  #faults = 0;
+  readonly #faults: FaultPlayer;
   readonly #disturbances: Disturbances;
   readonly #sender: Sender;
   #hasMissed = false;
@@ -68,9 +65,20 @@ class Player {
     this.#disturbances = new Disturbances(stage.now);
     this.#sender = new Sender(stage, this.#disturbances, () => this.#builder.nextId());
     this.#watch = replicaWatch(stage, scenario, () => this.#disturbances.areFelt);
+    this.#faults = new FaultPlayer({
+      stage,
+      scenario,
+      builder: this.#builder,
+      disturbances: this.#disturbances,
+      sender: this.#sender,
+      play: (steps) => this.play(steps),
+      onMiss: () => {
+        this.#hasMissed = true;
+      },
+    });
   }
 
-  /** Did a fault never strike that was to, or find nobody at work, or did a burst that could not be repeated never overlap? */
+  /** A fault did not strike or met no request, or a burst that cannot be repeated did not overlap. */
   get hasMissed(): boolean {
     return this.#hasMissed;
   }
@@ -129,10 +137,10 @@ class Player {
         await Promise.all(this.#chosen(step).map((plan) => this.#persist(plan)));
         return;
       case "during":
-        await this.#during(step);
+        await this.#faults.during(step);
         return;
       case "while-struck":
-        return this.#whileStruck(step);
+        return this.#faults.whileStruck(step);
       case "wait":
         await sleep(step.ms, undefined, { signal: this.#stage.signal });
         return;
@@ -153,20 +161,7 @@ class Player {
         const end = this.#disturbances.strikeRequest();
         return work().finally(end);
       },
-      recordFault: (fault, { attempt }, from) => {
-        this.#faults += 1;
-        const { journal, now } = this.#stage;
-        const facts = {
-          type: "fault",
-          scenario: this.#scenario,
-          id: `${this.#scenario}/f${this.#faults}`,
-          fault,
-          replica: attempt.replica,
-          operation: attempt.operation,
-        } as const;
-        journal.record({ ...facts, at: now(), from, state: "injected" });
-        journal.record({ ...facts, at: now(), state: "healed" });
-      },
+      recordFault: (fault, { attempt }, from) => this.#faults.record(fault, attempt, from),
     });
   }
 
@@ -250,57 +245,6 @@ class Player {
     return contract.leaseMs === "undocumented" ? background.waitFor(this.#scenario, client) : askUntilFinal(client);
   }
 
-  async #whileStruck({ strikes, inTime = [] }: Extract<Step, { do: "while-struck" }>): Promise<void> {
-    const [first] = strikes;
-    if (first === undefined) return;
-    const { now, target } = this.#stage;
-    const { retentionMs } = target.contract;
-    const turnMicros = retentionMs === "undocumented" ? Infinity : retentionMs * 1000 * STRIKES_SHARE;
-    let since = now();
-    const takeBack = await Disturbance.prepare(this.#disturbanceBy(first.fault));
-    try {
-      for (const strike of strikes) {
-        if (!(await this.#during(strike, { isPrepared: true, mayMiss: strike !== first }))) return;
-        if (now() - since < turnMicros) continue;
-        await this.play(inTime);
-        since = now();
-      }
-    } finally {
-      await takeBack();
-    }
-  }
-
-  /** Resolves to whether the fault struck. */
-  async #during(
-    { fault, steps }: Extract<Step, { do: "during" }>,
-    how: Pick<DisturbanceOptions, "isPrepared" | "mayMiss"> = {},
-  ): Promise<boolean> {
-    this.#faults += 1;
-    const disturbance = await Disturbance.begin({ ...this.#disturbanceBy(fault), ...how });
-    this.#disturbances.begin(disturbance);
-    const before = this.#sender.throughLink.length;
-    if (fault.at !== undefined) this.#builder.place(fault.at);
-    let hasStruck = false;
-    try {
-      await this.play(steps);
-    } finally {
-      hasStruck = await disturbance.heal(this.#sender.throughLink.slice(before));
-      this.#disturbances.end();
-    }
-    if (!hasStruck && !how.mayMiss) this.#hasMissed = true;
-    return hasStruck;
-  }
-
-  #disturbanceBy(step: FaultStep): DisturbanceOptions {
-    return {
-      stage: this.#stage,
-      scenario: this.#scenario,
-      id: `${this.#scenario}/f${this.#faults}`,
-      step,
-      namesOf: (operation) => this.#builder.namesOf(operation),
-    };
-  }
-
   async #observe(): Promise<void> {
     if (!this.#stage.books.exists) return;
     const from = this.#stage.now();
@@ -308,7 +252,7 @@ class Player {
     this.#stage.journal.record({ type: "observed", at: this.#stage.now(), from, scenario: this.#scenario, books });
   }
 
-  /** Whoever joins it hears of its failure; before that it must not end the process. */
+  /** `join` throws its error. Until then the error must not end the process. */
   #start(work: Promise<unknown>): void {
     work.catch(() => undefined);
     this.#started.push(work);

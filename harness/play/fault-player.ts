@@ -1,0 +1,100 @@
+/** Plays the steps of a plan that inject a fault, and numbers the faults of a scenario. */
+import type { FaultStep, OrderFault } from "../fault.ts";
+import type { Attempt, Micros } from "../operation.ts";
+import type { Step } from "../scenario.ts";
+import type { AttemptBuilder } from "./attempt-builder.ts";
+import type { Disturbances } from "./disturbances.ts";
+import { Disturbance, type DisturbanceOptions } from "./placed-fault.ts";
+import type { Sender } from "./sender.ts";
+import type { Stage } from "./stage.ts";
+
+/** For this share of a retention operations are struck before they are retried. The retries may wait for leases. */
+const STRIKES_SHARE = 0.25;
+
+interface Parts {
+  readonly stage: Stage;
+  readonly scenario: string;
+  readonly builder: AttemptBuilder;
+  readonly disturbances: Disturbances;
+  readonly sender: Sender;
+  /** Plays the steps under a fault. */
+  play(steps: readonly Step[]): Promise<void>;
+  /** A fault that had to strike did not. */
+  onMiss(): void;
+}
+
+export class FaultPlayer {
+  readonly #parts: Parts;
+  #count = 0;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  async whileStruck({ strikes, inTime = [] }: Extract<Step, { do: "while-struck" }>): Promise<void> {
+    const [first] = strikes;
+    if (first === undefined) return;
+    const { now, target } = this.#parts.stage;
+    const { retentionMs } = target.contract;
+    const turnMicros = retentionMs === "undocumented" ? Infinity : retentionMs * 1000 * STRIKES_SHARE;
+    let since = now();
+    const takeBack = await Disturbance.prepare(this.#disturbanceBy(first.fault));
+    try {
+      for (const strike of strikes) {
+        if (!(await this.during(strike, { isPrepared: true, mayMiss: strike !== first }))) return;
+        if (now() - since < turnMicros) continue;
+        await this.#parts.play(inTime);
+        since = now();
+      }
+    } finally {
+      await takeBack();
+    }
+  }
+
+  /** Resolves to whether the fault struck. */
+  async during(
+    { fault, steps }: Extract<Step, { do: "during" }>,
+    how: Pick<DisturbanceOptions, "isPrepared" | "mayMiss"> = {},
+  ): Promise<boolean> {
+    this.#count += 1;
+    const disturbance = await Disturbance.begin({ ...this.#disturbanceBy(fault), ...how });
+    this.#parts.disturbances.begin(disturbance);
+    const before = this.#parts.sender.throughLink.length;
+    if (fault.at !== undefined) this.#parts.builder.place(fault.at);
+    let hasStruck = false;
+    try {
+      await this.#parts.play(steps);
+    } finally {
+      hasStruck = await disturbance.heal(this.#parts.sender.throughLink.slice(before));
+      this.#parts.disturbances.end();
+    }
+    if (!hasStruck && !how.mayMiss) this.#parts.onMiss();
+    return hasStruck;
+  }
+
+  #disturbanceBy(step: FaultStep): DisturbanceOptions {
+    return {
+      stage: this.#parts.stage,
+      scenario: this.#parts.scenario,
+      id: `${this.#parts.scenario}/f${this.#count}`,
+      step,
+      namesOf: (operation) => this.#parts.builder.namesOf(operation),
+    };
+  }
+
+  /** Records a fault that the gate has brought about since `from`. */
+  record(fault: OrderFault, attempt: Attempt, from: Micros): void {
+    this.#count += 1;
+    const { journal, now } = this.#parts.stage;
+    const facts = {
+      type: "fault",
+      scenario: this.#parts.scenario,
+      id: `${this.#parts.scenario}/f${this.#count}`,
+      fault,
+      replica: attempt.replica,
+      operation: attempt.operation,
+    } as const;
+    journal.record({ ...facts, at: now(), from, state: "injected" });
+    journal.record({ ...facts, at: now(), state: "healed" });
+  }
+}
