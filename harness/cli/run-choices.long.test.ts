@@ -63,6 +63,16 @@ test("a dry run counts requests and faults, and starts nothing", async () => {
 });
 
 test.each([
+  [["reference"], "orders-of-equal-requests"],
+  [["targets/examples/express"], "fault-before-commit"],
+  [["redis-expiry"], "store-evicts"],
+  [["--url", "http://127.0.0.1:1", "--request", "POST /orders", "--body", "{}"], "client-network"],
+])("a dry run of %j names %s, as a run would play it", async (target, scenario) => {
+  const { stdout } = await idemproof(["run", ...target, "--dry-run", "--json", "--only", scenario]);
+  expect(JSON.parse(stdout)).toMatchObject({ scenarios: [scenario], skipped: [] });
+});
+
+test.each([
   [["--budget", "soon"], "Expected a time such as 90s, 5m, or 1h."],
   [["--except", "nothing"], "--except: found nothing, expected scenarios out of"],
   [["--only", "missing-key", "--except", "missing-key"], "--except: found every scenario that --only names"],

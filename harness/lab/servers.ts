@@ -64,7 +64,7 @@ export function databasesOf(file: TargetFile): readonly string[] {
   return [...new Set([...namesInStart(file), ...books])].filter(isDatabase);
 }
 
-function namesInStart({ start }: TargetFile): ReadonlySet<string> {
+export function namesInStart({ start }: TargetFile): ReadonlySet<string> {
   if (start === undefined) return new Set();
   const texts = [
     start.prepare ?? "",

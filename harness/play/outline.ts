@@ -1,9 +1,6 @@
-/** What a run would do, without a lab and without a request: the plans of its scenarios, counted. */
-import type { Failpoints } from "../lab/failpoints.ts";
-import { alreadyRunning, type RunningTarget } from "../lab/running-target.ts";
-import { kindOf, namesIn } from "../placeholder.ts";
 import type { AttemptPlan, Scenario, Step } from "../scenario.ts";
-import type { Target, TargetFile } from "../target.ts";
+import type { Target } from "../target.ts";
+import { expectedParts } from "./expected-parts.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import { longScenariosLeftOut, ONE_OF_THE_LONG } from "./running-order.ts";
 
@@ -18,7 +15,7 @@ export interface Outline {
 
 /** Assumes a machine that has everything, such as Toxiproxy. */
 export function outlineOf(target: Target, scenarios: readonly Scenario[], size: RunSize): Outline {
-  const running = expected(target.file);
+  const running = expectedParts(target.file);
   const requests = new Map(Object.keys(target.file.operations).map((name) => [name, 0]));
   const faults = new Map<string, number>();
   const played: string[] = [];
@@ -61,35 +58,4 @@ function faultsIn(steps: readonly Step[]): readonly string[] {
 
 function stepsIn(step: Step): readonly Step[] {
   return step.do === "during" ? step.steps : step.do === "while-struck" ? step.strikes : [];
-}
-
-const never = (): Promise<never> => Promise.reject(new Error("an outline plays nothing"));
-
-/** The target as the lab would start it. Plans only ask which of these parts are there. */
-function expected(file: TargetFile): RunningTarget {
-  const given = alreadyRunning(file);
-  if (file.start === undefined) return given;
-  const names = new Set([...Object.values(file.start.env), file.start.command].flatMap(namesIn).map(kindOf));
-  const at = (port: number): URL => new URL(`http://127.0.0.1:${port}`);
-  const replicas = Array.from({ length: file.start.replicas }, (_, number) => at(number + 1));
-  const database = { endSessions: never, readyToFail: never, failOnce: never, lockTables: never, crash: never };
-  return {
-    ...given,
-    urls: replicas,
-    http2Urls: file.http2 === undefined ? [] : replicas,
-    postgres: names.has("postgres") ? "postgres://127.0.0.1" : null,
-    redis: names.has("redis") ? "redis://127.0.0.1" : null,
-    failpoints: names.has("failpoints") ? ({} as Failpoints) : null,
-    links: {
-      client: "there",
-      database: names.has("postgres") ? "there" : "absent",
-      processor: names.has("processor") ? "there" : "absent",
-    },
-    powers: {
-      ...{ pause: never, resume: never, kill: never, stop: never, restart: never, link: () => null },
-      ...(file.start.redeploy && { redeployed: file.start.redeploy.env }),
-      ...(names.has("processor") && { instruct: never }),
-      ...(names.has("postgres") && { database }),
-    },
-  };
 }

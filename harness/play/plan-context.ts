@@ -3,6 +3,7 @@
  */
 import type { Gate } from "../event.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
+import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
 import type { OrderLimits } from "../order.ts";
 import { changeableFields, freeTexts, spellingsOf, variedFields } from "../payload.ts";
 import { randomOf } from "../random.ts";
@@ -27,10 +28,17 @@ export interface RunSize {
   readonly repeatsReference?: boolean;
 }
 
+/** What plans ask of a running target. A dry run describes these parts without starting them. */
+export interface LabParts extends Pick<RunningTarget, "urls" | "http2Urls" | "powers" | "links" | "databases"> {
+  readonly gates: { readonly length: number };
+  readonly failpoints: object | null;
+  readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail"> | null;
+}
+
 /** Bursts that are played beside the largest one: a pair, and enough requests to fill an ordinary connection pool. */
 const SMALLER_BURSTS = [2, 10];
 
-export function planContextOf(target: Target, running: RunningTarget, size: RunSize, scenario: Scenario): PlanContext {
+export function planContextOf(target: Target, running: LabParts, size: RunSize, scenario: Scenario): PlanContext {
   const { file, contract } = target;
   const gates: [Gate, ...Gate[]] = ["last-body-byte", "last-header-byte"];
   if (running.http2Urls.length > 0) gates.push("http2");
@@ -87,7 +95,7 @@ const ORDERS_MS = { usual: 4_000, quick: 1_000 };
 const ORDERS_MS_MIN = 300;
 const SWITCHES_MAX = 2;
 
-function ordersOf({ file }: Target, { gates, databases }: RunningTarget, size: RunSize): PlanContext["orders"] {
+function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSize): PlanContext["orders"] {
   if (file.start === undefined) return { skip: "the lab did not start the target, so it cannot hold its statements" };
   if (file.start.replicas < 2) return { skip: "orders of statements need a second replica (start.replicas)" };
   if (Object.keys(databases).length === 0) {
@@ -96,7 +104,7 @@ function ordersOf({ file }: Target, { gates, databases }: RunningTarget, size: R
     };
   }
   if (gates.length < 2) {
-    return { skip: "the URL of the database asks for TLS or a socket file, where no statement can be held" };
+    return { skip: "the URL of the database asks for TLS, where no statement can be held" };
   }
   const kind = size.takesTurns ? "quick" : "usual";
   const limits = size.orders ?? { switchesMax: SWITCHES_MAX, ms: ORDERS_MS[kind], isWhole: false };
@@ -112,7 +120,7 @@ function endpointOf(
   name: string,
   operation: TargetOperation,
   { file, contract }: Target,
-  { failpoints, statements }: RunningTarget,
+  { failpoints, statements }: LabParts,
 ): Endpoint {
   return {
     name,

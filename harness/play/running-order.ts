@@ -7,7 +7,7 @@ import { setMaxListeners } from "node:events";
 import { Failure } from "../fail.ts";
 import type { Plan, Scenario } from "../scenario.ts";
 import { FaultyQueue, type Turn } from "./faulty-queue.ts";
-import { planContextOf, type RunSize } from "./plan-context.ts";
+import { type LabParts, planContextOf, type RunSize } from "./plan-context.ts";
 import { type Again, play } from "./play.ts";
 import type { Progress } from "./progress.ts";
 import type { Stage } from "./stage.ts";
@@ -94,7 +94,7 @@ export function longScenariosLeftOut(
 }
 
 /** What a plan depends on, beside the size of the run. */
-type Planned = Pick<Stage, "target" | "running">;
+type Planned = Pick<Stage, "target"> & { readonly running: LabParts };
 
 function planOf(stage: Planned, scenario: Scenario, size: RunSize): Plan {
   return scenario.plan(planContextOf(stage.target, stage.running, size, scenario));

@@ -1,0 +1,58 @@
+/** The lab as a run would start it for a target file. Plans only ask which of its parts are there. */
+import { alreadyRunning } from "../lab/running-target.ts";
+import { databasesOf, namesInStart } from "../lab/servers.ts";
+import { skewedClock } from "../lab/skewed-clock.ts";
+import { kindOf } from "../placeholder.ts";
+import type { Powers } from "../powers.ts";
+import type { TargetFile } from "../target.ts";
+import type { LabParts } from "./plan-context.ts";
+
+/** A run learns this from the statements of a request. Here it is what most services show. */
+const USUAL_STATEMENTS: LabParts["statements"] = {
+  phasesOf: () => ["before-claim", "claimed", "before-effect", "before-commit", "committed", "replaying"],
+  slowMsOf: () => 250,
+  canFail: () => true,
+};
+
+export function expectedParts(file: TargetFile): LabParts {
+  const given = alreadyRunning(file);
+  if (file.start === undefined) {
+    const isPlain = given.urls.every(({ protocol }) => protocol === "http:");
+    return { ...given, links: { ...given.links, client: isPlain ? "there" : "absent" } };
+  }
+  const names = namesInStart(file);
+  const urls = Array.from({ length: file.start.replicas }, () => new URL("http://127.0.0.1"));
+  const stores = databasesOf(file);
+  return {
+    urls,
+    http2Urls: file.http2 === undefined ? [] : urls,
+    databases: Object.fromEntries(stores.map((name) => [name, ""])),
+    gates: stores.length === 0 ? [] : urls,
+    failpoints: names.has("failpoints") ? {} : null,
+    statements: stores.length === 0 ? null : USUAL_STATEMENTS,
+    links: {
+      client: "there",
+      database: stores.includes("postgres") || stores.includes("mysql") ? "there" : "absent",
+      processor: names.has("processor") ? "there" : "absent",
+    },
+    powers: expectedPowers(file, stores),
+  };
+}
+
+function expectedPowers(file: TargetFile, stores: readonly string[]): Powers {
+  const database = { endSessions: never, readyToFail: never, failOnce: never, lockTables: never, crash: never };
+  const skewed = skewedClock();
+  return {
+    ...{ pause: never, resume: never, kill: never, stop: never, restart: never },
+    ...(skewed && { skewedClock: { env: skewed, isWrong: never } }),
+    ...(file.start?.redeploy && { redeployed: file.start.redeploy.env }),
+    ...(namesInStart(file).has("processor") && { instruct: never }),
+    ...(stores.some((name) => kindOf(name) === "postgres") && { database }),
+    ...(stores.includes("mysql") && { store: { restart: never } }),
+    ...(stores.includes("redis") && { store: { restart: never, evict: never, fallBehind: never } }),
+  };
+}
+
+function never(): Promise<never> {
+  return Promise.reject(new Error("a dry run plays nothing"));
+}
