@@ -126,7 +126,7 @@ async function record(path: string, { target, scenarios, labs, secrets }: Settin
   });
 }
 
-/** A quick run does not wait for keys that nobody promised to free. */
+/** A quick run does not wait for keys that have no documented lease. */
 async function endBackground(stages: Stages, { size, signal, progress }: RunOptions): Promise<void> {
   const count = stages.reduce((sum, { background }) => sum + background.count, 0);
   if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients ask again`);

@@ -39,7 +39,7 @@ function similarKeys(context: PlanContext): readonly string[] {
   ];
 }
 
-/** `naming.ts` makes texts of this length. */
+/** `play/operation-names.ts` makes texts of this length. */
 const UNIQUE_CHARACTERS = 12;
 
 function ownKey({ contract }: PlanContext, name: string): string {

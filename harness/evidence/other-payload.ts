@@ -6,7 +6,7 @@ import type { Contract } from "../contract.ts";
 import type { History } from "../history.ts";
 import type { Verdict } from "../invariant.ts";
 
-/** Can only one of several payloads under a key take effect? Either the others are refused, or nobody looks at them. */
+/** Can only one of several payloads under a key take effect? Either the others are refused, or the target ignores them. */
 export function takesOnePayload({ fingerprint, mismatch }: Contract): boolean {
   return fingerprint === "none" || (fingerprint !== "undocumented" && mismatch !== "undocumented");
 }

@@ -16,7 +16,7 @@ export interface OwnedKey {
   /**
    * Attempts of the same request that were invoked when the owner's answer had been received, within
    * retention, and answered for or by their key. Not those that were asked to fail: whether that or the
-   * key comes first is nobody's promise.
+   * key comes first is not promised.
    */
   readonly later: readonly Answered[];
 }

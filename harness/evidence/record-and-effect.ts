@@ -141,7 +141,7 @@ function hasEnded(outcome: Outcome): boolean {
   return outcome.kind === "responded" ? outcome.status !== 502 && outcome.status !== 504 : outcome.kind === "refused";
 }
 
-/** It may have left its key to whoever resumes the work when the lease is over: another process of the target, too. */
+/** The attempt may have left its key. After the lease, a retry or a process of the target resumes the work. */
 function isLeftBehind(history: History, recorded: Recorded): boolean {
   if (!hasEnded(recorded.outcome) || hasLeftItsKey(history.contract, recorded)) return true;
   return (
@@ -229,7 +229,7 @@ export function sightOf(history: History, subject: Subject, reading: Reading): S
   };
 }
 
-/** What was answered with a success is finished: nobody has anything left to resume. */
+/** An operation that was answered with a success is finished, so nothing is left to resume. */
 function mayBeMoving(
   history: History,
   group: KeyGroup,

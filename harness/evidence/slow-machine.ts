@@ -13,10 +13,10 @@ import { oncePerHistory } from "./once.ts";
 
 type Times = Pick<Recorded, "invokedAt" | "completedAt">;
 
-/** Nobody gives a processor less time than this. */
+/** No target gives a processor less time than this. */
 const PROCESSOR_PATIENCE_MS = 250;
 
-/** The same, and it was told to come back: whoever has its key by now may still carry its operation out. */
+/** The same, and it was told to come back: the new holder of its key may still carry its operation out. */
 export function hasLeftItsKey(contract: Contract, recorded: Recorded): boolean {
   return hasOutlivedLease(contract, recorded) && isConflict(contract, recorded);
 }
@@ -50,7 +50,7 @@ export const delayMicros = oncePerHistory((history): Micros => {
 const SLOW_MS = 1_000;
 const SLOW_SHARE = 0.25;
 
-/** Nobody answered, and perhaps only not in time. What waited for the same key says nothing of the machine. */
+/** The answer may only have been late. Attempts that waited for the same key say nothing about the machine. */
 export function mayBeSlowness(history: History, recorded: Recorded): boolean {
   const own = operationIdentity(history.contract, recorded.attempt);
   const other = slowest(history).find(({ identity }) => identity !== own);

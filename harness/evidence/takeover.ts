@@ -129,7 +129,7 @@ function takeoverIn(
   if (kind === null) return null;
   const { contract } = history;
   const attempts = withinRetention(contract, group);
-  // Who never wakes up can be taken over at any later time.
+  // A holder that never wakes up can be taken over at any later time.
   const until = kind === "killed" || kind === "hung" ? Infinity : window.until;
   const during = attempts
     .filter(({ completedAt }) => window.from < completedAt && completedAt < until)
@@ -156,7 +156,7 @@ function takeoverIn(
   return { group, window, kind, holders, taker, successes, observed };
 }
 
-/** A paused replica serves nobody before it goes on; elsewhere only the holders themselves are held up. */
+/** A paused replica serves no request until it goes on; elsewhere only the holders themselves are held up. */
 function isHeldUp(window: FaultWindow, kind: HeldUp, one: Recorded): boolean {
   return kind === "paused" ? one.attempt.replica === window.replica : wasStopped(window, one);
 }

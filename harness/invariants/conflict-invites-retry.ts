@@ -30,7 +30,7 @@ export const conflictInvitesRetry = {
   },
 } as const satisfies Invariant;
 
-/** Nobody is invited to retry with another payload, also not while the first one is in flight. */
+/** A request with another payload is not invited to retry, not even while the first one is in flight. */
 function mayMeanOtherPayload({ mismatchInFlight }: Contract, { standsForOne }: KeyUse, conflict: Answered): boolean {
   if (standsForOne) return false;
   return mismatchInFlight === "undocumented" || matchesAny(mismatchInFlight, conflict.outcome);

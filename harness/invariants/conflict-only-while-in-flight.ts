@@ -66,7 +66,7 @@ function mayHaveMetItself(history: History, { attempts }: KeyUse, conflict: Answ
   return conflict === first && explanationOf(history, conflict, ["fault"]) !== null;
 }
 
-/** Whoever has its key now is in nobody's sight: where a call may be open, a process of the target's own, for long. */
+/** The history does not show the new holder. If a call may be open, a process of the target can hold the key for long. */
 function holdOf(history: History, holder: Answered): Span {
   const { invokedAt: from, completedAt } = holder;
   if (endpointOf(history, holder).isDownstream) return { from, until: Infinity };

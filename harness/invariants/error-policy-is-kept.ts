@@ -202,7 +202,7 @@ function unburdened(history: History, group: KeyGroup, error: Answered, later: r
 }
 
 /**
- * A decline is a decision: whoever retries is told of it again, and no second call is made that may end otherwise.
+ * A decline is a decision: a retry is told of it again, and no second call is made that may end otherwise.
  * That the processor declined is known from its account; what the client was told of it, from the first final
  * refusal.
  */

@@ -1,5 +1,5 @@
 /**
- * Whoever calls the processor a second time for one operation has asked it before what became of the first call.
+ * Before a target calls the processor a second time for one operation, it asks what became of the first call.
  *
  * The harness sees the processor's account and not what each caller saw of it: a call that was charged may have
  * lost its answer on the way, and one that failed may have been charged. But whatever the first caller saw, a
@@ -46,7 +46,7 @@ export const noBlindReexecution = {
   },
 } as const satisfies Invariant;
 
-/** Whoever may try anew after a decline knows what became of the declined call. */
+/** A target that may try again after a decline knows what became of the declined call. */
 function isLeftOpen(contract: Contract, before: Call | undefined): boolean {
   return before !== undefined && (before.result !== "declined" || keepsDeclines(contract));
 }

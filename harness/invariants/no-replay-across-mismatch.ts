@@ -116,7 +116,7 @@ function wrongAnswer(owner: Answered, other: Answered): Proof {
   };
 }
 
-/** Where nobody says which fields count, only a payload with every one of them changed is certainly another. */
+/** If the contract does not say which fields count, a payload certainly differs only when all of them changed. */
 function mayBeTheSame({ fingerprint }: Contract, ...both: readonly Recorded[]): boolean {
   return fingerprint === "undocumented" && both.every(({ attempt: { payload } }) => payload.kind !== "other");
 }

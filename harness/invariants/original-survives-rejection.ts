@@ -1,4 +1,4 @@
-/** A rejection under a used key changes nothing: whoever was refused, the original still replays. */
+/** A rejection under a used key changes nothing: the original still replays. */
 import { type Answered, isRejected, name, withinRetention } from "../evidence/answers.ts";
 import { ownGroups } from "../evidence/key-scope.ts";
 import { withoutPromisedRejection } from "../evidence/other-payload.ts";

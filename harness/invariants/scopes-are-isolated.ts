@@ -1,5 +1,5 @@
 /**
- * A key belongs to its caller, endpoint and query. Whoever uses the same text elsewhere is treated as the
+ * A key belongs to its caller, endpoint and query. A request with the same key elsewhere is treated as the
  * contract says, and where scopes are separate, never sees the first answer.
  */
 

@@ -47,7 +47,7 @@ export interface ScenarioVerdict {
   readonly reasons: readonly string[];
   /** Why nothing of what it is there to look at could be judged, where the target's file says so itself; else null. */
   readonly excuse: string | null;
-  /** What whoever reads it should know, and that weighs nothing. */
+  /** Facts for the reader that do not change the verdict. */
   readonly notes: readonly string[];
   readonly findings: readonly Finding[];
   /** Null: it was skipped. */

@@ -36,7 +36,7 @@ const CLASSES = [
 export type KeyClass = (typeof CLASSES)[number];
 type Counts = Readonly<Record<KeyClass, number>>;
 
-/** A key of which nobody can say what became of it, and all that is known. */
+/** A key whose fate the history does not show, with all that is known about it. */
 export interface UnresolvedKey {
   readonly scenario: string;
   readonly reference: string;
