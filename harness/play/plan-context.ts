@@ -20,8 +20,6 @@ export interface RunSize {
   readonly takesTurns?: boolean | undefined;
   /** Which orders of statements are played. Default: those with up to two switches, for some seconds. */
   readonly orders?: OrderLimits | undefined;
-  /** No order begins after this time, by the clock of `performance.now`. */
-  readonly ordersUntil?: number | undefined;
   /** No scenario begins that would probably end after this time, by the clock of `performance.now`. */
   readonly scenariosUntil?: number | undefined;
   /** False: the target was seen to refuse a reference that it already has, even with a new key. */
@@ -91,8 +89,6 @@ function wayOf({ deliveries }: Target["file"], name: string): Endpoint["delivery
 }
 
 const ORDERS_MS = { usual: 4_000, quick: 1_000 };
-/** With less time than this no scenario of orders begins. */
-const ORDERS_MS_MIN = 300;
 const SWITCHES_MAX = 2;
 
 function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSize): PlanContext["orders"] {
@@ -107,13 +103,7 @@ function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSiz
     return { skip: "the URL of the database asks for TLS, where no statement can be held" };
   }
   const kind = size.takesTurns ? "quick" : "usual";
-  const limits = size.orders ?? { switchesMax: SWITCHES_MAX, ms: ORDERS_MS[kind], isWhole: false };
-  const left = (size.ordersUntil ?? Infinity) - performance.now();
-  if (left < ORDERS_MS_MIN) {
-    const passed = Math.round(performance.now() / 1000);
-    return { skip: `no time was left for it after ${passed} s, with the target's start: ask for a longer --budget` };
-  }
-  return { ...limits, ms: Math.min(limits.ms, left) };
+  return size.orders ?? { switchesMax: SWITCHES_MAX, ms: ORDERS_MS[kind], isWhole: false };
 }
 
 function endpointOf(
