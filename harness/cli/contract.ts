@@ -1,25 +1,54 @@
 /** `idemproof contract`: writes the page that clients of an API need to retry correctly. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { Command } from "commander";
+import { Failure } from "../fail.ts";
+import { isDescribedAsIn } from "../recipe.ts";
 import { clientGuide } from "../report/client-guide.ts";
+import type { Report } from "../report/report.ts";
+import { withoutEnvironment } from "../secrets.ts";
+import type { DescribedTarget } from "../target.ts";
 import { chosenTarget } from "./chosen-target.ts";
-import { exitCodes } from "./exit.ts";
 import { readReport } from "./report-file.ts";
 
 interface Options {
   readonly report?: string;
 }
 
+const LAST_REPORT = join("reports", "latest", "report.json");
+
 export function contractCommand(): Command {
   return new Command("contract")
     .description("write the page that clients of an API need to retry correctly")
     .argument("<target>", "a target file, or a folder with a target.yaml")
     .option("--markdown", "print Markdown, which is the only format")
-    .option("--report <path>", "the report.json of a run, to mark what it proved")
-    .action(async (path: string, { report }: Options) => {
-      const { file, contract } = await chosenTarget(path);
-      const invariants = report === undefined ? null : (await readReport(report)).invariants;
-      const held = invariants?.filter(({ verdict }) => verdict === "pass").map(({ id }) => id);
-      process.stdout.write(clientGuide(file.name, contract, held === undefined ? null : new Set(held)));
-      process.exitCode = exitCodes.pass;
+    .option(
+      "--report <path>",
+      `the report.json of a run, or its folder, to mark what it verified (default: ${LAST_REPORT})`,
+    )
+    .action(async (path: string, { report = LAST_REPORT }: Options) => {
+      const target = await chosenTarget(path);
+      process.stdout.write(withoutEnvironment(clientGuide(target.file, target.contract, await runOf(target, report))));
     });
+}
+
+/** Null: there is no run of this target as its file describes it now. Says so on stderr. */
+async function runOf(target: DescribedTarget, given: string): Promise<Report | null> {
+  const path = existsSync(join(given, "report.json")) ? join(given, "report.json") : given;
+  const without = (why: string): null => {
+    console.error(
+      `idemproof: no statement is marked as verified: ${why}. Run the target first, or name its report with --report`,
+    );
+    return null;
+  };
+  try {
+    const report = await readReport(path);
+    if (report.target !== target.file.name) return without(`${path} is the report of another target`);
+    return report.recipe !== null && isDescribedAsIn(report.recipe, target)
+      ? report
+      : without(`the target file has changed since ${path}`);
+  } catch (error) {
+    if (given !== LAST_REPORT || !(error instanceof Failure)) throw error;
+    return without(existsSync(path) ? error.message : `there is no ${path}`);
+  }
 }

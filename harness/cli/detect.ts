@@ -1,14 +1,12 @@
 /** `idemproof detect`: prints how a service treats keys, beside the contract that its target file claims. */
 import { Command } from "commander";
 import { contracts } from "../contracts/list.ts";
-import { Client } from "../detect/client.ts";
-import { type ComparedPromise, compared, type Nearness, nearest } from "../detect/compare.ts";
-import { observeContract } from "../detect/observe-contract.ts";
-import { changedAt, newReference } from "../detect/sample.ts";
+import { Client, oneLine, type Traffic, trafficTo } from "../detect/client.ts";
+import { type ComparedPromise, compared, type Nearness, nearest } from "../detect/promises/compare.ts";
+import type { Observation } from "../detect/promises/observation.ts";
+import { observe } from "../detect/promises/observe.ts";
 import { Failure } from "../fail.ts";
-import { plainText, variedText } from "../payload.ts";
-import { filledIn } from "../placeholder.ts";
-import type { DescribedTarget, TargetOperation } from "../target.ts";
+import type { Target } from "../target.ts";
 import { chosenTarget } from "./chosen-target.ts";
 import { exitCodes } from "./exit.ts";
 import { firstLook } from "./first-look.ts";
@@ -36,9 +34,15 @@ export function detectCommand(): Command {
 
 async function detect(path: string, options: Options): Promise<number> {
   const target = await chosenTarget(path);
+  if (Object.values(target.file.deliveries ?? {}).some(({ queue }) => queue !== undefined)) {
+    throw new Failure(
+      "usage",
+      `${path}: found messages of a queue, expected HTTP requests whose answers show a contract: test a consumer with \`run\``,
+    );
+  }
   checkHosts(target.file, options.allowHost ?? []);
   const observations = await firstLook(target, backendsOf(options), ({ urls }, signal) =>
-    observe(target, urls, signal),
+    observeAll(target, trafficTo(urls, signal)),
   );
   const found = {
     target: target.file.name,
@@ -50,28 +54,15 @@ async function detect(path: string, options: Options): Promise<number> {
   return exitCodes.pass;
 }
 
-async function observe({ file, contract }: DescribedTarget, urls: readonly URL[], signal: AbortSignal) {
-  const [[, operation] = []] = Object.entries(file.operations);
-  const [caller] = Object.values(file.callers);
-  const { placement } = contract.key;
-  if (operation === undefined || "path" in placement || operation.request.form !== undefined) {
-    throw new Failure("usage", "expected an operation with a JSON body whose key is in a header or in the body");
+async function observeAll(target: Target, traffic: Traffic): Promise<readonly Observation[]> {
+  const first = await Client.open(traffic, target);
+  const names = Object.keys(target.file.operations);
+  const all: Observation[] = [];
+  for (const name of names) {
+    const found = await observe(first.for(target, name), name === names[0] ? undefined : first);
+    all.push(...found.map((one) => (names.length === 1 ? one : { ...one, seen: `${name}: ${one.seen}` })));
   }
-  const { method, path, headers } = operation.request;
-  const sample = { method, path, headers: { ...headers, ...caller?.headers }, body: "" };
-  return observeContract(new Client(urls, sample, placement, signal), bodiesOf(operation));
-}
-
-/** Each body names an operation of its own. */
-function bodiesOf(operation: TargetOperation) {
-  const plain = filledIn(plainText(operation), { operation: newReference() });
-  const [field] = Array.isArray(operation.outcome) ? operation.outcome : Object.keys(operation.outcome);
-  const { invalid } = operation;
-  return {
-    plain,
-    other: field === undefined ? null : changedAt(plain, field),
-    invalid: invalid === undefined ? null : variedText(plain, invalid),
-  };
+  return all;
 }
 
 interface Detected {
@@ -82,18 +73,23 @@ interface Detected {
 }
 
 function asText({ target, contract, promises, nearest: near }: Detected): string {
-  const width = Math.max(...promises.map(({ promise }) => promise.length));
-  const lines = promises.map(({ promise, claimed, observed, agrees, seen }) => {
-    const found = agrees
-      ? JSON.stringify(observed)
-      : `${JSON.stringify(observed)}, the file says ${JSON.stringify(claimed)}`;
-    return `${agrees ? " " : "≠"} ${promise.padEnd(width)}  ${found}${agrees ? "" : `\n  ${" ".repeat(width)}  ${seen}`}`;
-  });
-  const differences = promises.filter(({ agrees }) => !agrees).length;
+  const words = (value: unknown): string =>
+    oneLine(JSON.stringify(value).replaceAll('"', "").replaceAll(/[,:]/g, "$& "));
+  const [promiseWidth, observedWidth] = (["promise", "observed"] as const).map((name) =>
+    Math.max(...promises.map((one) => words(one[name]).length)),
+  );
+  const row = (mark: string, promise: string, observed: string, claimed: string): string =>
+    `${mark} ${promise.padEnd(promiseWidth ?? 0)}  ${observed.padEnd(observedWidth ?? 0)}  ${claimed}`;
+  const lines = promises.flatMap(({ promise, claimed, observed, agrees, seen }) => [
+    row(agrees ? " " : "≠", promise, words(observed), words(claimed)),
+    ...(agrees ? [] : [`    ${oneLine(seen)}`]),
+  ]);
+  const open = promises.filter(({ agrees, observed }) => agrees && observed === "undocumented").length;
   return [
     `idemproof detect ${target}  contract ${contract}`,
+    row(" ", "promise", "the service", "the file"),
     ...lines,
-    `${differences} of ${promises.length} promises differ`,
+    `${promises.filter(({ agrees }) => !agrees).length} of ${promises.length - open} promises differ; the requests do not decide ${open} more`,
     `nearest published contracts: ${near.map(({ id, agreeing, of }) => `${id} (${agreeing} of ${of})`).join(", ")}`,
     "",
   ].join("\n");

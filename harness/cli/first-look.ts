@@ -2,6 +2,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Failure, messageOf } from "../fail.ts";
 import { Lab } from "../lab/lab.ts";
 import type { LabOptions } from "../lab/lab-options.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
@@ -12,7 +13,7 @@ import { progressOn } from "./progress.ts";
 
 export async function firstLook<Result>(
   target: Target,
-  options: Pick<LabOptions, "database" | "toxiproxy" | "takesAnyAnswer">,
+  options: Pick<LabOptions, "database" | "toxiproxy" | "takesAnyAnswer" | "showsChanges">,
   look: (running: RunningTarget, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const progress = progressOn(process.stderr);
@@ -29,7 +30,11 @@ export async function firstLook<Result>(
       onStep: progress.step,
     });
     progress.step("trying how the service treats keys");
-    return await look(lab.target, signal);
+    return await look(lab.target, signal).catch((error: unknown) => {
+      signal.throwIfAborted();
+      const ended = error instanceof Failure ? lab.target.ended() : null;
+      throw ended === null ? error : new Failure("target-lost", `${messageOf(error)}\n  ${ended}`, { cause: error });
+    });
   } finally {
     progress.end();
     await rm(logs, { recursive: true, force: true });

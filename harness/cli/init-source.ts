@@ -1,80 +1,77 @@
-/** The request from which `init` starts: options, a curl command, or an operation of an OpenAPI document. */
+/** The requests from which `init` starts: options, a URL, a curl command, or the operations of an OpenAPI document. */
 import { curlRequest } from "../detect/curl-request.ts";
-import type { KeyPlace } from "../detect/key-place.ts";
-import { type KeyedOperation, keyedOperations } from "../detect/openapi.ts";
+import { callerHeaders, givenCandidate } from "../detect/given-request.ts";
+import { USUAL_PLACE } from "../detect/key-place.ts";
+import { needlessByMethod } from "../detect/proposal/key-need.ts";
 import type { Sample } from "../detect/sample.ts";
 import { Failure } from "../fail.ts";
-import { bodyText, fileText, headerOf } from "./direct-target.ts";
+import { bodyText, headerOf } from "./direct-target.ts";
+import type { Dialog } from "./init-dialog.ts";
+import type { InitOptions } from "./init-options.ts";
+import type { InitSource, Wishes } from "./init-wishes.ts";
 
-export interface SourceOptions {
-  readonly request?: string;
-  readonly body?: string;
-  readonly header?: readonly string[];
-  readonly keyHeader?: string;
+export async function initSource(words: readonly string[], options: InitOptions, dialog: Dialog): Promise<InitSource> {
+  const [first, second] = words;
+  const wishes = await wishesOf(options);
+  if (first !== undefined && /^\s*curl(\s|$)/.test(first)) {
+    const { sample, origin } = curlRequest(words);
+    return fromSample(sample, wishes, origin);
+  }
+  if (second !== undefined)
+    throw new Failure(
+      "usage",
+      `found ${words.length} arguments, expected one document, one URL, or -- and a curl command`,
+    );
+  if (first === undefined) {
+    if (wishes.requests.length > 0) return fromSample({ method: "", path: "", headers: {}, body: "" }, wishes, null);
+    throw new Failure(
+      "usage",
+      "found no request, expected an OpenAPI document, --request 'POST /orders', or -- and a curl command",
+    );
+  }
+  // The parser takes long to load.
+  if (!/^https?:\/\//i.test(first))
+    return (await import("./init-document.ts")).fromDocument(first, wishes, options, dialog);
+  if (wishes.body === null && /\.(json|ya?ml)$|api-docs/i.test(first)) {
+    throw new Failure(
+      "usage",
+      "found the URL of a document, expected a file: init downloads nothing, so save the document first",
+    );
+  }
+  const { sample, origin } = curlRequest(["curl", "-XPOST", first]);
+  return fromSample(sample, wishes, origin);
 }
 
-export interface InitSource {
-  readonly sample: Sample;
-  readonly key: KeyPlace;
-  /** Where a curl command sent its request. */
-  readonly origin: string | null;
-  /** Further operations that take a key, such as `POST /refunds`. */
-  readonly others: readonly string[];
-}
-
-const DEFAULT_HEADER = "Idempotency-Key";
-
-export async function initSource(words: readonly string[], options: SourceOptions): Promise<InitSource> {
-  const [first] = words;
-  const source =
-    first === undefined
-      ? fromOptions(options)
-      : first === "curl"
-        ? fromCurl(words)
-        : await fromDocument(first, options);
-  const { sample } = source;
-  const body = options.body === undefined ? sample.body : await bodyText(options.body);
-  const headers = (options.header ?? []).map(headerOf).map(([name, value]) => [name.toLowerCase(), value]);
+async function wishesOf({ request = [], body, header = [], keyHeader, keyField }: InitOptions): Promise<Wishes> {
+  const requests = request.map((line) => {
+    const [, method, path] = /^([A-Za-z]+) +(\/\S*)$/.exec(line.trim()) ?? [];
+    if (method !== undefined && path !== undefined) return { method: method.toUpperCase(), path };
+    throw new Failure(
+      "usage",
+      `--request: found ${line || "nothing"}, expected a method and a path such as 'POST /orders'`,
+    );
+  });
+  const inBody = keyField === undefined ? null : { body: keyField.replace(/^\/?/, "/") };
   return {
-    ...source,
-    key: options.keyHeader === undefined ? source.key : { header: options.keyHeader },
-    sample: {
-      ...sample,
-      headers: { ...sample.headers, ...Object.fromEntries(headers) },
-      body,
-    },
+    requests,
+    body: body === undefined ? null : await bodyText(body),
+    headers: Object.fromEntries(header.map(headerOf).map(([name, value]) => [name.toLowerCase(), value])),
+    key: keyHeader === undefined ? inBody : { header: keyHeader },
   };
 }
 
-function fromOptions({ request = "" }: SourceOptions): InitSource {
-  const [, method, path] = /^([A-Z]+) (\/\S*)$/.exec(request) ?? [];
-  if (method === undefined || path === undefined) {
-    throw new Failure(
-      "usage",
-      `--request: found ${request || "nothing"}, expected a method and a path such as 'POST /orders', or an OpenAPI document or a curl command after the options`,
-    );
-  }
-  return { sample: { method, path, headers: {}, body: "" }, key: { header: DEFAULT_HEADER }, origin: null, others: [] };
-}
-
-function fromCurl(words: readonly string[]): InitSource {
-  const { sample, origin, keyHeader } = curlRequest(words);
-  return { sample, key: { header: keyHeader ?? DEFAULT_HEADER }, origin, others: [] };
-}
-
-async function fromDocument(path: string, { request }: SourceOptions): Promise<InitSource> {
-  const found = keyedOperations(await fileText(path));
-  const lineOf = ({ sample }: KeyedOperation): string => `${sample.method} ${sample.path}`;
-  const lines = found.map(lineOf);
-  if (found.length === 0) {
-    throw new Failure(
-      "usage",
-      `${path} declares an idempotency key for no operation. Name the request yourself: --request 'POST /orders' --body '{…}'`,
-    );
-  }
-  const chosen = request === undefined ? found[0] : found.find((one) => lineOf(one) === request);
-  if (chosen === undefined) {
-    throw new Failure("usage", `--request: found ${request}, expected one of ${lines.slice(0, 20).join(", ")}`);
-  }
-  return { ...chosen, origin: null, others: lines.filter((line) => line !== lineOf(chosen)) };
+function fromSample(given: Sample, wishes: Wishes, origin: string | null): InitSource {
+  const sample = { ...given, headers: { ...given.headers, ...wishes.headers }, body: wishes.body ?? given.body };
+  const samples =
+    wishes.requests.length === 0 ? [sample] : wishes.requests.map((request) => ({ ...sample, ...request }));
+  const reads = samples.filter(({ method }) => /^(GET|HEAD|OPTIONS)$/.test(method));
+  const candidates = samples.filter((one) => !reads.includes(one)).map((one) => givenCandidate(one, wishes.key));
+  return {
+    candidates,
+    caller: { headers: callerHeaders(sample.headers, candidates[0]?.key ?? USUAL_PLACE) },
+    origin,
+    notes: reads.map(
+      ({ method, path }) => `${method} ${path.replace(/\?.*/, "")} needs no key: ${needlessByMethod(method)}`,
+    ),
+  };
 }

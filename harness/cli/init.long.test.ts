@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { appendFile, mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -35,7 +35,7 @@ test.each([
       output,
     ]);
     expect(written.code, written.stderr).toBe(0);
-    expect(await readFile(output, "utf8")).toMatch(/select id, reference as operation, .*amount.* from ledger/);
+    expect(await readFile(output, "utf8")).toMatch(/select reference as operation, id, .*amount.* from ledger/);
     const ran = await idemproof([
       "run",
       output,
@@ -46,19 +46,10 @@ test.each([
       join(directory, `run-${code}`),
     ]);
     expect(ran.code, ran.stdout).toBe(code);
+    const page = async () => (await idemproof(["contract", output, "--report", join(directory, `run-${code}`)])).stdout;
+    expect(await page()).toContain(`never executes the operation again. ${code === 0 ? "✓" : "✗"}`);
+    await appendFile(output, "patienceMs: 5000\n");
+    expect(await page()).not.toContain("✓");
   },
   120_000,
 );
-
-test("without a terminal nothing is sent before --yes allows it", async () => {
-  const { code, stderr } = await idemproof([
-    "init",
-    "--url",
-    "http://127.0.0.1:9",
-    ...REQUEST,
-    "--output",
-    join(directory, "no.yaml"),
-  ]);
-  expect(code).toBe(2);
-  expect(stderr).toContain("add --yes if it may");
-});

@@ -1,183 +1,121 @@
-/**
- * `idemproof init`: writes a target file from one request. It starts the service, sends the request in several ways, and
- * writes down how the service treats keys.
- */
-import { access, writeFile } from "node:fs/promises";
-import { basename, dirname, relative, resolve } from "node:path";
-import { createInterface } from "node:readline/promises";
+/** `idemproof init`: proposes a target file, tries it at the service if there is one, and writes it. */
+import { existsSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
+import { basename, dirname, resolve } from "node:path";
 import { Command } from "commander";
-import { Client, isSuccess } from "../detect/client.ts";
-import { propose } from "../detect/propose.ts";
-import { targetText } from "../detect/target-text.ts";
-import { Failure } from "../fail.ts";
-import type { DescribedTarget } from "../target.ts";
-import { parseTarget } from "../target-file/target-file.ts";
-import { exitCodes } from "./exit.ts";
-import { firstLook } from "./first-look.ts";
-import { checkHosts } from "./hosts.ts";
-import { type InitSource, initSource, type SourceOptions } from "./init-source.ts";
-import { addDatabaseOption, backendsOf, type LabChoices } from "./lab-options.ts";
-import { collect, several } from "./options.ts";
+import { counted } from "../counted.ts";
+import { oneLine } from "../detect/client.ts";
+import { additionsTo } from "../detect/proposal/additions.ts";
+import { draftTarget } from "../detect/proposal/draft.ts";
+import type { ProposedOperation } from "../detect/proposal/proposal.ts";
+import { type Candidates, untriedProposal } from "../detect/proposal/propose.ts";
+import { targetText } from "../detect/proposal/target-text.ts";
+import { Failure, messageOf } from "../fail.ts";
+import { withoutEnvironment } from "../secrets.ts";
+import { Dialog } from "./init-dialog.ts";
+import { addInitOptions, checkInitOptions, databaseOf, type InitOptions, startOf } from "./init-options.ts";
+import { initSource } from "./init-source.ts";
+import { type Findings, tryAtService } from "./init-trial.ts";
+import type { InitSource } from "./init-wishes.ts";
+import { labArguments } from "./lab-options.ts";
+import { shellWord } from "./options.ts";
+import { ownCommand } from "./own-command.ts";
 
-interface Options extends LabChoices, SourceOptions {
-  readonly start?: string;
-  readonly prepare?: string;
-  readonly env?: readonly string[];
-  readonly url?: readonly string[];
-  readonly output: string;
-  readonly allowHost?: readonly string[];
-  readonly yes?: boolean;
+interface Summary {
+  /** Null: no operation needs a key. */
+  readonly file: string | null;
+  readonly requests: number;
+  readonly operations: readonly string[];
+  readonly notes: readonly string[];
+  readonly additions: readonly string[];
 }
 
-/** About as many requests as a proposal costs. */
-const REQUESTS = 60;
-const READY_PATHS = ["/health", "/healthz", "/ready", "/readyz", "/status", "/ping", "/"];
-const DEFAULT_ENV = { PORT: "${port}", DATABASE_URL: "${postgres}" };
-const OTHERS_LISTED_MAX = 10;
+const EXAMPLE_URL = "http://localhost:3000";
 
 export function initCommand(): Command {
-  return addDatabaseOption(
+  return addInitOptions(
     new Command("init")
       .description("write a target file from an OpenAPI document, a curl command, or one request")
-      .argument("[source...]", "an OpenAPI document, or -- and a whole curl command"),
-  )
-    .option("--request <line>", "the request of an operation, such as 'POST /orders'")
-    .option("--body <json>", "its body, or @file")
-    .option("--header <line>", "a header of the request, such as 'authorization: Bearer …' (repeatable)", collect)
-    .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set")
-    .option("--prepare <command>", "what to run once before, such as a migration")
-    .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
-    .option("--url <url>", "a service that runs already, instead of --start (repeatable)", several)
-    .option("--key-header <name>", "the header that carries the key (default: Idempotency-Key)")
-    .option("--output <file>", "the file to write", "target.yaml")
-    .option("--allow-host <host>", "send requests to a host that is not this machine (repeatable)", several)
-    .option("--yes", "send the requests without asking")
-    .action(async (words: readonly string[], options: Options) => {
-      process.exitCode = await init(words, options);
-    });
-}
-
-async function init(words: readonly string[], options: Options): Promise<number> {
-  const output = resolve(options.output);
-  if (await exists(output)) {
-    throw new Failure("usage", `${options.output} exists, and is not replaced: name another file with --output`);
-  }
-  const source = await initSource(words, options);
-  const draft = draftOf(source, options, nameOf(output));
-  checkHosts(draft.file, options.allowHost ?? []);
-  await confirm(options, draft);
-  const { sample, key } = source;
-  const requests = await firstLook(
-    draft,
-    { ...backendsOf(options), takesAnyAnswer: true },
-    async ({ urls, postgres }, signal) => {
-      const client = new Client(urls, sample, key, signal);
-      const proposal = await propose(client, sample, postgres);
-      const start = draft.file.start && { start: await startOf(options, urls, signal) };
-      const place = start ?? { urls: draft.file.urls };
-      const given = { name: draft.file.name, sample, key, place, operation: operationOf(sample.path) };
-      await writeFile(output, targetText(given, proposal), { flag: "wx" });
-      return client.count;
-    },
-  );
-  process.stdout.write(`${lastWords(options.output, requests, source)}\n`);
-  return exitCodes.pass;
-}
-
-function lastWords(output: string, requests: number, { others }: InitSource): string {
-  const more = others.length > OTHERS_LISTED_MAX ? `, and ${others.length - OTHERS_LISTED_MAX} more` : "";
-  return [
-    `wrote ${output} after ${requests} requests`,
-    ...(others.length === 0
-      ? []
-      : [`also take a key (choose one with --request): ${others.slice(0, OTHERS_LISTED_MAX).join(", ")}${more}`]),
-    "a run checks more if the file names a second caller, leaseMs, and retentionMs",
-    `next: idemproof run ${output} --quick`,
-  ].join("\n");
-}
-
-/** What is known before the first request. */
-function draftOf({ sample, origin }: InitSource, options: Options, name: string): DescribedTarget {
-  const { start: command, prepare, url } = options;
-  if (command !== undefined && url !== undefined) {
-    throw new Failure("usage", "found both --start and --url, expected one of them");
-  }
-  const urls = url ?? (origin === null ? undefined : [origin]);
-  if (command === undefined && urls === undefined) {
-    throw new Failure("usage", "found neither --start nor --url, expected how to start the service, or where it runs");
-  }
-  const { method, path, headers, body } = sample;
-  const start = { command, ...(prepare !== undefined && { prepare }), env: envOf(options), ready: "GET /" };
-  const written = {
-    name,
-    ...(command === undefined ? { urls } : { start }),
-    callers: { caller: { headers } },
-    operations: { [operationOf(path)]: { request: { method, path, body }, success: [200] } },
-  };
-  return parseTarget(written, process.cwd(), (mistakes) => {
-    const lines = mistakes.map(({ message }) => `  ${message}`);
-    return new Failure("usage", `the request does not describe an operation:\n${lines.join("\n")}`);
-  });
-}
-
-function envOf({ env = [] }: Options): Record<string, string> {
-  const own = env.map((line) => {
-    const at = line.indexOf("=");
-    if (at < 1) throw new Failure("usage", `--env: found ${line}, expected NAME=value`);
-    return [line.slice(0, at), line.slice(at + 1)];
-  });
-  return { ...DEFAULT_ENV, ...Object.fromEntries(own) };
-}
-
-/** `orders` for `/v1/orders`. */
-function operationOf(path: string): string {
-  const parts = path.replace(/\?.*/, "").split("/");
-  return (parts.filter((part) => /^[a-z][a-z0-9-]*$/i.test(part)).at(-1) ?? "request").toLowerCase();
-}
-
-function nameOf(output: string): string {
-  const folder = basename(dirname(output));
-  return folder.replaceAll(/[^A-Za-z0-9._-]/g, "-").replace(/^[^A-Za-z0-9]+/, "") || "service";
-}
-
-/** The first of the usual paths that answers with a 2xx shows when a replica is ready. */
-async function startOf(options: Options, urls: readonly URL[], signal: AbortSignal): Promise<object> {
-  let ready: string | undefined;
-  for (const path of READY_PATHS) {
-    const client = new Client(urls, { method: "GET", path, headers: {}, body: "" }, { header: "" }, signal);
-    if (!isSuccess(await client.send({ key: null, body: "" }))) continue;
-    ready = `GET ${path}`;
-    break;
-  }
-  if (ready === undefined) {
-    throw new Failure(
-      "not-ready",
-      `no path answers GET with a 2xx (tried ${READY_PATHS.join(", ")}): a run needs one to see when the service is ready`,
+      .argument("[source...]", "an OpenAPI document, the URL of an operation, or -- and a whole curl command"),
+  ).action(async (words: readonly string[], options: InitOptions) => {
+    const summary = await init(words, options);
+    process.stdout.write(
+      `${withoutEnvironment(options.json ? JSON.stringify(summary, null, 2) : asText(summary, options))}\n`,
     );
-  }
-  const directory = relative(dirname(resolve(options.output)), process.cwd());
+  });
+}
+
+async function init(words: readonly string[], options: InitOptions): Promise<Summary> {
+  const { output } = options;
+  checkInitOptions(options);
+  if (existsSync(resolve(output)))
+    throw new Failure("usage", `${output} exists, and is not replaced: name another file with --output`);
+  using dialog = new Dialog(options.yes ?? false);
+  const source = await initSource(words, options, dialog);
+  const [first, ...others] = source.candidates;
+  const nothing = { file: null, requests: 0, operations: [], notes: source.notes, additions: [] };
+  if (first === undefined) return nothing;
+  const { given, proposal, requests } = await findingsOn(source, [first, ...others], options, dialog);
+  const notes = [...source.notes, ...proposal.notes];
+  if (proposal.operations.length === 0) return { ...nothing, requests, notes };
+  const operations: ProposedOperation[] = [];
+  for (const operation of proposal.operations)
+    operations.push(requests === 0 ? operation : await dialog.outcome(operation));
+  const accepted = { ...proposal, operations, notes: notes.map(withoutEnvironment) };
+  await save(output, targetText(given, accepted));
   return {
-    ...(directory !== "" && { directory }),
-    ...(options.prepare !== undefined && { prepare: options.prepare }),
-    command: options.start,
-    env: envOf(options),
-    ready,
+    file: output,
+    requests,
+    operations: operations.map(({ line }) => line),
+    notes: [...notes, `${proposal.effects.isOff ? "no effects" : "effects"}: ${proposal.effects.seen}`],
+    additions: additionsTo(given, accepted),
   };
 }
 
-async function confirm({ yes }: Options, { file }: DescribedTarget): Promise<void> {
-  if (yes) return;
-  const where = file.urls?.join(", ") ?? "the service that it starts";
-  const question = `init sends about ${REQUESTS} requests to ${where}, and they really take effect`;
-  if (!process.stdin.isTTY) throw new Failure("usage", `${question}: add --yes if it may`);
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await terminal.question(`${question}. Continue? [y/N] `).finally(() => terminal.close());
-  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure("usage", "nothing was sent");
+async function findingsOn(
+  { caller, origin }: InitSource,
+  candidates: Candidates,
+  options: InitOptions,
+  dialog: Dialog,
+): Promise<Findings> {
+  const name =
+    basename(dirname(resolve(options.output)))
+      .replaceAll(/[^A-Za-z0-9._-]/g, "-")
+      .replace(/^[^A-Za-z0-9]+/, "") || "service";
+  const urls = options.url ?? (origin === null ? null : [origin]);
+  const place = options.start !== undefined ? { start: startOf(options, options.ready ?? "GET /") } : urls && { urls };
+  if (place !== null) return tryAtService({ name, place, caller }, candidates, options, dialog);
+  if (options.database !== undefined)
+    throw new Failure("usage", "found --database without --url or --start, expected one of them too");
+  const given = { name, place: { urls: [EXAMPLE_URL] }, caller };
+  // Finds mistakes in the options. Credentials need not be in the environment before a run.
+  draftTarget({ ...given, caller: {} }, candidates[0].samples[0], { placement: candidates[0].key });
+  return { given, proposal: untriedProposal(candidates), requests: 0 };
 }
 
-function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
+async function save(output: string, text: string): Promise<void> {
+  try {
+    await mkdir(dirname(output), { recursive: true });
+    await writeFile(output, text, { flag: "wx" });
+  } catch (error) {
+    throw new Failure("usage", `${output} cannot be written (${messageOf(error)}): name another file with --output`, {
+      cause: error,
+    });
+  }
+}
+
+function asText({ file, requests, operations, notes, additions }: Summary, options: InitOptions): string {
+  if (file === null) return [...notes.map(oneLine), "wrote no file: there is no key to test"].join("\n");
+  const lab =
+    options.start !== undefined && options.database !== undefined
+      ? labArguments({ database: databaseOf(options) })
+      : [];
+  const words = [file, "--quick", ...lab, ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host])];
+  return [
+    ...notes.map(oneLine),
+    `wrote ${file} with ${counted(operations.length, "operation")} after ${counted(requests, "request")}`,
+    `next: ${ownCommand()} ${words.map(shellWord).join(" ")}`,
+    "three additions to the file let a run check more:",
+    ...additions.map((addition, index) => `  ${index + 1}. ${addition}`),
+  ].join("\n");
 }

@@ -1,94 +1,209 @@
-/** Sends the few requests from which a contract is read, one key at a time. */
+/** Sends the requests from which a service is explored. They are built as those of a run are, so that both get the same answers. */
 import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { burst } from "../burst/burst.ts";
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
 import { Failure } from "../fail.ts";
-import { excerpt, type HttpRequest, type Responded } from "../operation.ts";
-import { withValue } from "../payload-text.ts";
-import type { KeyPlace } from "./key-place.ts";
-import type { Sample } from "./sample.ts";
+import { parseJson, valueAt } from "../json.ts";
+import { meaningOf } from "../meaning.ts";
+import type { HttpRequest, Outcome, Responded } from "../operation.ts";
+import { retryAfterMs } from "../patience.ts";
+import { AttemptBuilder, type BuiltAttempt } from "../play/attempt-builder.ts";
+import { CallerSessions } from "../play/caller-sessions.ts";
+import { SentNames } from "../play/sent-names.ts";
+import { newRunId } from "../play/stage.ts";
+import type { AttemptPlan } from "../scenario.ts";
+import { redactedOutcome, secretsOf } from "../secrets.ts";
+import type { Target, TargetOperation } from "../target.ts";
 
 const TIMEOUT_MS = 10_000;
+const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+const SHOWN_CHARACTERS = 100;
+/** Of all clients together: requests that are sent again after a 429 or an expired token. */
+export const REPEATS_MAX = 20;
 
-export interface Sent {
-  /** Null: the request has no key. */
-  readonly key?: string | null;
-  readonly body: string;
+/** What all clients of one command share. */
+export interface Traffic {
+  readonly urls: readonly URL[];
+  readonly signal: AbortSignal;
+  readonly runId: string;
+  sent: number;
+  repeats: number;
+}
+
+export function trafficTo(urls: readonly URL[], signal: AbortSignal): Traffic {
+  return { urls, signal, runId: newRunId(), sent: 0, repeats: 0 };
+}
+
+export interface Exchange {
+  /** A request with this `operation` is a retry. */
+  readonly operation: string;
+  readonly key: string;
+  readonly reference: string;
+  readonly path: string;
+  /** Without secrets. Status 0: there was none. */
+  readonly answer: Responded;
+  readonly isSuccess: boolean;
+  /** A 4xx that is about the request, and not about its caller. */
+  readonly isRefusal: boolean;
+  /** The answer in one short line. */
+  readonly shown: string;
 }
 
 export class Client {
-  readonly urls: readonly URL[];
-  readonly signal: AbortSignal;
-  readonly #sample: Sample;
-  readonly #key: KeyPlace;
-  count = 0;
+  readonly traffic: Traffic;
+  readonly target: Target;
+  readonly operation: TargetOperation;
+  readonly #defaults: Pick<AttemptPlan, "endpoint" | "caller">;
+  readonly #sessions: CallerSessions;
+  readonly #secrets: readonly string[];
+  readonly #builder: AttemptBuilder;
 
-  constructor(urls: readonly URL[], sample: Sample, key: KeyPlace, signal: AbortSignal) {
-    this.urls = urls;
-    this.signal = signal;
-    this.#sample = sample;
-    this.#key = key;
+  private constructor(traffic: Traffic, target: Target, endpoint: string, sessions: CallerSessions) {
+    const operation = target.file.operations[endpoint];
+    if (operation === undefined) throw new Error(`the target has no operation ${endpoint}`);
+    this.traffic = traffic;
+    this.target = target;
+    this.operation = operation;
+    this.#defaults = { endpoint, caller: Object.keys(target.file.callers)[0] ?? "" };
+    this.#sessions = sessions;
+    this.#secrets = secretsOf(target.file);
+    const stage = {
+      runId: traffic.runId,
+      target,
+      secrets: this.#secrets,
+      keys: new SentNames(),
+      sessions,
+      running: traffic,
+    };
+    this.#builder = new AttemptBuilder(stage, "look");
   }
 
-  /** Throws if there is no answer. */
-  async send(sent: Sent): Promise<Responded> {
-    const request = this.#requestOf(sent);
-    const [url] = this.urls;
-    if (url === undefined) throw new Error("there is no URL");
-    this.count += 1;
-    const outcome = await sendOnce(url, request, { timeoutMs: TIMEOUT_MS, signal: this.signal });
-    if (outcome.kind === "responded") return outcome;
-    throw new Failure(
-      "not-ready",
-      `${request.method} ${request.path} got ${lossInWords(outcome, TIMEOUT_MS)}, expected an answer`,
-    );
+  /** For the first operation of the target. Its callers log in, and make what must exist first. */
+  static async open(traffic: Traffic, target: Target): Promise<Client> {
+    const { urls, signal } = traffic;
+    const sessions = new CallerSessions({
+      target,
+      url: urls[0],
+      secrets: secretsOf(target.file),
+      timeoutMs: TIMEOUT_MS,
+      signal,
+    });
+    await sessions.open();
+    return new Client(traffic, target, Object.keys(target.file.operations)[0] ?? "", sessions);
   }
 
-  /** Equal requests at the same moment. Those without an answer are left out. */
-  async sendTogether(sent: Sent, copies: number): Promise<readonly Responded[]> {
-    const request = this.#requestOf(sent);
-    this.count += copies;
+  /** With the same callers. */
+  for(target: Target, endpoint = this.#defaults.endpoint): Client {
+    return new Client(this.traffic, target, endpoint, this.#sessions);
+  }
+
+  /** A new operation with a new key, unless the plan says otherwise. Throws if the service cannot be reached. */
+  async send(given: Partial<AttemptPlan> = {}): Promise<Exchange> {
+    const plan = { operation: randomUUID(), ...this.#defaults, ...given };
+    for (let tries = 1; ; tries += 1) {
+      const built = this.#builder.build(plan);
+      const exchange = this.#exchangeOf(plan, built, await sendCounted(this.traffic, built.request));
+      const { status } = exchange.answer;
+      const isExpired = status === 401 && tries === 1 && this.target.file.callers[plan.caller]?.login !== undefined;
+      if (status !== 429 && !isExpired) return exchange;
+      this.traffic.repeats += 1;
+      if (this.traffic.repeats > REPEATS_MAX) {
+        throw new Failure(
+          "not-ready",
+          `${exchange.path} got ${exchange.shown} again and again: raise the limits of this caller for the test`,
+        );
+      }
+      if (isExpired) await this.#sessions.renew(plan.caller);
+      await sleep(retryAfterMs(exchange.answer), undefined, { signal: this.traffic.signal });
+    }
+  }
+
+  /** Equal requests of a new operation at the same moment. */
+  async sendTogether(copies: number, given: Partial<AttemptPlan>): Promise<readonly Exchange[]> {
+    const plan = { operation: randomUUID(), ...this.#defaults, ...given };
+    const built = this.#builder.build(plan);
+    const { urls, signal } = this.traffic;
+    this.traffic.sent += copies;
     const landed = await burst(
-      Array.from({ length: copies }, (_, copy) => ({ replica: copy % this.urls.length, request, abortAfterMs: null })),
+      Array.from({ length: copies }, (_, copy) => ({
+        replica: copy % urls.length,
+        request: built.request,
+        abortAfterMs: null,
+      })),
       {
         gate: "last-body-byte",
         timeoutMs: TIMEOUT_MS,
-        urls: this.urls,
+        urls,
         http2Urls: [],
         now: () => performance.now() * 1000,
-        signal: this.signal,
+        signal,
       },
       () => undefined,
     );
-    return landed.flatMap(({ outcome }) => (outcome.kind === "responded" ? [outcome] : []));
+    return landed.map(({ outcome }) => this.#exchangeOf(plan, built, outcome));
   }
 
-  #requestOf({ key = randomUUID(), body }: Sent): HttpRequest {
-    const { method, path, headers } = this.#sample;
-    const place = this.#key;
-    const inHeader = key !== null && "header" in place ? { [place.header.toLowerCase()]: key } : {};
+  /** As the first caller. */
+  async get(path: string): Promise<Responded> {
+    const headers = this.#sessions.headersOf(this.#defaults.caller);
+    return this.#answerOf(await sendCounted(this.traffic, { method: "GET", path, headers, body: "" }));
+  }
+
+  #exchangeOf({ operation }: AttemptPlan, { attempt }: BuiltAttempt, outcome: Outcome): Exchange {
+    const answer = this.#answerOf(outcome);
+    const { status, body } = answer;
+    const success = status >= 200 && status < 300 ? [status] : this.operation.success;
+    const rules = { success, invalidStatus: [], refused: this.operation.refused ?? [] };
+    const isSuccess = meaningOf(this.target.contract, rules, answer).success;
+    const text = isSuccess ? "" : oneLine(reasonIn(body.text)).slice(0, SHOWN_CHARACTERS);
     return {
-      method,
-      path,
-      headers: {
-        ...(body === "" ? {} : { "content-type": "application/json" }),
-        ...headers,
-        ...inHeader,
-      },
-      body: key !== null && "body" in place ? withValue(body, place.body, key) : body,
+      operation,
+      key: attempt.key ?? "",
+      reference: attempt.reference,
+      path: attempt.request.path,
+      answer,
+      isSuccess,
+      isRefusal: !isSuccess && status >= 400 && status < 500 && ![401, 408, 429].includes(status),
+      shown: `${status || ""} ${text}`.trim(),
     };
   }
+
+  #answerOf(outcome: Outcome): Responded {
+    const clean = redactedOutcome(outcome, this.#secrets, this.target.file.redact);
+    if (clean.kind === "responded") return clean;
+    return { kind: "responded", status: 0, headers: {}, body: { text: lossInWords(clean, TIMEOUT_MS), bytes: 0 } };
+  }
 }
 
-export function isSuccess({ status }: Responded): boolean {
-  return status >= 200 && status < 300;
+/** The sentence in an error, without its JSON. */
+function reasonIn(body: string): string {
+  const error = parseJson(body);
+  return (
+    ["/detail", "/message", "/error/message", "/error", "/title"]
+      .map((pointer) => valueAt(error, pointer))
+      .find((one) => typeof one === "string") ?? body
+  );
 }
 
-export function isRefusal({ status }: Responded): boolean {
-  return status >= 400 && status < 500;
+/** To the first replica. Throws if nothing listens there. */
+export async function sendCounted(traffic: Traffic, request: HttpRequest): Promise<Outcome> {
+  const [url] = traffic.urls;
+  if (url === undefined) throw new Error("there is no URL");
+  traffic.sent += 1;
+  const outcome = await sendOnce(url, request, {
+    timeoutMs: TIMEOUT_MS,
+    bytesMax: ANSWER_BYTES_MAX,
+    signal: traffic.signal,
+  });
+  if (outcome.kind !== "refused") return outcome;
+  throw new Failure(
+    "target-lost",
+    `found ${lossInWords(outcome, TIMEOUT_MS)} at ${url.origin}, expected the service to run there`,
+  );
 }
 
-/** An answer as a comment of the target file shows it. */
-export function shown({ status, body }: Responded): string {
-  return `${status} ${excerpt(body.text.replaceAll(/\s+/g, " ")).slice(0, 100)}`.trim();
+/** Text of a service or a document must not end a comment, or control a terminal. */
+export function oneLine(text: string): string {
+  return text.replaceAll(/[\s\p{C}]+/gu, " ");
 }

@@ -1,15 +1,37 @@
-/** The request from which a service is explored, and how its fields can change. */
-import { randomBytes } from "node:crypto";
-import { pointerTo, valueAt } from "../json.ts";
-import { withValue } from "../payload-text.ts";
-import { otherValueOf } from "../payload-value.ts";
+/** A request that may become an operation of the target file, and the fields of its body. */
+import { parseJson, pointerTo, stepsOf } from "../json.ts";
+import type { Headers } from "../operation.ts";
+import type { KeyPlace } from "./key-place.ts";
+
+/** A part of a target file as it is written. */
+export type Written = Readonly<Record<string, unknown>>;
 
 export interface Sample {
   readonly method: string;
   readonly path: string;
-  readonly headers: Readonly<Record<string, string>>;
-  /** A JSON object, or empty. */
+  readonly headers: Headers;
+  /** Without the key. The fields of a form are JSON here. */
   readonly body: string;
+  readonly isForm?: boolean;
+  /** `setup` of the caller: what must exist before this request. */
+  readonly setup?: Written;
+}
+
+/** An operation before it was tried. */
+export interface Candidate {
+  /** Such as `POST /accounts/{id}/transfers`. */
+  readonly line: string;
+  readonly name: string;
+  readonly key: KeyPlace;
+  /** Nothing declares the key, so the service has to show that it honours one. */
+  readonly isGuess?: boolean;
+  /** The likeliest first. */
+  readonly samples: readonly [Sample, ...Sample[]];
+  readonly success: number;
+  /** For fields that take only certain values: these values, by JSON pointer. */
+  readonly choices?: Readonly<Record<string, readonly unknown[]>>;
+  /** JSON pointers of optional fields that take any text. */
+  readonly spareTexts?: readonly string[];
 }
 
 export interface Leaf {
@@ -18,38 +40,43 @@ export interface Leaf {
   readonly value: unknown;
 }
 
-/** The fields that hold a single value, also inside others. */
-export function leavesOf(value: unknown, pointer = ""): readonly Leaf[] {
+/** The fields of a JSON text that hold a single value, also inside others. */
+export function leavesIn(text: string): readonly Leaf[] {
+  return leavesOf(parseJson(text), "");
+}
+
+function leavesOf(value: unknown, pointer: string): readonly Leaf[] {
   if (typeof value !== "object" || value === null) return pointer === "" ? [] : [{ pointer, value }];
   return Object.entries(value).flatMap(([name, one]) => leavesOf(one, `${pointer}${pointerTo(name)}`));
 }
 
-/** Fields in which people write what they like, the likeliest first. */
-export function freeTextsOf(leaves: readonly Leaf[]): readonly string[] {
-  const rank = ({ pointer }: Leaf): number => {
-    const found = FREE_TEXTS.findIndex((pattern) => pattern.test(pointer.split("/").at(-1) ?? ""));
-    return found < 0 ? FREE_TEXTS.length : found;
-  };
-  return leaves
-    .filter(({ value }) => typeof value === "string")
-    .sort((one, other) => rank(one) - rank(other))
-    .map(({ pointer }) => pointer);
+export function nameAt(pointer: string): string {
+  return stepsOf(pointer).at(-1) ?? "";
 }
 
-const FREE_TEXTS = [
-  /reference|external/i,
-  /description|statement|memo|note|comment|message/i,
-  /title|name|item/i,
-  /id$/i,
-];
-
-/** As long as the references of a run. */
-export function newReference(): string {
-  return `ip${randomBytes(4).toString("hex")}-${randomBytes(8).toString("hex")}`;
+export function isMap(value: unknown): value is Written {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The body with another value of a field. Null: no other value can be made. */
-export function changedAt(body: string, pointer: string): string | null {
-  const other = otherValueOf(pointer, valueAt(JSON.parse(body), pointer));
-  return other === undefined ? null : withValue(body, pointer, other);
+/** Numbers that YAML would write in another way: those beyond 2^53, and `10.0`. */
+const FRAGILE_NUMBER = /[:,[]\s*-?(\d[\d.]{15,}|\d+\.\d*0)\s*[,\]}]/;
+
+/** The `request` of a target file. */
+export function writtenRequest({ method, path, headers, body, isForm }: Sample): Written {
+  const fields = parseJson(body);
+  const content = isForm ? { form: fields } : { body: isMap(fields) && !FRAGILE_NUMBER.test(body) ? fields : body };
+  return { method, path, ...(Object.keys(headers).length > 0 && { headers }), ...(body !== "" && content) };
+}
+
+/** `orders` for `/v1/orders`, and `create-order` for `createOrder`. */
+export function operationName(pathOrId: string): string {
+  const parts = pathOrId.replace(/\?.*/, "").split("/");
+  const last = parts.filter((part) => /^[a-z]/i.test(part)).at(-1) ?? "request";
+  const words = last.replaceAll(/([a-z0-9])([A-Z])/g, "$1 $2").match(/[a-z0-9]+/gi) ?? [];
+  return words.join("-").toLowerCase();
+}
+
+/** A sorted copy, the lowest rank first. Equal ranks keep their order. */
+export function ranked<Item>(items: readonly Item[], rankOf: (item: Item) => number): readonly Item[] {
+  return [...items].sort((one, other) => rankOf(one) - rankOf(other));
 }

@@ -1,0 +1,71 @@
+/**
+ * The rows that are written to a PostgreSQL database, from its write-ahead log. The slot is temporary: the server drops it
+ * with the session, however the harness ends.
+ */
+import { randomBytes } from "node:crypto";
+import { DatabaseError, type PostgresSession, statementLimit } from "../../probes/postgres-session.ts";
+import type { Cell, WrittenRow } from "./written-row.ts";
+
+/** A new slot waits for all open transactions that have written. */
+const SLOT_MS = 3_000;
+/** For one reading of a database that others write to as well. */
+const CHANGES_MAX = 20_000;
+
+const NAME = String.raw`(?:"(?:[^"]|"")*"|[^\s".:[]+)`;
+const CHANGE = new RegExp(String.raw`^table (${NAME}\.${NAME}): (INSERT|UPDATE):(.*)$`, "s");
+const CELL = new RegExp(String.raw` new-tuple:| (${NAME})\[(.+?)\]:(?:'([^']*(?:''[^']*)*)'|(\S+))`, "gs");
+
+/** Resolves to the rows that were written since the last call. */
+export type ChangeStream = () => Promise<readonly WrittenRow[]>;
+
+/** A text says why the server has no stream for this user. */
+export async function changeStream(session: PostgresSession): Promise<ChangeStream | string> {
+  const slot = `idemproof_${randomBytes(8).toString("hex")}`;
+  try {
+    await session.query(
+      `${statementLimit(SLOT_MS)}; select pg_create_logical_replication_slot('${slot}', 'test_decoding', true)`,
+    );
+  } catch (error) {
+    if (error instanceof DatabaseError) return error.message;
+    throw error;
+  }
+  return async () => {
+    const { rows } = await session.query<{ xid: string; data: string }>(
+      "select xid::text, data from pg_logical_slot_get_changes($1, null, $2)",
+      [slot, CHANGES_MAX],
+    );
+    return underRootTables(
+      session,
+      rows.flatMap(({ xid, data }) => rowIn(data, xid) ?? []),
+    );
+  };
+}
+
+/** A line of `test_decoding`: `table public.orders: INSERT: id[bigint]:1 name[text]:'O''Hara'`. */
+function rowIn(line: string, transaction: string): WrittenRow | null {
+  const [, table, kind, rest = ""] = CHANGE.exec(line) ?? [];
+  if (table === undefined) return null;
+  let cells: Cell[] = [];
+  for (const [, column, type = "", quoted, plain = "null"] of rest.matchAll(CELL)) {
+    // What stands before `new-tuple:` is the row as it was.
+    if (column === undefined) cells = [];
+    else cells.push({ column, type, text: quoted?.replaceAll("''", "'") ?? (plain === "null" ? null : plain) });
+  }
+  return { table, isNew: kind === "INSERT", transaction, cells };
+}
+
+/** The stream names a partition, and a query has to name its table. */
+async function underRootTables(
+  session: PostgresSession,
+  written: readonly WrittenRow[],
+): Promise<readonly WrittenRow[]> {
+  const { rows } = await session.query<{ name: string; root: string }>(
+    `select format('%I.%I', nspname, relname) as name, coalesce(pg_partition_root(pg_class.oid), pg_class.oid::regclass)::text as root
+     from pg_class join pg_namespace on pg_namespace.oid = relnamespace
+     where format('%I.%I', nspname, relname) = any($1) and has_table_privilege(pg_class.oid, 'select')`,
+    [[...new Set(written.map(({ table }) => table))]],
+  );
+  return written.flatMap((row) =>
+    rows.filter(({ name }) => name === row.table).map(({ root }) => ({ ...row, table: root })),
+  );
+}

@@ -1,0 +1,30 @@
+/** A row that the service wrote. */
+export interface WrittenRow {
+  /** As SQL names it. */
+  readonly table: string;
+  readonly isNew: boolean;
+  /** Equal for rows that were committed together. Null: unknown. */
+  readonly transaction: string | null;
+  readonly cells: readonly Cell[];
+}
+
+export interface Cell {
+  /** As SQL names the column, with quotes if it needs them. */
+  readonly column: string;
+  readonly type: string;
+  readonly text: string | null;
+}
+
+/** Without the quotes of SQL. */
+export function bare(name: string): string {
+  return name.replace(/^(["`])(.*)\1$/s, "$2");
+}
+
+export function sqlText(text: string): string {
+  return `'${text.replaceAll("'", "''")}'`;
+}
+
+/** Is one of the texts somewhere in the row? */
+export function holds({ cells }: WrittenRow, texts: readonly string[]): boolean {
+  return cells.some(({ text }) => texts.some((one) => text?.includes(one)));
+}

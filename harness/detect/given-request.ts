@@ -1,0 +1,69 @@
+/** A request that the user gave: tells a form from JSON, finds the key, and keeps the caller's headers apart. */
+import { Failure } from "../fail.ts";
+import { parseJson, pointerTo, valueAt } from "../json.ts";
+import type { Headers } from "../operation.ts";
+import { withValue } from "../payload-text.ts";
+import { isKeyField, isKeyHeader, type KeyPlace, USUAL_PLACE } from "./key-place.ts";
+import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "./sample.ts";
+
+/** `place`: where the user says that the key is. */
+export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate {
+  const type = given.headers["content-type"];
+  const isUsual = type === undefined || /^application\/(json|x-www-form-urlencoded)\b/i.test(type);
+  const sample = withBody({ ...given, headers: isUsual ? {} : { "content-type": type } }, given.body);
+  const key = place ?? keyIn(given.headers, sample.body);
+  return {
+    line: `${given.method} ${given.path.replace(/\?.*/, "")}`,
+    name: operationName(given.path),
+    key,
+    samples: [withoutKey(sample, key)],
+    success: 201,
+  };
+}
+
+/** All but the key, which belongs to one request, and the type of the body. */
+export function callerHeaders(headers: Headers, key: KeyPlace): Headers {
+  const others = ["content-type", "header" in key ? key.header.toLowerCase() : ""];
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !others.includes(name)));
+}
+
+/** Throws if the text is neither JSON nor a form, and no header says what it is. */
+export function withBody(sample: Sample, given: string): Sample {
+  const body = given.trim();
+  if (body === "" || parseJson(body) !== undefined || "content-type" in sample.headers) return { ...sample, body };
+  if (/^[\w%.[\]-]+=/.test(body)) return { ...sample, body: formAsJson(body), isForm: true };
+  throw new Failure(
+    "usage",
+    "found a body that is neither valid JSON nor a form: correct it, or name its type with --header 'content-type: …'",
+  );
+}
+
+/** Names keep their brackets, so that the form is sent as it was given. */
+function formAsJson(text: string): string {
+  const fields = [...new URLSearchParams(text)];
+  const names = fields.map(([name]) => name);
+  return fields.reduce((json, [name, value], index) => {
+    const before = names.slice(0, index).filter((one) => one === name).length;
+    if (before > 0 && !name.endsWith("[]")) {
+      throw new Failure(
+        "usage",
+        `found the field ${name} twice in the form, expected it once, or as ${name}[0] and ${name}[1]`,
+      );
+    }
+    return withValue(json, pointerTo(name.replace(/\[\]$/, `[${before}]`)), value);
+  }, "{}");
+}
+
+function keyIn(headers: Headers, body: string): KeyPlace {
+  const header = Object.keys(headers).find(isKeyHeader);
+  if (header !== undefined) return { header, ...(headers[header]?.startsWith('"') && { quoted: true }) };
+  const field = leavesIn(body).find(({ pointer }) => isKeyField(nameAt(pointer)));
+  return field === undefined ? USUAL_PLACE : { body: field.pointer };
+}
+
+/** Else a request "without a key" would have the key of the sample. */
+export function withoutKey(sample: Sample, key: KeyPlace): Sample {
+  const fields = parseJson(sample.body);
+  if (!("body" in key) || !isMap(fields) || valueAt(fields, key.body) === undefined) return sample;
+  return { ...sample, body: withValue(sample.body, key.body, undefined) };
+}

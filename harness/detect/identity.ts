@@ -1,0 +1,38 @@
+/** Tells whether two answers are about one operation, also where a replay is not the same text. */
+import { isDeepStrictEqual } from "node:util";
+import { parseJson, valueAt } from "../json.ts";
+import type { Exchange } from "./client.ts";
+import { leavesIn, nameAt, operationName } from "./sample.ts";
+
+const ID = /(^|-)(id|sid|uuid|guid|number|no|token|ref|reference)$/;
+/** These name an attempt. */
+const OF_AN_ATTEMPT = /request|trace|correlation|span|debug/i;
+
+export class Identity {
+  /** JSON pointers of the ids that the service gave to the operation. */
+  readonly ids: readonly string[];
+  /** False: all operations get one answer, so that a replay cannot be told from an execution. */
+  readonly isVisible: boolean;
+
+  /** From the answers to two operations. */
+  constructor(one: Exchange, other: Exchange) {
+    const theirs = parseJson(other.answer.body.text);
+    this.ids = leavesIn(one.answer.body.text)
+      .filter(
+        ({ pointer, value }) =>
+          value !== valueAt(theirs, pointer) && ![one.reference, one.key].some((sent) => String(value).includes(sent)),
+      )
+      .map(({ pointer }) => pointer)
+      .filter((pointer) => ID.test(operationName(nameAt(pointer))) && !OF_AN_ATTEMPT.test(nameAt(pointer)));
+    this.isVisible = this.ids.length > 0 || one.answer.headers["location"] !== other.answer.headers["location"];
+  }
+
+  /** Both are successes, and nothing shows two operations. */
+  isSame(one: Exchange, other: Exchange): boolean {
+    if (!one.isSuccess || !other.isSuccess) return false;
+    const [mine, theirs] = [one, other].map(({ answer }) => parseJson(answer.body.text) ?? answer.body.text);
+    if (this.ids.length > 0) return this.ids.every((pointer) => valueAt(mine, pointer) === valueAt(theirs, pointer));
+    const places = new Set([one, other].flatMap(({ answer }) => answer.headers["location"] ?? []));
+    return places.size < 2 && isDeepStrictEqual(mine, theirs);
+  }
+}

@@ -1,0 +1,64 @@
+/** Sample bodies of an operation: its example, then one with the required fields, then one with all fields. */
+import { parseJson } from "../../json.ts";
+import { withValue } from "../../payload-text.ts";
+import { isMap, type Leaf, leavesIn, nameAt, type Written } from "../sample.ts";
+import { listOf, literal, mapOf } from "./document.ts";
+import type { Write } from "./operations.ts";
+import { type Field, fieldsOf, keyword, sampleOf } from "./schema.ts";
+
+/** A schema without examples gives "string", which few services accept for these. */
+const LIKELY_TEXTS: readonly (readonly [name: RegExp, values: readonly string[]])[] = [
+  [/currency/i, ["usd", "USD"]],
+  [/country/i, ["US", "us"]],
+  [/amount|price|^value$/i, ["19.99", "1999"]],
+  [/mail/i, ["user@example.com"]],
+];
+
+/** At least one. */
+export function bodiesOf({ type, media }: Write): readonly string[] {
+  if (type === null) return [""];
+  const example = exampleOf(media);
+  const given = example === undefined ? [] : [typeof example === "string" ? example : JSON.stringify(example)];
+  if (!/json|urlencoded|\*/.test(type)) return [literal(given[0] ?? "")];
+  const fields = fieldsOf(media["schema"]);
+  const made = (["required", "all"] as const)
+    .map((which) => JSON.stringify(sampleOf(media["schema"], which) ?? {}))
+    .flatMap((body) => [0, 1].map((turn) => withLikelyValues(body, fields, turn)));
+  const bodies = [...new Set([...given.filter((text) => parseJson(text) !== undefined), ...made])].map(literal);
+  return [...bodies.filter((body) => body !== "{}"), ...bodies.filter((body) => body === "{}")];
+}
+
+/** Of a body or of a parameter. */
+export function exampleOf({ example, examples }: Written): unknown {
+  return example ?? Object.values(mapOf(examples)).filter(isMap)[0]?.["value"];
+}
+
+/** `turn` chooses among the likely values of a field. */
+function withLikelyValues(body: string, fields: readonly Field[], turn: number): string {
+  return leavesIn(body).reduce((text, leaf) => {
+    const field = fields.find(({ pointer }) => pointer === leaf.pointer) ?? { pointer: leaf.pointer, schema: {} };
+    const isGiven = ["example", "examples", "default", "enum", "const"].some(
+      (name) => keyword(field, name) !== undefined,
+    );
+    const value = isGiven ? undefined : likelyValue(leaf, field, turn);
+    return value === undefined ? text : withValue(text, leaf.pointer, value);
+  }, body);
+}
+
+function likelyValue({ pointer, value }: Leaf, field: Field, turn: number): unknown {
+  if (typeof value === "number") return value > 0 ? undefined : Math.min(1, Number(keyword(field, "maximum") ?? 1));
+  if (typeof value !== "string" || !"string".startsWith(value.slice(0, 6))) return undefined;
+  const [, texts = []] = LIKELY_TEXTS.find(([name]) => name.test(nameAt(pointer))) ?? [];
+  return texts[turn] ?? texts[0];
+}
+
+/** The values of each field that takes only certain ones. */
+export function choicesOf(fields: readonly Field[]): Readonly<Record<string, readonly unknown[]>> {
+  const entries = fields.map((field) => {
+    const values = listOf(keyword(field, "enum") ?? [keyword(field, "const")]).filter(
+      (one) => one !== undefined && one !== null,
+    );
+    return [field.pointer, values.map((one) => (typeof one === "string" ? literal(one) : one))] as const;
+  });
+  return Object.fromEntries(entries.filter(([, values]) => values.length > 0));
+}

@@ -1,0 +1,74 @@
+/** The fields that a JSON schema describes, and a value that fits it. */
+import { sample } from "openapi-sampler";
+import { pointerTo } from "../../json.ts";
+import { isMap, type Written } from "../sample.ts";
+import { listOf, mapOf } from "./document.ts";
+
+export interface Field {
+  readonly pointer: string;
+  readonly schema: Written;
+}
+
+/** Keys stand no deeper. Schemas that refer to each other grow fast with each level. */
+const LEVELS_MAX = 3;
+const SAMPLE_LEVELS_MAX = { required: 8, all: 3 };
+/** The name that a sample gives to an entry of a map. */
+export const ENTRY = "property1";
+
+/** Through `allOf`, `oneOf`, `anyOf`, lists, and maps. The fields at the top come first. */
+export function fieldsOf(schema: unknown, levels = LEVELS_MAX): readonly Field[] {
+  let all: readonly Field[] = [];
+  let level: readonly Field[] = [{ pointer: "", schema: mapOf(schema) }];
+  for (let depth = 0; depth < levels; depth += 1) {
+    level = level.flatMap(fieldsBelow);
+    all = all.concat(level);
+  }
+  return all;
+}
+
+function fieldsBelow({ pointer, schema }: Field): readonly Field[] {
+  const named = (parent: string, holder: unknown): readonly Field[] =>
+    Object.entries(mapOf(mapOf(holder)["properties"])).map(([name, one]) => ({
+      pointer: `${parent}${pointerTo(name)}`,
+      schema: mapOf(one),
+    }));
+  return partsOf(schema).flatMap((part) => [
+    ...named(pointer, part),
+    ...partsOf(part["items"]).flatMap((item) => named(`${pointer}/0`, item)),
+    ...partsOf(part["additionalProperties"]).flatMap((entry) => named(`${pointer}/${ENTRY}`, entry)),
+  ]);
+}
+
+/** The schema and those that it is made of. */
+function partsOf(schema: unknown): readonly Written[] {
+  const parts = new Set([schema].filter(isMap));
+  for (const { allOf, oneOf, anyOf } of parts) {
+    for (const part of [allOf, oneOf, anyOf].flatMap(listOf)) parts.add(mapOf(part));
+  }
+  return [...parts];
+}
+
+/** A keyword of the field's schema, or of the first part that has it. */
+export function keyword({ schema }: Field, name: string): unknown {
+  return partsOf(schema).find((part) => part[name] !== undefined)?.[name];
+}
+
+export function isText(field: Field): boolean {
+  return [keyword(field, "type")].flat().includes("string");
+}
+
+/** Undefined: the schema contradicts itself. */
+export function sampleOf(schema: unknown, fields: "required" | "all"): unknown {
+  const options = {
+    skipReadOnly: true,
+    quiet: true,
+    skipNonRequired: fields === "required",
+    maxSampleDepth: SAMPLE_LEVELS_MAX[fields],
+  };
+  try {
+    return JSON.parse(JSON.stringify(sample(mapOf(schema), options)));
+  } catch {
+    // The caller goes on with an empty body, which the user sees and can replace.
+    return undefined;
+  }
+}

@@ -1,0 +1,72 @@
+/** Compares what a service was seen to do with a contract, promise by promise. */
+import { isDeepStrictEqual } from "node:util";
+import type { Contract } from "../../contract.ts";
+import { valueAt } from "../../json.ts";
+import { isMap, ranked } from "../sample.ts";
+import type { Observation } from "./observation.ts";
+import { byPromise } from "./observe.ts";
+
+export interface ComparedPromise {
+  /** Such as `key.missing`. */
+  readonly promise: string;
+  readonly claimed: unknown;
+  /** `undocumented` if nothing decides it. */
+  readonly observed: unknown;
+  /** Nothing that was seen contradicts the contract. */
+  readonly agrees: boolean;
+  /** What the service did. */
+  readonly seen: string;
+}
+
+/** Where operations differ, it shows one that contradicts the contract. */
+export function compared(contract: Contract, observations: readonly Observation[]): readonly ComparedPromise[] {
+  return byPromise(observations).map((all) => {
+    const claimed = valueAt(contract, `/${all[0].promise.replace(".", "/")}`);
+    const against = all.find((one) => !agrees(claimed, one));
+    const { promise, value, actual, isOpen, seen } = against ?? all.find((one) => !one.isOpen) ?? all[0];
+    return {
+      promise,
+      claimed: plain(claimed),
+      observed: isOpen ? "undocumented" : (actual ?? value),
+      agrees: against === undefined,
+      seen,
+    };
+  });
+}
+
+export interface Nearness {
+  readonly id: string;
+  readonly agreeing: number;
+  readonly of: number;
+}
+
+const NEAREST = 3;
+/** A contract that promises much and is contradicted once is further away than one that promises a little less. */
+const DIFFERENCE_WEIGHT = 3;
+
+/** The contracts that agree with most of what was seen. */
+export function nearest(contracts: readonly Contract[], observations: readonly Observation[]): readonly Nearness[] {
+  const all = contracts.map((contract) => {
+    const promises = compared(contract, observations).filter(
+      (one) => !one.agrees || ![one.claimed, one.observed].includes("undocumented"),
+    );
+    return { id: contract.id, agreeing: promises.filter((one) => one.agrees).length, of: promises.length };
+  });
+  return ranked(all, ({ agreeing, of }) => DIFFERENCE_WEIGHT * (of - agreeing) - agreeing).slice(0, NEAREST);
+}
+
+/** Of several allowed values any is right. A contract that leaves a promise open allows all but a second effect. */
+function agrees(claimed: unknown, { promise, value, actual, isOpen, fits }: Observation): boolean {
+  if (claimed === "undocumented") return promise !== "inFlight.answers" || actual === undefined;
+  if (fits !== undefined) return fits(claimed);
+  if (isOpen) return true;
+  const observed = actual ?? value;
+  if (Array.isArray(claimed) && Array.isArray(observed)) return observed.every((one) => claimed.includes(one));
+  return isDeepStrictEqual(claimed, observed);
+}
+
+/** `[{ status: 409 }]` is `[409]`. */
+function plain(value: unknown): unknown {
+  if (!Array.isArray(value)) return value;
+  return value.map((one: unknown) => (isMap(one) && Object.keys(one).join() === "status" ? one["status"] : one));
+}

@@ -1,0 +1,70 @@
+/** What a service was seen to do about one promise of a contract. */
+import { type AnswerPattern, matchesAny } from "../../contract.ts";
+import type { Client, Exchange } from "../client.ts";
+import type { Identity } from "../identity.ts";
+
+/** Every promise in the order of a target file, with what the file says while nothing was seen. */
+export const UNSEEN = {
+  "key.missing": "undocumented",
+  "key.malformed": "undocumented",
+  "key.maxLength": "undocumented",
+  "key.format": "uuid",
+  "key.caseSensitive": "undocumented",
+  "scope.caller": ["separate"],
+  "scope.endpoint": "undocumented",
+  "scope.query": "undocumented",
+  "replay.body": "current-state",
+  "replay.statuses": [],
+  "replay.headers": [],
+  "replay.marker": null,
+  "inFlight.answers": "undocumented",
+  "inFlight.retryAfter": "optional",
+  fingerprint: "undocumented",
+  mismatch: "undocumented",
+  mismatchInFlight: "undocumented",
+  "stored.validation": "undocumented",
+  "stored.failedBeforeEffect": "undocumented",
+  "stored.declined": "undocumented",
+  retentionMs: "undocumented",
+  afterRetention: "undocumented",
+  leaseMs: "undocumented",
+  internalHeaders: [],
+} as const;
+
+export type PromiseName = keyof typeof UNSEEN;
+
+export interface Observation {
+  readonly promise: PromiseName;
+  /** For the target file. */
+  readonly value: unknown;
+  /** What the service did. */
+  readonly seen: string;
+  /** What it does instead of `value`. That would hurt a client, so it is not written as a promise, and a run reports it. */
+  readonly actual?: unknown;
+  /** Nothing was seen that decides it. */
+  readonly isOpen?: true;
+  /** Does a contract allow what was seen? Default: it says the same, or lists it among others. */
+  readonly fits?: (claimed: unknown) => boolean;
+}
+
+/** An operation that the service has acknowledged. */
+export interface Trial {
+  readonly client: Client;
+  readonly first: Exchange;
+  readonly identity: Identity;
+}
+
+export function unseen(promise: PromiseName, seen: string): Observation {
+  return { promise, value: UNSEEN[promise], seen, isOpen: true };
+}
+
+/** A promise that lists answers. */
+export function answered(promise: PromiseName, exchanges: readonly Exchange[], seen: string): Observation {
+  return {
+    promise,
+    value: [...new Set(exchanges.map(({ answer }) => answer.status))],
+    seen,
+    fits: (claimed) =>
+      Array.isArray(claimed) && exchanges.every(({ answer }) => matchesAny(claimed as AnswerPattern[], answer)),
+  };
+}

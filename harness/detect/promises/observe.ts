@@ -1,0 +1,92 @@
+/** Reads a contract from how a service treats keys. What no request shows stays `undocumented`. */
+import { isDeepStrictEqual } from "node:util";
+import { Failure } from "../../fail.ts";
+import type { Client } from "../client.ts";
+import { Identity } from "../identity.ts";
+import { ofKeys } from "./keys.ts";
+import { type Observation, type PromiseName, UNSEEN, unseen } from "./observation.ts";
+import { ofDuplicates, ofReplay } from "./retries.ts";
+import { ofError, ofPayloads, ofScope } from "./reuse.ts";
+import { sendSettled } from "./settled.ts";
+
+/** For one operation of a file with one caller: 3 plain, 17 keys, 20 duplicates, 5 payloads, 3 invalid, 5 of another operation. */
+export const OBSERVING_REQUESTS_MAX = 53;
+
+const WHY_UNSEEN: Partial<Record<PromiseName, string>> = {
+  "scope.caller": "not tried: it needs a second caller",
+  "scope.endpoint": "not tried: it needs a second operation",
+  "scope.query": "not tried: it needs `query`",
+  "stored.validation": "not tried: it needs `invalid`",
+  "stored.failedBeforeEffect": "not tried: it needs `fails`",
+  retentionMs: "not tried: say how long a key is kept, in milliseconds",
+  leaseMs: "not tried: say when a retry may take over the key of a request that died",
+  internalHeaders: "not tried: name the headers that only your own servers may set",
+};
+
+/** Of the client's operation. `earlier`: the client of another operation. */
+export async function observe(client: Client, earlier?: Client): Promise<readonly Observation[]> {
+  const { query, invalid, fails, request } = client.operation;
+  const [other, first] = [await client.send(), await sendSettled(client)];
+  const failed = [other, first].find(({ isSuccess }) => !isSuccess);
+  if (failed !== undefined) {
+    throw new Failure(
+      "not-ready",
+      `${request.method} ${failed.path} got ${failed.shown}, expected a success: check the request and its caller`,
+    );
+  }
+  const trial = { client, first, identity: new Identity(first, other) };
+  const retry = await client.send({ operation: first.operation });
+  const found = [...ofReplay(trial, retry), ...(await ofKeys(trial))];
+  // Without a replay, a conflict or a mismatch cannot be told from what every retry gets.
+  if (!trial.identity.isSame(first, retry)) return found.filter(({ promise }) => promise !== "key.caseSensitive");
+  const [, caller] = Object.keys(client.target.file.callers);
+  found.push(...(await ofPayloads(trial)), ...(await ofDuplicates(trial)));
+  if (caller !== undefined) found.push(await ofScope("scope.caller", client, client, { caller }));
+  if (earlier !== undefined) found.push(await ofScope("scope.endpoint", earlier, client));
+  if (query !== undefined) found.push(await ofScope("scope.query", client, client, { withQuery: true }));
+  if (invalid !== undefined) found.push(await ofError("stored.validation", client, { payload: { kind: "invalid" } }));
+  if (fails !== undefined) found.push(await ofError("stored.failedBeforeEffect", client, { condition: "fails" }));
+  return found;
+}
+
+export type SamePromise = readonly [Observation, ...Observation[]];
+
+/** For every promise, what all operations showed of it. */
+export function byPromise(observations: readonly Observation[]): readonly SamePromise[] {
+  return (Object.keys(UNSEEN) as PromiseName[]).map((promise) => {
+    const [first = unseen(promise, WHY_UNSEEN[promise] ?? "not tried"), ...others] = observations.filter(
+      (one) => one.promise === promise,
+    );
+    return [first, ...others];
+  });
+}
+
+/** A file has one contract, so it promises what all its operations keep. */
+function keptByAll(all: SamePromise): Observation {
+  const [first] = all;
+  const harm = all.find(({ actual }) => actual !== undefined);
+  if (all.every(({ value }) => isDeepStrictEqual(value, first.value))) return harm ?? first;
+  const { promise } = first;
+  const seen = `the operations differ: ${[...new Set(all.map((one) => one.seen))].join("; ")}`;
+  // An operation that could not be tried says nothing against the others.
+  const tried = /^(mismatch|inFlight\.answers)$/.test(promise) ? all.filter(({ isOpen }) => !isOpen) : all;
+  const values = tried.map(({ value }) => value);
+  if (values.every(Array.isArray)) return { promise, value: [...new Set(values.flat())], seen };
+  const lengths = values.filter((value) => typeof value === "number");
+  return harm ?? (lengths.length > 0 ? { promise, value: Math.min(...lengths), seen } : unseen(promise, seen));
+}
+
+/** The contract of a file with the operations that were observed. */
+export function contractFrom(observations: readonly Observation[]): readonly Observation[] {
+  const groups = byPromise(observations);
+  const keysDiffer = groups.some(
+    (all) =>
+      /^key\.(missing|maxLength|format)$/.test(all[0].promise) &&
+      new Set(all.map(({ value }) => String(value))).size > 1,
+  );
+  return groups
+    .map(keptByAll)
+    .map((one) =>
+      one.promise === "key.malformed" && keysDiffer ? unseen(one.promise, "the operations accept different keys") : one,
+    );
+}

@@ -1,0 +1,112 @@
+/** What a retry gets: after the first answer, and while the first request is in flight. */
+import type { Contract } from "../../contract.ts";
+import type { Exchange } from "../client.ts";
+import { answered, type Observation, type Trial, unseen } from "./observation.ts";
+
+const COPIES = 5;
+const BURSTS = 4;
+const REPEATED_HEADERS = ["content-type", "location"];
+const MARKER = /replay|idempot|repeat|duplicate|cached?$/i;
+
+export function ofReplay({ first, identity }: Trial, retry: Exchange): readonly Observation[] {
+  const [before, after] = [first.answer, retry.answer];
+  if (!identity.isSame(first, retry)) {
+    const seen = `a retry ${retry.isSuccess ? "got another answer than the first request" : `got ${retry.shown}`}, which a run reports`;
+    return [
+      { promise: "replay.body", value: "verbatim", seen, actual: "a retry is not answered as the first request" },
+    ];
+  }
+  const isRepeated = (name: string): boolean =>
+    before.headers[name.toLowerCase()] === after.headers[name.toLowerCase()];
+  const present = REPEATED_HEADERS.filter((name) => name in before.headers);
+  const repeated = present.filter(isRepeated);
+  const isVerbatim = before.body.text === after.body.text;
+  return [
+    {
+      promise: "replay.body",
+      value: isVerbatim ? "verbatim" : "current-state",
+      seen: `a retry got ${isVerbatim ? "the same bytes" : "the same operation in other bytes"}`,
+      fits: (claimed) => isVerbatim || claimed === "current-state",
+    },
+    {
+      promise: "replay.statuses",
+      value: after.status === before.status ? [] : [after.status],
+      seen: `the first request got ${before.status}, and its retry ${after.status}`,
+    },
+    {
+      promise: "replay.headers",
+      value: repeated,
+      seen: `a retry repeated ${repeated.join(" and ") || "no header"}`,
+      fits: (claimed) => (claimed as readonly string[]).every(isRepeated),
+      ...(!isRepeated("location") && {
+        value: present,
+        actual: repeated,
+        seen: "a retry lost the location, which a run reports",
+      }),
+    },
+    ofMarker(first, retry),
+  ];
+}
+
+function ofMarker({ answer: first }: Exchange, { answer: retry }: Exchange): Observation {
+  // A time or an id would differ from replay to replay.
+  const [header, value] =
+    Object.entries(retry.headers).find(
+      ([name, text]) => MARKER.test(name) && first.headers[name] !== text && /^([a-z_-]+|1)$/i.test(text),
+    ) ?? [];
+  return {
+    promise: "replay.marker",
+    value: header === undefined ? null : { header, value },
+    seen: header === undefined ? "no header said that it is a replay" : "only the retry had it",
+    fits: (claimed) => {
+      const marker = claimed as Contract["replay"]["marker"];
+      return marker === null || retry.headers[marker.header.toLowerCase()] === marker.value;
+    },
+  };
+}
+
+export async function ofDuplicates({ client, identity }: Trial): Promise<readonly Observation[]> {
+  const conflicts: Exchange[] = [];
+  let isRace = false;
+  const isTold = ({ answer }: Exchange): boolean => "retry-after" in answer.headers;
+  for (let burst = 0; burst < BURSTS; burst += 1) {
+    const all = await client.sendTogether(
+      COPIES,
+      burst === 0 && client.operation.slow !== undefined ? { condition: "slow" } : {},
+    );
+    const [winner, ...others] = all.filter(({ isSuccess }) => isSuccess);
+    if (winner === undefined) continue;
+    isRace ||= others.some((one) => !identity.isSame(winner, one));
+    conflicts.push(...all.filter((one) => one.isRefusal || (one.answer.status === 503 && isTold(one))));
+  }
+  const race = isRace ? "duplicates at the same moment got different successes, which a run reports; " : "";
+  const [conflict] = conflicts;
+  // A service that holds duplicates back may still refuse them after a longer wait.
+  const answers =
+    conflict === undefined
+      ? unseen(
+          "inFlight.answers",
+          `${race}no duplicate was refused in ${BURSTS} bursts of ${COPIES}. Write [] if duplicates always wait`,
+        )
+      : answered("inFlight.answers", conflicts, `${race}a duplicate at the same moment: ${conflict.shown}`);
+  const told = conflicts.filter(isTold).length;
+  const value = told === conflicts.length ? "required" : "optional";
+  return [
+    isRace
+      ? {
+          promise: answers.promise,
+          value: answers.value,
+          seen: answers.seen,
+          actual: "duplicates get different successes",
+        }
+      : answers,
+    conflict === undefined
+      ? unseen("inFlight.retryAfter", "no duplicate was refused")
+      : {
+          promise: "inFlight.retryAfter",
+          value,
+          seen: `${told} of ${conflicts.length} refused duplicates had Retry-After`,
+          fits: (claimed) => claimed === "optional" || claimed === value,
+        },
+  ];
+}

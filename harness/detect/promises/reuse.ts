@@ -1,0 +1,95 @@
+/** What a used key gets with another payload, from another caller, at another operation, and after an error. */
+import { changeableFields, spellingsOf } from "../../payload.ts";
+import type { AttemptPlan } from "../../scenario.ts";
+import type { Client, Exchange } from "../client.ts";
+import { answered, type Observation, type PromiseName, type Trial, unseen } from "./observation.ts";
+import { sendSettled } from "./settled.ts";
+
+export async function ofPayloads({ client, identity }: Trial): Promise<readonly Observation[]> {
+  const [field] = changeableFields(client.operation);
+  const open = (seen: string): readonly Observation[] => [unseen("fingerprint", seen), unseen("mismatch", seen)];
+  if (field === undefined) return open("not tried: `outcome` names no field");
+  const payload = { kind: "changed", field } as const;
+  const alone = await client.send({ payload });
+  if (!alone.isSuccess) return open(`another ${field} is refused with a new key too: ${alone.shown}`);
+  const first = await sendSettled(client);
+  const fingerprint = await ofSpellings({ client, identity, first });
+  const other = await client.send({ operation: first.operation, payload });
+  const seen = `a used key with another ${field}: ${other.shown}`;
+  if (other.isRefusal) return [fingerprint, answered("mismatch", [other], seen)];
+  if (!other.isSuccess) return open(seen);
+  const isReplay = identity.isSame(first, other);
+  return [
+    isReplay
+      ? {
+          promise: "fingerprint",
+          value: "canonical",
+          actual: "none",
+          seen: "another payload got the first answer. Write `none` if you mean this",
+        }
+      : unseen("fingerprint", "another payload was executed"),
+    { promise: "mismatch", value: [422], actual: "another payload is accepted", seen: `${seen}, which a run reports` },
+  ];
+}
+
+async function ofSpellings({ client, identity, first }: Trial): Promise<Observation> {
+  const { operation, target } = client;
+  const spellings = spellingsOf(operation, { ...target.contract, fingerprint: "canonical" }).filter(
+    ({ name }) => name === "reordered" || (name === "spaced" && operation.request.form === undefined),
+  );
+  if (spellings.length === 0) return unseen("fingerprint", "not tried: the body has no other spelling");
+  const answers: Exchange[] = [];
+  for (const spelling of spellings)
+    answers.push(await client.send({ operation: first.operation, payload: { kind: "spelling", ...spelling } }));
+  const seen = `the same fields, ${answers.map(({ answer }, index) => `${spellings[index]?.name}: ${answer.status}`).join("; ")}`;
+  if (answers.every((one) => identity.isSame(first, one))) return { promise: "fingerprint", value: "canonical", seen };
+  if (answers.every(({ isRefusal }) => isRefusal)) return { promise: "fingerprint", value: "raw", seen };
+  return {
+    ...unseen("fingerprint", seen),
+    fits: (claimed) => claimed !== "canonical" || !answers.some(({ isRefusal }) => isRefusal),
+  };
+}
+
+/** `other` and `plan` send a request that differs from those of `client` in its caller, its operation, or its query. */
+export async function ofScope(
+  promise: PromiseName,
+  client: Client,
+  other: Client,
+  plan: Partial<AttemptPlan> = {},
+): Promise<Observation> {
+  const alone = await other.send(plan);
+  if (!alone.isSuccess) return unseen(promise, `the other request is refused with a new key too: ${alone.shown}`);
+  const first = await sendSettled(client);
+  const seenAs = ({ shown }: Exchange): string => `a used key with another ${promise.replace("scope.", "")}: ${shown}`;
+  const own = await other.send({ ...plan, key: first.key });
+  const retry = await client.send({ operation: first.operation });
+  const isFirst = ({ answer }: Exchange): boolean => answer.body.text === retry.answer.body.text;
+  const isOwn = own.answer.body.text.includes(own.reference) || (isFirst(first) && !isFirst(own));
+  if (own.isSuccess && isOwn) return { promise, value: ["separate"], seen: seenAs(own) };
+  // That request had another reference, which may be all that the service objected to.
+  const equal = await other.send({ ...plan, operation: first.operation });
+  if (own.isRefusal && equal.isRefusal) return { promise, value: ["mismatch"], seen: seenAs(equal) };
+  const isShared =
+    equal.isSuccess && isFirst(equal) && (own.isRefusal || own.answer.body.text.includes(first.reference));
+  if (!isShared) return unseen(promise, seenAs(equal));
+  return {
+    promise,
+    value: ["separate", "mismatch"],
+    actual: ["shared"],
+    seen: `${seenAs(equal)} with the first answer, which a run reports`,
+  };
+}
+
+/** `plan` makes a request fail. */
+export async function ofError(promise: PromiseName, client: Client, plan: Partial<AttemptPlan>): Promise<Observation> {
+  const failed = await sendSettled(client, plan);
+  const { operation, answer } = failed;
+  if (failed.isSuccess || answer.status === 0)
+    return unseen(promise, `the request that should fail got ${failed.shown}`);
+  const retry = await client.send({ ...plan, operation });
+  const corrected = await client.send({ operation });
+  const seen = `after a ${answer.status}, a correct request with the same key: ${corrected.shown}`;
+  if (corrected.isSuccess) return { promise, value: ["released"], seen };
+  const isStored = retry.answer.status === answer.status && retry.answer.body.text === answer.body.text;
+  return isStored ? { promise, value: ["stored"], seen } : unseen(promise, seen);
+}

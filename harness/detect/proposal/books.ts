@@ -1,0 +1,98 @@
+/** Proposes `effects` and `records` for all operations of a file together. */
+import { effectsQuery, type Ledger } from "../books/ledger.ts";
+import type { WatchedDatabase } from "../books/watched-database.ts";
+import type { Line, Proposal } from "./proposal.ts";
+import { effectsOf } from "./reference.ts";
+import type { TriedOperation } from "./try-operation.ts";
+
+type Books = Pick<Proposal, "effects" | "records">;
+
+interface Booked {
+  readonly operation: TriedOperation;
+  readonly ledger: Ledger;
+}
+
+/** Lines for the user to complete. */
+export function withoutBooks(seen: string, on = "postgres://user@127.0.0.1:5432/shop"): Books {
+  return {
+    effects: { value: { sql: "select id, reference as operation from orders", on }, seen, isOff: true },
+    records: {
+      value: { sql: "select key, state from idempotency_keys", on },
+      seen: "a run compares them with the effects",
+      isOff: true,
+    },
+  };
+}
+
+/** `kept`: a run demands the effects of all operations of a file or of none. `on` names the database in the file. */
+export async function booksOf(
+  operations: readonly TriedOperation[],
+  database: WatchedDatabase,
+  on: string,
+): Promise<Books & { readonly kept: readonly TriedOperation[] }> {
+  let booked: readonly Booked[] = [];
+  for (const operation of operations) booked = await withOperation(booked, operation, database);
+  const blank = withoutBooks(whyNoEffects(operations, database), on);
+  if (booked.length === 0) return { ...blank, kept: operations };
+  const ledgers = booked.map(({ ledger }) => ledger);
+  const others = new Set(
+    booked.flatMap(({ operation }) => operation.tables).filter((table) => !ledgers.some((one) => one.table === table)),
+  );
+  const seen = `one row for each effect, ${database.way}${others.size === 0 ? "" : `. Also written: ${[...others].join(", ")}`}`;
+  return {
+    effects: { value: { sql: effectsQuery(ledgers, database.dialect), on }, seen },
+    records: { ...blank.records, ...recordsOf(booked, on) },
+    kept: booked.map(({ operation }) => operation),
+  };
+}
+
+/** Adds a table of the operation with which no effect counts twice. Two operations may write to one journal. */
+async function withOperation(
+  booked: readonly Booked[],
+  operation: TriedOperation,
+  database: WatchedDatabase,
+): Promise<readonly Booked[]> {
+  for (const ledger of operation.ledgers) {
+    const moved = booked.map((one) => ({
+      ...one,
+      ledger: one.operation.ledgers.find(({ table }) => table === ledger.table) ?? one.ledger,
+    }));
+    for (const before of [booked, moved]) {
+      const all = [...before, { operation, ledger }];
+      if (await countsEachOnce(all, database)) return all;
+    }
+  }
+  return booked;
+}
+
+async function countsEachOnce(all: readonly Booked[], database: WatchedDatabase): Promise<boolean> {
+  const ledgers = all.map(({ ledger }) => ledger);
+  for (const { operation, ledger } of all) {
+    const alone = await effectsOf(operation.sent, [ledger], database);
+    if (alone === 0 || alone !== (await effectsOf(operation.sent, ledgers, database))) return false;
+  }
+  return true;
+}
+
+function whyNoEffects(operations: readonly TriedOperation[], { unread }: WatchedDatabase): string {
+  const tables = [...new Set(operations.flatMap((one) => one.tables))];
+  return [
+    "no table keeps a text of the request once for each effect. Put ${operation} into a field that the service stores",
+    ...(tables.length === 0 ? [] : [`The requests wrote to ${tables.join(", ")}`]),
+    ...[...unread].map(([table, why]) => `${table} could not be searched (${why})`),
+  ].join(". ");
+}
+
+function recordsOf(booked: readonly Booked[], on: string): Partial<Line> {
+  const all = booked.map(({ ledger }) => ledger.records);
+  const weakest = all.find(({ isAtomic }) => !isAtomic);
+  const queries = all.flatMap(({ query }) => query ?? []);
+  const { seen = "" } = weakest ?? all[0] ?? {};
+  if (queries.length < all.length) return { seen };
+  const sql = [...new Set(queries.map((query) => query.sql))].join(" union all ");
+  return {
+    value: { sql, on, completed: [...new Set(queries.flatMap(({ completed }) => completed))] },
+    seen,
+    isOff: weakest !== undefined,
+  };
+}

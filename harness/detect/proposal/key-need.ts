@@ -1,0 +1,54 @@
+/** Whether an operation needs a key at all, and whether the service looks at one. */
+import type { WatchedDatabase } from "../books/watched-database.ts";
+import type { WrittenRow } from "../books/written-row.ts";
+import type { Client } from "../client.ts";
+import { Identity } from "../identity.ts";
+import { sendSettled } from "../promises/settled.ts";
+
+export interface KeyNeed {
+  /** Why the operation needs no key. Null: it needs one. */
+  readonly needless: string | null;
+  /** Some request was treated differently because of its key. */
+  readonly isKeyRead: boolean;
+}
+
+export const NEED_REQUESTS = 6;
+
+/** Null: the method says nothing. */
+export function needlessByMethod(method: string): string | null {
+  return ["GET", "HEAD", "OPTIONS", "PUT", "DELETE"].includes(method)
+    ? `${method} is idempotent by its method (RFC 9110, section 9.2.2)`
+    : null;
+}
+
+/** Sends one request with two keys. `changed` sends another payload. */
+export async function keyNeedOf(client: Client, changed: Client, database: WatchedDatabase | null): Promise<KeyNeed> {
+  const other = await sendSettled(client);
+  await database?.changes();
+  const first = await sendSettled(client);
+  const written = new Set((await database?.changes())?.map(contentOf));
+  const twin = await sendSettled(client, { reference: first.operation });
+  const writtenAgain = (await database?.changes()) ?? [];
+  const identity = new Identity(first, other);
+  const isAnsweredAlike = identity.isSame(first, twin);
+  const isUnchanged = writtenAgain.every((row) => !row.isNew && written.has(contentOf(row)));
+  const isSameEffect = isAnsweredAlike && isUnchanged && (written.size > 0 || identity.isVisible);
+  const isOtherEffect = twin.isSuccess && (!isAnsweredAlike || !isUnchanged);
+
+  const retry = await client.send({ operation: first.operation });
+  const missing = await client.send({ key: null });
+  const reused = await changed.send({ key: first.key });
+  const byEffect = isSameEffect
+    ? "its effect is idempotent: the same request with another key got the same answer, and no further change was seen"
+    : null;
+  return {
+    needless: isOtherEffect ? null : (needlessByMethod(client.operation.request.method) ?? byEffect),
+    isKeyRead:
+      first.isSuccess && (missing.isRefusal || reused.isRefusal || (!isAnsweredAlike && identity.isSame(first, retry))),
+  };
+}
+
+/** Without the time of the last change. */
+function contentOf({ table, cells }: WrittenRow): string {
+  return JSON.stringify([table, cells.filter(({ column }) => !/updated|modified/i.test(column))]);
+}

@@ -1,0 +1,176 @@
+import { randomBytes } from "node:crypto";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { parse } from "yaml";
+import { Failure } from "../../fail.ts";
+import { Keeper } from "../../lab/keeper.ts";
+import { startPostgres } from "../../lab/postgres/postgres.ts";
+import { filledIn } from "../../placeholder.ts";
+import { PostgresSession } from "../../probes/postgres-session.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+import { type ShopRequest, shopServer } from "../../testing/shop-server.ts";
+import { WatchedDatabase } from "../books/watched-database.ts";
+import { sqlText } from "../books/written-row.ts";
+import { trafficTo } from "../client.ts";
+import { givenCandidate } from "../given-request.ts";
+import { triedProposal } from "./propose.ts";
+import { targetText } from "./target-text.ts";
+
+interface Shape {
+  readonly tables: string;
+  /** The SQL of each path. `${name}` is the id, the key, the body, or a field. */
+  readonly writes: Readonly<Record<string, string>>;
+  readonly onRetry?: string;
+  readonly body?: object;
+  /** It ignores keys, and all its answers are equal. */
+  readonly isKeyless?: boolean;
+}
+
+const { signal } = new AbortController();
+const keeper = new Keeper();
+let [folder, server] = ["", ""];
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "idemproof-books-"));
+  server = (await startPostgres(keeper, folder, { secrets: [], signal, showsChanges: true })).url;
+  await using session = await PostgresSession.open(server);
+  await session.query("create role reader login in role pg_read_all_data");
+}, 60_000);
+afterAll(async () => {
+  await keeper[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true, force: true });
+});
+
+async function proposalFor(
+  user: string,
+  {
+    tables,
+    writes,
+    onRetry = "",
+    body = { amount: 1999, buyer: "O'Hara [a]:'b", reference: "a" },
+    isKeyless = false,
+  }: Shape,
+) {
+  const name = `shop_${randomBytes(4).toString("hex")}`;
+  await using admin = await PostgresSession.open(server);
+  await admin.query(`create database ${name}`);
+  const url = new URL(`/${name}`, server).href;
+  await using session = await PostgresSession.open(url);
+  await session.query(tables);
+  let last: Promise<unknown> = Promise.resolve();
+  const write = async (sql: string, { id, key, fields }: ShopRequest) => {
+    const values = Object.entries({ reference: "", ...fields, id, key, body: JSON.stringify(fields) });
+    const query = () =>
+      session.query(filledIn(sql, Object.fromEntries(values.map(([field, value]) => [field, sqlText(String(value))]))));
+    last = last.then(query, query);
+    await last;
+    return isKeyless ? { ok: true } : undefined;
+  };
+  await using shop = await shopServer({
+    execute: (one) => write(writes[one.path] ?? "", one),
+    onRetry: (one) => write(onRetry, one),
+    ignoresKeys: isKeyless,
+  });
+  await using database = await WatchedDatabase.open(url.replace("postgres@", `${user}@`), signal);
+  const given = { name, place: { urls: [shop.url] }, caller: {} };
+  const candidateAt = (path: string) =>
+    givenCandidate({ method: "POST", path, headers: {}, body: JSON.stringify(body) }, null);
+  const [first = "", ...others] = Object.keys(writes);
+  const explored = { given, traffic: trafficTo([new URL(shop.url)], signal), database, processor: null };
+  const proposal = await triedProposal(explored, [candidateAt(first), ...others.map(candidateAt)], url);
+  const file = parse(targetText(given, proposal));
+  if (proposal.operations.length > 0)
+    parseTarget(file, folder, (mistakes) => new Failure("usage", JSON.stringify(mistakes)));
+  if (file.records) await database.query(file.records.sql);
+  return { ...proposal, file };
+}
+
+const SALES = "create table sales (id int, buyer text, reference text, amount numeric);";
+const SALE = "insert into sales values (${id}, ${buyer}, ${reference}, ${amount});";
+const OF_SALES = "select reference as operation, id, amount from sales";
+
+describe.concurrent.each([
+  ["postgres", "seen in the change stream"],
+  ["reader", "found by a search"],
+])("as %s", { timeout: 120_000 }, (user, way) => {
+  test("an outbox, a trail of attempts, and the keys are not the effects", async () => {
+    const { file, effects } = await proposalFor(user, {
+      tables: `${SALES} create table outbox (like sales); create table calls (like sales); create table seen (token text, phase text, request jsonb)`,
+      writes: {
+        "/orders": `insert into seen values (\${key}, 'begun', \${body}); ${SALE.replace("sales", "outbox")} ${SALE.replace("sales", "calls")} ${SALE} update seen set phase = 'over' where token = \${key}`,
+      },
+      onRetry: SALE.replace("sales", "calls"),
+    });
+    expect(effects.seen).toContain(way);
+    expect(file.effects.sql).toBe(OF_SALES);
+    expect(file.records).toMatchObject({ sql: "select token as key, phase as state from seen", completed: ["over"] });
+  });
+
+  test("of a double entry one row counts, also with odd names, partitions, and a hashed key", async () => {
+    const table = '"My Books"."a: ""b"""';
+    const { file, records } = await proposalFor(user, {
+      tables: `create schema "My Books"; create table ${table} (tags text[], "order" text, "Sum" int) partition by list ("Sum"); create table part partition of ${table} default; create table seen (digest bytea, reference text)`,
+      writes: {
+        "/orders": `insert into ${table} values ('{a,b}', \${reference}, -\${amount}::int), ('{}', \${reference}, \${amount}); insert into seen values (sha256(\${key}), \${reference})`,
+      },
+    });
+    expect(file.effects.sql).toBe(`select "order" as operation from ${table} where "Sum" > 0`);
+    expect(records).toMatchObject({ isOff: true, seen: expect.stringContaining("seen has the key only as a hash") });
+  });
+
+  test("a table with one row for two effects is not taken, and a reference may stand in JSON of an unlogged table", async () => {
+    const { file } = await proposalFor(user, {
+      tables: "create table carts (reference text primary key); create unlogged table sales (document jsonb)",
+      writes: {
+        "/orders": "insert into carts values (${reference}) on conflict do nothing; insert into sales values (${body})",
+      },
+    });
+    expect(file.effects.sql).toBe("select document #>> array['reference'] as operation from sales");
+  });
+});
+
+describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
+  test("operations share one query, in which no effect counts twice", async () => {
+    const [ORDER, REFUND] = ["orders", "refunds"].map((table) => SALE.replace("sales", table));
+    const { file } = await proposalFor("postgres", {
+      tables: `${SALES} create table orders (like sales); create table refunds (like sales)`,
+      writes: { "/orders": `${ORDER} ${SALE}`, "/tips": SALE, "/refunds": `${REFUND}` },
+    });
+    expect(Object.keys(file.operations)).toEqual(["orders", "tips", "refunds"]);
+    expect(file.effects.sql).toMatch(/^select [\w:, ]+ from sales union all select [\w:, ]+ from refunds$/);
+    expect(file.contract.scope.endpoint).toEqual(["mismatch"]);
+  });
+
+  test("a body without a text gets a field that the service stores, and a key beside the effect is no record", async () => {
+    const { file, records } = await proposalFor("postgres", {
+      tables: "create table sales (key text, reference text)",
+      writes: { "/orders": "insert into sales values (${key}, ${reference})" },
+      body: { amount: 5 },
+    });
+    expect(file.operations.orders.request.body).toEqual({ amount: 5, reference: "${operation}" });
+    expect(records.seen).toContain("stored with the effect");
+  });
+
+  test("a stored request is never taken for the effect", async () => {
+    const { file, effects } = await proposalFor("postgres", {
+      tables: "create table sales (amount int); create table seen (token text, request jsonb)",
+      writes: { "/orders": "insert into sales values (${amount}); insert into seen values (${key}, ${body})" },
+      body: { amount: 5 },
+    });
+    expect(file.effects).toBeUndefined();
+    expect(file.operations.orders.request.body).toEqual({ amount: 5 });
+    expect(effects.seen).toContain("wrote to sales, seen");
+  });
+
+  test("an operation that sets a value needs no key, and one that adds to it does", async () => {
+    const { operations, notes } = await proposalFor("postgres", {
+      tables: "create table stock as select 0 as level",
+      writes: { "/set": "update stock set level = ${amount}", "/add": "update stock set level = level + ${amount}" },
+      body: { amount: 5 },
+      isKeyless: true,
+    });
+    expect(operations.map(({ line }) => line)).toEqual(["POST /add"]);
+    expect(notes[0]).toContain("POST /set needs no key: its effect is idempotent");
+  });
+});

@@ -1,0 +1,81 @@
+/** Proposes a target file: from what a service does, or from a document alone. */
+import { Failure } from "../../fail.ts";
+import { oneLine } from "../client.ts";
+import { contractFrom } from "../promises/observe.ts";
+import type { Candidate } from "../sample.ts";
+import { booksOf, withoutBooks } from "./books.ts";
+import { otherValues } from "./fields.ts";
+import { PENDING_EXAMPLE } from "./job.ts";
+import type { Proposal, ProposedOperation } from "./proposal.ts";
+import { spotsIn } from "./reference.ts";
+import { type Explored, type TriedOperation, tryOperation } from "./try-operation.ts";
+
+/** All have their key at one place. */
+export type Candidates = readonly [Candidate, ...Candidate[]];
+
+const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets init find the query";
+
+/** Without operations if none needs a key. Throws if none works. `on` names the database in the file. */
+export async function triedProposal(explored: Explored, candidates: Candidates, on: string): Promise<Proposal> {
+  const tried: TriedOperation[] = [];
+  const notes: string[] = [];
+  const problems: string[] = [];
+  for (const candidate of candidates) {
+    try {
+      const found = await tryOperation(explored, candidate, tried[0]);
+      const needless = typeof found === "string" ? found : found.needless;
+      if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
+      if (typeof found !== "string") tried.push(found);
+    } catch (error) {
+      if (!(error instanceof Failure) || error.code === "target-lost") throw error;
+      problems.push(`${candidate.line}: ${error.message}`);
+    }
+  }
+  if (tried.length === 0 && problems.length > 0)
+    throw new Failure("not-ready", [...problems, ...notes].map(oneLine).join("\n  "));
+  const { kept, ...books } =
+    explored.database === null
+      ? { ...withoutBooks(NO_DATABASE), kept: tried }
+      : await booksOf(tried, explored.database, on);
+  for (const { line } of tried.filter((one) => !kept.includes(one))) {
+    problems.push(
+      `${line}: its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`,
+    );
+  }
+  const harms = kept.flatMap(({ line, observations }) =>
+    observations.filter(({ actual }) => actual !== undefined).map(({ seen }) => `${line}: ${seen}`),
+  );
+  return {
+    key: { value: tried[0]?.key.placement ?? candidates[0].key, seen: "where the requests had their key" },
+    operations: kept,
+    contract: contractFrom(kept.flatMap(({ observations }) => observations)),
+    ...books,
+    notes: [...notes, ...problems.map((problem) => `left out ${problem}`), ...harms],
+  };
+}
+
+export function untriedProposal(candidates: Candidates): Proposal {
+  return {
+    key: { value: candidates[0].key, seen: "not tried" },
+    operations: candidates.map(untried),
+    // Without the books, only equal answers show that a retry was not executed.
+    contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
+    ...withoutBooks(NO_DATABASE),
+    notes: [
+      "nothing was tried, and `urls` is an example. With --start or --url, init tries its proposals and writes the contract that it sees",
+    ],
+  };
+}
+
+function untried(candidate: Candidate): ProposedOperation {
+  const { name, line, samples, success } = candidate;
+  const sample =
+    spotsIn(samples[0], candidate).find(({ isFreeText, isAdded }) => isFreeText && !isAdded)?.sample ?? samples[0];
+  const others = otherValues(sample, candidate).map(({ pointer, value }) => [pointer, value]);
+  const lines = {
+    success: { value: [success], seen: "not tried" },
+    ...(success === 202 && { pending: { value: PENDING_EXAMPLE, seen: "say how its job is followed", isOff: true } }),
+    outcome: { value: Object.fromEntries(others), seen: "not tried: each needs another valid value" },
+  };
+  return { name, line, sample, lines };
+}

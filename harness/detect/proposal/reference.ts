@@ -1,0 +1,161 @@
+/** Finds a field that takes any text for `${operation}`, and the table where that text arrives once for each effect. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseJson, valueAt } from "../../json.ts";
+import { withValue } from "../../payload-text.ts";
+import { EFFECT_WITHIN_MS } from "../../probes/books.ts";
+import { effectsQuery, type Ledger, ledgersIn } from "../books/ledger.ts";
+import { traces } from "../books/records.ts";
+import type { WatchedDatabase } from "../books/watched-database.ts";
+import { sqlText } from "../books/written-row.ts";
+import type { Exchange } from "../client.ts";
+import { Identity } from "../identity.ts";
+import { type Candidate, isMap, leavesIn, nameAt, ranked, type Sample } from "../sample.ts";
+import type { Draft } from "./draft.ts";
+
+export interface Referenced {
+  /** With `${operation}`, if a field takes it. */
+  readonly sample: Sample;
+  /** An operation that the service has acknowledged. */
+  readonly sent: Exchange;
+  /** The likeliest first. */
+  readonly ledgers: readonly Ledger[];
+}
+
+interface Spot {
+  readonly sample: Sample;
+  /** Its name says that people write what they like there. */
+  readonly isFreeText: boolean;
+  /** The sample did not have the field, so the service may ignore it. */
+  readonly isAdded: boolean;
+}
+
+const OPERATION = "${operation}";
+const FREE_TEXTS = [
+  /reference|external|(^|_)ref$/i,
+  /description|statement|memo|note|comment|message/i,
+  /title|name|item/i,
+];
+const USUAL_FIELDS = ["/reference", "/description", "/metadata/reference"];
+const SPOTS_MAX = 8;
+/** A service may commit right after it has answered. */
+const WRITTEN_WITHIN_MS = 100;
+/** For each spot: one request, and three that check a table. */
+export const REQUESTS_PER_SPOT = 4;
+
+/** The sample with `${operation}` in one field after another, the likeliest first. */
+export function spotsIn(sample: Sample, { key, choices = {}, spareTexts = [] }: Candidate): readonly Spot[] {
+  const { path, body } = sample;
+  if (`${path}${body}`.includes(OPERATION)) return [{ sample, isFreeText: true, isAdded: false }];
+  const fields = parseJson(body);
+  const present = leavesIn(body).flatMap(({ pointer, value }) =>
+    typeof value === "string" && !value.includes("${") ? [pointer] : [],
+  );
+  const absent = isMap(fields)
+    ? [...spareTexts, ...USUAL_FIELDS].filter((pointer) => valueAt(fields, `/${pointer.split("/")[1]}`) === undefined)
+    : [];
+  const inJson = [...new Set([...present, ...absent])]
+    .filter((pointer) => !(pointer in choices) && !("body" in key && key.body === pointer))
+    .map((pointer) => ({
+      name: nameAt(pointer),
+      body: withValue(body, pointer, OPERATION),
+      isAdded: ![...present, ...spareTexts].includes(pointer),
+    }));
+  const inXml = [...(fields === undefined ? body : "").matchAll(/<([\w:.-]+)>[^<]+<\//g)].map(([whole, name = ""]) => ({
+    name,
+    body: body.replace(whole, () => `<${name}>${OPERATION}</`),
+    isAdded: false,
+  }));
+  const kindOf = (name: string): number =>
+    [...FREE_TEXTS, /^(?!.*(currency|country|amount))/i, /^/].findIndex((pattern) => pattern.test(name));
+  return ranked([...inJson, ...inXml], ({ name, isAdded }) => (isAdded ? FREE_TEXTS.length - 0.5 : kindOf(name)))
+    .slice(0, SPOTS_MAX)
+    .map(({ name, body, isAdded }) => ({
+      sample: { ...sample, body },
+      isFreeText: kindOf(name) < FREE_TEXTS.length,
+      isAdded,
+    }));
+}
+
+/** `jobMs`: how long the work goes on after an answer. */
+export async function findReference(
+  draft: Draft,
+  candidate: Candidate,
+  database: WatchedDatabase | null,
+  jobMs: number,
+): Promise<Referenced> {
+  const waiting: Referenced[] = [];
+  let plain: Referenced | undefined;
+  for (const { sample, isAdded } of spotsIn(draft.sample, candidate)) {
+    const sent = await draft.clientFor(sample).send();
+    if (!sent.isSuccess) continue;
+    const tried = { sample, sent, ledgers: [] };
+    if (!isAdded || sent.answer.body.text.includes(sent.reference)) plain ??= tried;
+    if (database === null) {
+      if (plain === undefined) continue;
+      break;
+    }
+    const ledgers = await checkedLedgers(draft, tried, database, jobMs);
+    if (ledgers === null) waiting.push(tried);
+    else if (ledgers.length > 0) return { ...tried, ledgers };
+  }
+  const late = database === null ? null : await lateLedgers(draft, waiting, database);
+  return late ?? plain ?? { sample: draft.sample, sent: draft.first, ledgers: [] };
+}
+
+/** An effect may be written a moment after its answer. */
+async function lateLedgers(
+  draft: Draft,
+  waiting: readonly Referenced[],
+  database: WatchedDatabase,
+): Promise<Referenced | null> {
+  if (waiting.length > 0) await sleep(EFFECT_WITHIN_MS);
+  for (const tried of waiting) {
+    const ledgers = await checkedLedgers(draft, tried, database, 0, EFFECT_WITHIN_MS);
+    if (ledgers !== null && ledgers.length > 0) return { ...tried, ledgers };
+  }
+  return null;
+}
+
+/**
+ * A table that has one row for two effects, such as that of customers, would hide every duplicate. One that gets a row with
+ * each retry would accuse a correct service, unless it is the only one. Null: no table has the reference yet.
+ */
+async function checkedLedgers(
+  draft: Draft,
+  { sample, sent }: Referenced,
+  database: WatchedDatabase,
+  beforeMs: number,
+  afterMs = beforeMs,
+): Promise<readonly Ledger[] | null> {
+  const client = draft.clientFor(sample);
+  const { signal } = client.traffic;
+  await sleep(beforeMs, undefined, { signal });
+  const rows = await database.rowsWith([sent.reference, ...traces(sent.key)]);
+  const ledgers = ledgersIn(rows, sent, sample.body, database.dialect);
+  if (ledgers.length === 0) return null;
+  await client.send({ operation: sent.operation });
+  const one = await client.send();
+  const twin = await client.send({ reference: one.operation });
+  await sleep(afterMs + WRITTEN_WITHIN_MS, undefined, { signal });
+  const identity = new Identity(one, sent);
+  const effects = !twin.isSuccess || (identity.isVisible && identity.isSame(one, twin)) ? 1 : 2;
+  const counted: { readonly ledger: Ledger; readonly afterRetry: number }[] = [];
+  for (const ledger of ledgers) {
+    if ((await effectsOf(one, [ledger], database)) !== effects) continue;
+    counted.push({ ledger, afterRetry: await effectsOf(sent, [ledger], database) });
+  }
+  return ranked(
+    counted.filter(({ afterRetry }) => afterRetry > 0),
+    ({ afterRetry }) => afterRetry,
+  ).map(({ ledger }) => ledger);
+}
+
+/** How many rows a run would find for this operation. */
+export async function effectsOf(
+  { reference }: Exchange,
+  ledgers: readonly Ledger[],
+  database: WatchedDatabase,
+): Promise<number> {
+  const sql = `select 1 from (${effectsQuery(ledgers, database.dialect)}) effects where operation = ${sqlText(reference)}`;
+  return (await database.query(sql)).length;
+}
