@@ -144,8 +144,10 @@ export class Client {
     return landed.map(({ outcome }) => this.#exchangeOf(plan, built, outcome));
   }
 
-  /** As the first caller. */
-  async get(path: string): Promise<Responded> {
+  /** As the first caller. A link of the service may begin with the path of its URL, which is added to every request. */
+  async get(link: string): Promise<Responded> {
+    const base = this.traffic.urls[0]?.pathname.replace(/\/$/, "") ?? "";
+    const path = link.startsWith(`${base}/`) ? link.slice(base.length) : link;
     const headers = this.#sessions.headersOf(this.#defaults.caller);
     return this.#answerOf(await sendCounted(this.traffic, { method: "GET", path, headers, body: "" }));
   }

@@ -89,13 +89,15 @@ function answeredColumns(
 
 /** What tells this row from the others and does not depend on the request: a sign, or a word such as `debit`. */
 function conditionsFor(row: WrittenRow, others: readonly WrittenRow[], values: readonly string[]): readonly string[] {
-  return row.cells.flatMap(({ column, type, text }, index) => {
+  const conditions = row.cells.flatMap(({ column, type, text }, index) => {
     const theirs = others.map(({ cells }) => cells[index]?.text ?? null);
     if (text === null || theirs.includes(text)) return [];
     const isNumber = /int$|integer|numeric|decimal|double|real/.test(type);
     if (isNumber && Number(text) > 0 && theirs.every((one) => Number(one) <= 0)) return [`${column} > 0`];
     return /^([a-z_ :-]{1,30}|[01])$/i.test(text) && !values.includes(text) ? [`${column} = ${sqlText(text)}`] : [];
   });
+  // Another word may be the name of the caller's account.
+  return ranked(conditions, (one) => Number(!/> 0$|debit|credit|side|direction|kind|type/i.test(one)));
 }
 
 function isEqual({ text }: Cell, value: string): boolean {
