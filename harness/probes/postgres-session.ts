@@ -27,6 +27,8 @@ export interface SessionOptions {
   readonly name?: string;
   /** Ends the session at once when aborted, also while it connects or waits for rows. */
   readonly signal?: AbortSignal;
+  /** The session does not keep the process alive. */
+  readonly isBackground?: boolean;
 }
 
 /** `await using session = await PostgresSession.open(url)` ends the session whatever happens. */
@@ -51,6 +53,7 @@ export class PostgresSession extends pg.Client implements AsyncDisposable {
     session.once("end", () => signal?.removeEventListener("abort", cut));
     try {
       await session.connect();
+      if (options.isBackground) socket.unref();
       return session;
     } catch (error) {
       await session[Symbol.asyncDispose]();

@@ -8,8 +8,8 @@ import { fileURLToPath } from "node:url";
 import { Failure, messageOf } from "../../fail.ts";
 import { PostgresSession, placeOf } from "../../probes/postgres-session.ts";
 import { type Keeper, ownEnvironment } from "../keeper.ts";
-import type { ServerOptions } from "../server.ts";
-import type { PostgresServer } from "./postgres-server.ts";
+import { watchConnections } from "./connection-watch.ts";
+import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 import { adviceOn, openServerSession, withDatabase } from "./server-session.ts";
 
 /** A server across a network may take its time. */
@@ -23,7 +23,7 @@ export async function postgresOnServer(
   url: string,
   keeper: Keeper,
   logs: string,
-  { signal }: ServerOptions,
+  { signal, isBench }: PostgresOptions,
 ): Promise<PostgresServer> {
   const name = `idemproof_${randomBytes(8).toString("hex")}`;
   try {
@@ -49,7 +49,8 @@ export async function postgresOnServer(
   }
   const own = withDatabase(url, name);
   await checkOwnDatabase(own, name, signal);
-  return { url: own, mayBeKilled: false, ended: () => null };
+  // A bench has one copy, and counts the work of the server.
+  return { url: own, mayBeKilled: false, ended: isBench ? () => null : watchConnections(url, name) };
 }
 
 /** The first version that ends the sessions of a database to drop it, and that has triggers on partitioned tables. */

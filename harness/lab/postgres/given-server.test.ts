@@ -32,7 +32,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-function onServer(url: string, of: Keeper): Promise<{ readonly url: string }> {
+function onServer(url: string, of: Keeper): ReturnType<typeof startPostgres> {
   const signal = new AbortController().signal;
   return startPostgres(of, logs, { secrets: [], signal, database: { kind: "url", url } });
 }
@@ -88,4 +88,32 @@ test("a server without a database called postgres is used all the same", async (
   } finally {
     await admin.query("alter database other rename to postgres");
   }
+});
+
+test("a server without a free connection is a loss of the lab, which names the limit", async () => {
+  await using admin = await PostgresSession.open(ofSuperuser);
+  await admin.query("create role limited login createdb connection limit 8");
+  await using one = new Keeper();
+  const { url, ended } = await onServer(server.replace("owner@", "limited@"), one);
+  await sleep(300);
+  expect(ended()).toBeNull();
+  const pool: PostgresSession[] = [];
+  const grow = async (): Promise<string | null> => {
+    await PostgresSession.open(url).then(
+      (session) => pool.push(session),
+      () => undefined,
+    );
+    return ended();
+  };
+  await expect.poll(grow, { timeout: 30_000 }).toMatch("no connection left (the role has connection limit 8)");
+  await Promise.all(pool.map((session) => session.end()));
+});
+
+test("locked tables are freed although no further connection is to be had", async () => {
+  await using one = new Keeper();
+  const { url } = await onServer(server, one);
+  const free = await databasePowers({ url, mayBeKilled: false }).lockTables();
+  await using admin = await PostgresSession.open(ofSuperuser);
+  await admin.query(`alter database ${new URL(url).pathname.slice(1)} connection limit 1`);
+  expect(await free()).toEqual({ hasStruck: false });
 });

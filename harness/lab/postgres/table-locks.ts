@@ -3,15 +3,15 @@ import type { Strike } from "../../powers.ts";
 import { PostgresSession } from "../../probes/postgres-session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, tryAgainOn, userTables } from "./user-tables.ts";
 
-const HAS_WAITERS = "select exists (select from pg_stat_activity where $1 = any(pg_blocking_pids(pid))) as has_waiters";
+const HAS_WAITERS = `
+  select exists (select from pg_locks where not granted and pg_backend_pid() = any(pg_blocking_pids(pid))) as has_waiters`;
 
 /** The cure frees the tables, and says whether a statement waited for one. */
 export async function lockTables(url: string): Promise<() => Promise<Strike>> {
   const session = await PostgresSession.open(url);
   try {
     await lockAll(session);
-    const { rows } = await session.query<{ pid: number }>("select pg_backend_pid() as pid");
-    return () => freeTables(url, session, rows[0]?.pid);
+    return () => freeTables(session);
   } catch (error) {
     await session[Symbol.asyncDispose]();
     throw error;
@@ -27,9 +27,9 @@ async function lockAll(session: PostgresSession): Promise<void> {
   });
 }
 
-async function freeTables(url: string, holder: PostgresSession, pid: number | undefined): Promise<Strike> {
-  await using _ = holder;
-  await using session = await PostgresSession.open(url);
-  const { rows } = await session.query<{ has_waiters: boolean }>(HAS_WAITERS, [pid]);
+/** The holder asks itself. Behind a pooler, another session would wait for one of the connections that wait for the holder. */
+async function freeTables(holder: PostgresSession): Promise<Strike> {
+  await using session = holder;
+  const { rows } = await session.query<{ has_waiters: boolean }>(HAS_WAITERS);
   return { hasStruck: rows[0]?.has_waiters ?? false };
 }
