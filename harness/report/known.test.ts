@@ -7,6 +7,7 @@ import { reportOnRecord } from "../testing/reports-on-record.ts";
 import { comparedWith } from "./known.ts";
 import { reportOf } from "./make-report.ts";
 import type { Report } from "./report.ts";
+import { knownLines } from "./reporters/known-text.ts";
 
 /** A run in which `times` effects belong to one operation, called by another name each time. */
 function ran(times: number, { endpoint = "create", operation = "op" } = {}): Report {
@@ -56,4 +57,18 @@ test("a report of the first release can be the known one", () => {
   const then = reportOnRecord("fail");
   expect(comparedWith(then, [then])).toMatchObject({ new: [], fixed: [] });
   expect(comparedWith(then, [reportOnRecord("pass")]).new.length).toBeGreaterThan(0);
+});
+
+test("a violation is not fixed if its invariant is no longer checked", () => {
+  const healthy = ran(1);
+  const skipped = healthy.invariants.map((one) => ({ ...one, verdict: "skip" as const }));
+  expect(comparedWith({ ...healthy, invariants: skipped }, [ran(2)]).fixed).toEqual([]);
+});
+
+test("a known invariant that fails in one more scenario is new, with advice for the case that it is the same defect", () => {
+  const then = ran(2);
+  const now = { ...then, scenarios: then.scenarios.flatMap((one) => [one, { ...one, id: "other" }]) };
+  const lastLine = (earlier: Report) => knownLines({ ...now, known: comparedWith(now, [earlier]) }).at(-1);
+  expect(lastLine(then)).toContain("a second --known");
+  expect(lastLine(ran(1))).toContain("not in the known reports");
 });

@@ -15,7 +15,7 @@ export function comparedWith(report: Report, earlier: readonly Report[]): Known 
     result: resultOf(report, earlier, fresh),
     new: fresh,
     fixed: withoutRepetitions(
-      known.filter((one) => isPlayed(report, one) && !found.some((two) => isSameDeed(one, two))),
+      known.filter((one) => isChecked(report, one) && !found.some((two) => isSameDeed(one, two))),
     ),
   };
 }
@@ -59,7 +59,8 @@ function isAlike(one: string | undefined, other: string | undefined): boolean {
   return one === undefined || other === undefined || one === other;
 }
 
-function isPlayed({ scenarios }: Report, { scenario }: Defect): boolean {
+function isChecked({ scenarios, invariants }: Report, { scenario, invariant }: Defect): boolean {
+  if (invariants.some(({ id, verdict }) => id === invariant && verdict === "skip")) return false;
   return scenarios.some(({ id, verdict }) => id === scenario && (verdict === "pass" || verdict === "fail"));
 }
 

@@ -4,7 +4,7 @@ import { counted } from "./counted.ts";
 
 type Known = NonNullable<Report["known"]>;
 
-export function knownLines({ known, verdict }: Report): readonly string[] {
+export function knownLines({ known, verdict, scenarios }: Report): readonly string[] {
   if (known === undefined) return [];
   const fixed = known.fixed.map((one) => `fixed: ${named(one)}`);
   const again = fixed.length === 0 ? [] : ["keep this report.json as the known one, so that they cannot come back"];
@@ -14,7 +14,20 @@ export function knownLines({ known, verdict }: Report): readonly string[] {
     ...fixed,
     ...known.new.map((one) => `new: ${named(one)}`),
     `${counted(known.new.length, "violation")} not in the known reports`,
+    ...(isKnownElsewhere(known, scenarios) ? [PERHAPS_KNOWN] : []),
   ];
+}
+
+const PERHAPS_KNOWN =
+  "the known reports have these invariants in other scenarios. If it is the same defect, add this report.json with a second --known";
+
+/** A race does not show in the same scenarios each time. */
+function isKnownElsewhere(known: Known, scenarios: Report["scenarios"]): boolean {
+  return known.new.every(({ invariant }) => {
+    const isNewIn = (id: string): boolean =>
+      known.new.some((one) => one.invariant === invariant && one.scenario === id);
+    return scenarios.some(({ id, failed }) => failed.includes(invariant) && !isNewIn(id));
+  });
 }
 
 function named({ invariant, scenario, operation }: Known["new"][number]): string {
