@@ -35,7 +35,8 @@ export function namesIn(text: string): readonly string[] {
 
 /** Replaces each `${name}` that has a value, and leaves the others unchanged. */
 export function filledIn(text: string, values: Readonly<Record<string, string>>): string {
-  return text.replaceAll(/\$\$\{|\$\{(\w+(?:\.\w+)?)\}/g, (whole, name?: string) =>
-    name === undefined ? "${" : (values[name] ?? whole),
-  );
+  return text.replaceAll(/\$\$\{|\$\{(\w+(?:\.\w+)?)\}/g, (whole, name?: string) => {
+    if (name === undefined) return "${";
+    return Object.hasOwn(values, name) ? (values[name] ?? whole) : whole;
+  });
 }

@@ -6,12 +6,17 @@ const PART = /(\d+(?:\.\d+)?)\s*(ms|sec|min|s|m|h)/gy;
 const DURATION_MS_MAX = 24 * 3_600_000;
 
 export function durationMs(text: string): number {
-  const trimmed = text.trim().toLowerCase();
-  const ms = /^\d+(\.\d+)?$/.test(trimmed) ? Number(trimmed) * 1_000 : sumOf(trimmed.replaceAll(" ", ""));
+  const ms = typedMs(text);
   if (ms === null || ms < 1_000 || ms > DURATION_MS_MAX) {
     throw new InvalidArgumentError("Expected a time from 1s to 24h, such as 20s, 5m, or 1m30s.");
   }
   return Math.round(ms);
+}
+
+/** Null: the text is not a time. */
+export function typedMs(text: string): number | null {
+  const trimmed = text.trim().toLowerCase();
+  return /^\d+(\.\d+)?$/.test(trimmed) ? Number(trimmed) * 1_000 : sumOf(trimmed.replaceAll(" ", ""));
 }
 
 function sumOf(text: string): number | null {
