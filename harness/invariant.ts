@@ -47,13 +47,13 @@ export const INVARIANT_IDS = [
 
 export type InvariantId = (typeof INVARIANT_IDS)[number];
 
-export interface Invariant {
+export interface Invariant<Evidence = History> {
   readonly id: string;
   readonly level: Level;
   /** The sentence, as the requirement that a failure prints. */
   readonly statement: string;
   /** No clock, no chance, no I/O: the same history always gets the same verdict. */
-  check(history: History): Verdict;
+  check(history: Evidence): Verdict;
 }
 
 export interface Violation {
@@ -68,6 +68,8 @@ export interface Violation {
   readonly harm?: Harm;
   /** The line of the target file that permits this behaviour, if it is what the API means. */
   readonly permit?: string;
+  /** For a client: what to change in the program. */
+  readonly repair?: string;
 }
 
 export type Verdict =
@@ -114,7 +116,7 @@ export function withoutBooks(truth: Extract<GroundTruth<unknown>, { known: false
 }
 
 /** A check that throws proves nothing about the target: inconclusive, with the error kept. */
-export function checkSafely(invariant: Invariant, history: History): Verdict {
+export function checkSafely<Evidence>(invariant: Invariant<Evidence>, history: Evidence): Verdict {
   try {
     return invariant.check(history);
   } catch (error) {

@@ -26,7 +26,7 @@ import { newRunId, openStage, type Stage } from "./play/stage.ts";
 import type { Recipe } from "./recipe.ts";
 import { Journal } from "./recording/journal.ts";
 import { readHistory } from "./recording/read-history.ts";
-import { emptyOf, makeLogs } from "./recording/report-directory.ts";
+import { emptyOf, makeLogs, RUN_FILES } from "./recording/report-directory.ts";
 import type { Scenario } from "./scenario.ts";
 import { redacted, secretsOf } from "./secrets.ts";
 import type { Target } from "./target.ts";
@@ -48,9 +48,6 @@ export type Copies = ReadonlyMap<StageName, RunningTarget>;
 /** Statements on a timer are learned for so long. */
 const LEARN_MS = 600;
 
-/** A run that fails before its verdict must not leave the verdict of an earlier one in its place. */
-const OWN_FILES = ["history.ndjson", "report.json", "junit.xml", "report.md", "report.html", "logs"];
-
 /** Throws a `Failure` when the run could not even begin; once it has begun, whatever happens is in the judgement. */
 export async function run(
   target: Target,
@@ -59,7 +56,7 @@ export async function run(
   options: RunOptions,
 ): Promise<Judgement> {
   const path = join(options.directory, "history.ndjson");
-  await emptyOf(options.directory, OWN_FILES);
+  await emptyOf(options.directory, RUN_FILES);
   await makeLogs(join(options.directory, "logs"));
   const secrets = secretsOf(target.file, Object.values(options.backends ?? {}).flatMap(urlOf));
   await using labs = await openLabs(target, scenarios, secrets, options);

@@ -41,7 +41,11 @@ export function keepToken(token: string): void {
 
 /** For messages that are printed outside a run. */
 export function withoutEnvironment(text: string): string {
-  return fromEnvironment.size === 0 ? text : redacted(text, longestFirst([...fromEnvironment].flatMap(spellings)));
+  return fromEnvironment.size === 0 ? text : redacted(text, environmentSecrets());
+}
+
+export function environmentSecrets(): readonly string[] {
+  return longestFirst([...fromEnvironment].flatMap(spellings));
 }
 
 /**

@@ -2,7 +2,7 @@
 import { Failure } from "../fail.ts";
 import type { TargetFile } from "../target.ts";
 
-export function checkHosts(file: TargetFile, allowed: readonly string[]): void {
+export function checkHosts(file: Pick<TargetFile, "name" | "urls" | "http2">, allowed: readonly string[]): void {
   const urls = [...(file.urls ?? []), ...(Array.isArray(file.http2) ? file.http2 : [])];
   const outside = urls
     .map((url) => new URL(url).hostname)

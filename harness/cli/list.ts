@@ -1,6 +1,7 @@
 /** `idemproof list`: the names that other commands and target files can use. */
 import { relative } from "node:path";
 import { Argument, Command } from "commander";
+import { clientInvariants } from "../client-judge/invariants/list.ts";
 import { contracts } from "../contracts/list.ts";
 import { invariants } from "../invariants/list.ts";
 import { type Promises, promiseLines, promisesOf } from "./promises.ts";
@@ -19,6 +20,8 @@ const KINDS = {
     (await loadScenarios()).map(({ id, requirement }) => ({ id, text: requirement })),
   invariants: async (): Promise<Entry[]> =>
     invariants.map(({ id, statement, level }) => ({ id, text: `${level}: ${statement}` })),
+  "client-invariants": async (): Promise<Entry[]> =>
+    clientInvariants.client.map(({ id, statement, level }) => ({ id, text: `${level}: ${statement}` })),
   contracts: async (): Promise<Entry[]> =>
     contracts.map((contract) => ({
       id: contract.id,

@@ -17,6 +17,9 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   check: async () => (await import("./check.ts")).checkCommand(),
   zoo: async () => (await import("./zoo.ts")).zooCommand(),
   bench: async () => (await import("./bench.ts")).benchCommand(),
+  client: async () => (await import("./client.ts")).clientCommand(),
+  serve: async () => (await import("./serve.ts")).serveCommand(),
+  stutter: async () => (await import("./stutter.ts")).stutterCommand(),
   list: async () => (await import("./list.ts")).listCommand(),
 };
 

@@ -10,7 +10,10 @@ export interface Caller {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-export function ownCommand(command: "run" | "replay" | "bench" | "check" = "run", caller = currentCaller()): string {
+export function ownCommand(
+  command: "run" | "replay" | "bench" | "check" | "client" | "stutter" = "run",
+  caller = currentCaller(),
+): string {
   if (caller.env["npm_lifecycle_event"] === "start") {
     return command === "run" ? "npm start --" : `npm run -s idemproof -- ${command}`;
   }

@@ -3,10 +3,12 @@ import type { Judgement } from "../judge/judge.ts";
 import { recordedPlaces } from "../recording/recorded-places.ts";
 import { storiesOf } from "../report/make-story.ts";
 import type { Report } from "../report/report.ts";
+import { clientPage } from "../report/reporters/html/client-page.tsx";
 import { htmlReport } from "../report/reporters/html/report-page.tsx";
 
-/** `history`: the file that was judged. */
-export async function pageOf(report: Report, judgement: Judgement, history: string): Promise<string> {
+/** `history`: the file that was judged. For a client, `judgement` is null. */
+export async function pageOf(report: Report, judgement: Judgement | null, history: string): Promise<string> {
+  if (judgement === null) return clientPage(report);
   const stories = storiesOf(judgement, report);
   const ids = new Set(stories.flatMap(({ requests }) => requests.map(({ id }) => id)));
   const places = await recordedPlaces(history, ids);

@@ -25,6 +25,9 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
   const report = await readReport(path);
   const violation = violationIn(report, path, id);
   const { recipe } = report;
+  if (report.starts !== undefined) {
+    throw new Failure("usage", `${path}: found the report of a client. Play it again with: ${report.command}`);
+  }
   if (recipe === null) {
     throw new Failure("usage", `${path}: the report does not say how its run is played again (it has no recipe)`);
   }

@@ -2,13 +2,12 @@
 import { stat } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Command } from "commander";
-import { reportOf } from "../report/make-report.ts";
-import { judged } from "./check.ts";
 import { openPage } from "./open-page.ts";
 import { folderPath } from "./options.ts";
 import { pageOf } from "./page.ts";
 import { writeReportFiles } from "./report-writer.ts";
 import { PAGE } from "./run-reports.ts";
+import { storedRun } from "./stored-run.ts";
 
 interface Options {
   readonly reportDir?: string;
@@ -22,9 +21,9 @@ export function reportCommand(): Command {
     .option("--report-dir <path>", "the folder for report.html (default: the folder of the history)", folderPath)
     .option("--open", "open the report in the browser")
     .action(async (path: string, { reportDir, open }: Options) => {
-      const judgement = await judged(path);
+      const { report, judgement } = await storedRun(path);
       const directory = resolve(reportDir ?? (await folderOf(path)));
-      await writeReportFiles(directory, { [PAGE]: await pageOf(reportOf(judgement), judgement, path) });
+      await writeReportFiles(directory, { [PAGE]: await pageOf(report, judgement, path) });
       const page = join(directory, PAGE);
       process.stdout.write(`${relative(process.cwd(), page)}\n`);
       if (open) await openPage(page);

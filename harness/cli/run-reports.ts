@@ -1,4 +1,4 @@
-/** The reports of a run: one is printed, and all are written beside the history. */
+/** The reports of a run: one is printed, and all are written beside the history. For a client, `judgement` is null. */
 import { join, relative } from "node:path";
 import type { Judgement } from "../judge/judge.ts";
 import type { Report } from "../report/report.ts";
@@ -14,16 +14,16 @@ export const PAGE = "report.html";
 /** `directory`: where the reports are written. Null: nowhere. */
 export function printReport(
   report: Report,
-  judgement: Judgement,
+  judgement: Judgement | null,
   { json = false, directory }: { readonly json?: boolean | undefined; readonly directory: string | null },
 ): void {
   process.stdout.write(json ? jsonReport(report) : terminalReport(report, terminalOptions(judgement, directory)));
 }
 
-export function terminalOptions({ history }: Judgement, directory: string | null): TerminalOptions {
+export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {
   return {
     color: hasColor(),
-    callerHeaders: history.run?.callerHeaders ?? {},
+    callerHeaders: judgement?.history.run?.callerHeaders ?? {},
     ...(directory === null ? {} : { page: relative(process.cwd(), join(directory, PAGE)) }),
   };
 }
@@ -31,7 +31,7 @@ export function terminalOptions({ history }: Judgement, directory: string | null
 /** `history`: the file that was judged. */
 export async function writeReports(
   report: Report,
-  judgement: Judgement,
+  judgement: Judgement | null,
   directory: string,
   history = join(directory, "history.ndjson"),
 ): Promise<void> {

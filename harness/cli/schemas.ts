@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { z } from "zod";
+import { clientSchema } from "../client.ts";
 import { benchSchema } from "../report/bench-report.ts";
 import { reportSchema } from "../report/report.ts";
 import { targetSchema } from "../target.ts";
@@ -17,6 +18,7 @@ export interface PublishedSchema {
 export function publishedSchemas(): readonly PublishedSchema[] {
   return [
     published("target", targetSchema, "input", "A target of Idemproof: an API under test"),
+    published("client", clientSchema, "input", "A client of Idemproof: a program that calls an API"),
     published("report", reportSchema, "output", "A report of Idemproof"),
     published("bench", benchSchema, "output", "A bench of Idemproof"),
   ];

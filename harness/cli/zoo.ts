@@ -1,6 +1,6 @@
 /** `idemproof zoo`: proves that the harness finds mistakes. It must accuse every broken target, and never the reference. */
 import { join, resolve } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { Failure } from "../fail.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { type KillMatrix, killMatrix, type ZooResult, zooVerdict } from "../report/kill-matrix.ts";
@@ -13,11 +13,13 @@ import { addSizeOptions, folderPath, type SizeOptions, several, upTo } from "./o
 import { packageRoot } from "./package.ts";
 import { loadScenarios } from "./scenarios.ts";
 import { type ZooTarget, zooTargets } from "./targets.ts";
+import { clientMatrixText, judgedClient, zooClients } from "./zoo-clients.ts";
 import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
 import { countCatches } from "./zoo-seeds.ts";
 
 interface Options extends SizeOptions, LabChoices {
   readonly target?: readonly string[];
+  readonly clients?: boolean;
   readonly seeds?: number;
   readonly json?: boolean;
   readonly reportDir: string;
@@ -25,6 +27,8 @@ interface Options extends SizeOptions, LabChoices {
 
 /** At six seconds for each run, the whole zoo takes two days with so many seeds. */
 const SEEDS_MAX = 1_000;
+/** Clients mostly wait. More at once would blur the waits that are measured. */
+const CLIENTS_AT_ONCE = 3;
 
 export function zooCommand(): Command {
   const command = new Command("zoo").description(
@@ -37,15 +41,16 @@ export function zooCommand(): Command {
       "run each target with so many seeds, and print how often it was caught (the first one is --seed)",
       upTo(SEEDS_MAX),
     )
+    .addOption(new Option("--clients", "run the broken and the correct clients instead").conflicts("seeds"))
     .option("--report-dir <path>", "a folder for each target's history and reports", folderPath, "reports/latest/zoo")
     .option("--json", "print JSON")
     .action(async (options: Options) => {
-      process.exitCode = await runZoo(options);
+      process.exitCode = await (options.clients ? runClients(options) : runZoo(options));
     });
 }
 
 async function runZoo(options: Options): Promise<number> {
-  const zoo = await chosen(options.target);
+  const zoo = chosen(await zooTargets(), options.target, [REFERENCE]);
   const scenarios = await loadScenarios();
   const signal = interruption();
   const directory = resolve(options.reportDir);
@@ -57,10 +62,26 @@ async function runZoo(options: Options): Promise<number> {
   return countCatches(withReference ? [...zoo, REFERENCE_TARGET] : zoo, { ...runOptions, seeds: options.seeds });
 }
 
-/** The targets of the zoo that were chosen. */
-async function chosen(ids: readonly string[] | undefined): Promise<readonly ZooTarget[]> {
-  const zoo = await zooTargets();
-  const known = [REFERENCE, ...zoo.map(({ id }) => id)];
+async function runClients(options: Options): Promise<number> {
+  const zoo = chosen(await zooClients(), options.target, []);
+  const signal = interruption();
+  const directory = resolve(options.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  const clients = await workThrough(zoo, CLIENTS_AT_ONCE, signal, (one) =>
+    judgedClient(one, { ...options, directory, signal }),
+  );
+  if (signal.aborted) return exitCodes.interrupted;
+  process.stdout.write(options.json ? `${JSON.stringify({ clients }, null, 2)}\n` : clientMatrixText(clients));
+  return clients.every(({ isAsDeclared }) => isAsDeclared) ? exitCodes.pass : exitCodes.violated;
+}
+
+/** The members of the zoo that were chosen. `others` are further names that `--target` accepts. */
+function chosen<Member extends { readonly id: string }>(
+  zoo: readonly Member[],
+  ids: readonly string[] | undefined,
+  others: readonly string[],
+): readonly Member[] {
+  const known = [...others, ...zoo.map(({ id }) => id)];
   const unknown = (ids ?? []).filter((id) => !known.includes(id));
   if (unknown.length > 0) {
     throw new Failure(

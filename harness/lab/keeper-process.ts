@@ -64,7 +64,7 @@ function carryOut(message: Exclude<ToKeeper, { do: "end" }>): void {
       return;
     case "signal": {
       const found = kept.get(message.process);
-      if (found && !found.hasExited) signalGroup(found.child, message.signal);
+      if (found && !found.isGone) signalGroup(found.child, message.signal);
       reply({ to: message.id, ok: true });
       return;
     }

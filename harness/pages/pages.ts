@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { packageRoot } from "../cli/package.ts";
 import { loadScenarios } from "../cli/scenarios.ts";
+import { clientsPage } from "./clients.ts";
 import { contractPage } from "./contract.ts";
 import { invariantsPage } from "./invariants.ts";
 import { scenariosPage } from "./scenarios.ts";
@@ -19,6 +20,7 @@ export async function referencePages(): Promise<readonly Page[]> {
   return [
     page("targets/target-file.md", "harness/target.ts", targetFilePage()),
     page("targets/contract.md", "harness/contract.ts and harness/contracts", contractPage()),
+    page("targets/clients/reference.md", "harness/client.ts, client-play, and client-judge", clientsPage()),
     page("scenarios/reference.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
     page("harness/invariants/reference.md", "harness/invariants/*.ts", invariantsPage()),
   ];

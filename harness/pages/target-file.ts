@@ -5,7 +5,7 @@ import { allowedBy, code, sentence, table, text } from "./markdown.ts";
 
 /** These keys hold so much that each has a section of its own. */
 const SECTIONS = ["start", "callers", "operations", "effects", "records"];
-const HEAD = ["key", "value", "default", "meaning"];
+export const HEAD = ["key", "value", "default", "meaning"];
 
 export function targetFilePage(): string {
   const form = formOf(targetSchema);
@@ -36,7 +36,7 @@ function tablesOf(form: Form): readonly string[] {
 type Row = readonly string[];
 
 /** `links`: what stands in the place of a key's own rows, by its name. */
-function rowsOf(form: Form, path = "", links: Readonly<Record<string, string>> = {}): readonly Row[] {
+export function rowsOf(form: Form, path = "", links: Readonly<Record<string, string>> = {}): readonly Row[] {
   const { properties = {}, required = [] } = form;
   return Object.entries(properties).flatMap(([name, inner]): readonly Row[] => {
     const preset = inner.default === undefined ? "" : code(JSON.stringify(inner.default));

@@ -52,6 +52,9 @@ export async function makeLogs(logs: string): Promise<void> {
   await writeFile(join(logs, LOGS_MARK), "");
 }
 
+/** What a run writes. It removes them first, so that a run without a verdict does not leave an earlier one. */
+export const RUN_FILES = ["history.ndjson", "report.json", "junit.xml", "report.md", "report.html", "logs"];
+
 /** Removes what an earlier run wrote. */
 export async function emptyOf(directory: string, names: readonly string[]): Promise<void> {
   try {

@@ -17,6 +17,7 @@ const witness = z.strictObject({
   invokedAt: z.number(),
   completedAt: z.number().nullable(),
   outcome: z.string(),
+  /** Empty for the request of a client. */
   curl: z.string(),
 });
 
@@ -68,6 +69,8 @@ const violation = z.strictObject({
   harm: z.enum(HARM_IDS).optional(),
   /** The line of the target file that permits this behaviour. */
   permit: z.string().optional(),
+  /** For a client: what to change in the program. */
+  repair: z.string().optional(),
   /** Ids of the attempts that prove it. */
   attempts: z.array(z.string()),
   witnesses: z.array(witness),
@@ -171,6 +174,27 @@ export const reportSchema = z.strictObject({
       durationMs: z.number().optional(),
     }),
   ),
+  /** Only for `client` and `stutter`: each start of the program, what it reported or why it was stopped, and its log. */
+  starts: z
+    .array(
+      z.strictObject({
+        scenario: z.string(),
+        attempts: z.int(),
+        outcome: z.enum([
+          "succeeded",
+          "failed",
+          "unknown",
+          "error",
+          "silent",
+          "hung",
+          "endless",
+          "flooded",
+          "interrupted",
+        ]),
+        log: z.string().nullable(),
+      }),
+    )
+    .optional(),
   /** Violations with one cause, the worst harm first. Left out by releases that did not know causes. */
   causes: z
     .array(

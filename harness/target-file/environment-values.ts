@@ -41,6 +41,7 @@ export function withEnvironment(input: unknown, env: Readonly<Record<string, str
 
 /** Logs would show the command. */
 function isCommand(path: Path): boolean {
+  if (path[0] === "command") return true;
   return path[0] === "start" && (path[1] === "beside" || ["command", "prepare"].includes(String(path.at(-1))));
 }
 

@@ -1,4 +1,4 @@
-/** The text of a target file. Everything else that a path may lead to is a `usage` failure. */
+/** The text of a target file or a client file. Everything else that a path may lead to is a `usage` failure. */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { Failure, messageOf } from "../fail.ts";
@@ -6,21 +6,23 @@ import { Failure, messageOf } from "../fail.ts";
 /** Far more than any description of a target. */
 const FILE_BYTES_MAX = 1_048_576;
 
-/** The path of the file itself. For a folder, that of the target.yaml in it. */
-export async function fileAt(path: string): Promise<string> {
-  const at = await factsOf(path);
-  const file = at.isDirectory() ? join(path, "target.yaml") : path;
-  const { size, isFile } = await factsOf(file).then((facts) => ({ size: facts.size, isFile: facts.isFile() }));
-  if (!isFile) throw new Failure("usage", `${file}: found a device or a folder, expected a target file`);
+export type FileKind = "target" | "client";
+
+/** The path of the file itself. For a folder, that of the target.yaml or client.yaml in it. */
+export async function fileAt(path: string, kind: FileKind = "target"): Promise<string> {
+  const at = await factsOf(path, kind);
+  const file = at.isDirectory() ? join(path, `${kind}.yaml`) : path;
+  const { size, isFile } = await factsOf(file, kind).then((facts) => ({ size: facts.size, isFile: facts.isFile() }));
+  if (!isFile) throw new Failure("usage", `${file}: found a device or a folder, expected a ${kind} file`);
   if (size > FILE_BYTES_MAX) {
-    throw new Failure("usage", `${file}: found ${size} bytes, expected a target file of at most ${FILE_BYTES_MAX}`);
+    throw new Failure("usage", `${file}: found ${size} bytes, expected a ${kind} file of at most ${FILE_BYTES_MAX}`);
   }
   return file;
 }
 
-export async function textIn(file: string): Promise<string> {
+export async function textIn(file: string, kind: FileKind = "target"): Promise<string> {
   const bytes = await readFile(file).catch((error: unknown) => {
-    throw unreadable(file, error);
+    throw unreadable(file, kind, error);
   });
   try {
     // UTF-16 and most binary files have zero bytes.
@@ -28,7 +30,7 @@ export async function textIn(file: string): Promise<string> {
   } catch {
     // Reported below.
   }
-  throw new Failure("usage", `${file}: found bytes that are not UTF-8 text, expected a target file in YAML`);
+  throw new Failure("usage", `${file}: found bytes that are not UTF-8 text, expected a ${kind} file in YAML`);
 }
 
 /** YAML 1.2 (§5.4) also ends a line with a single carriage return, and the parser does not. */
@@ -36,16 +38,16 @@ function withLineFeeds(text: string): string {
   return text.replaceAll(/\r(?!\n)/g, "\n");
 }
 
-async function factsOf(path: string): Promise<Awaited<ReturnType<typeof stat>>> {
+async function factsOf(path: string, kind: FileKind): Promise<Awaited<ReturnType<typeof stat>>> {
   return stat(path).catch((error: unknown) => {
-    throw unreadable(path, error);
+    throw unreadable(path, kind, error);
   });
 }
 
-function unreadable(path: string, error: unknown): Failure {
+function unreadable(path: string, kind: FileKind, error: unknown): Failure {
   const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
   const why = isMissing
-    ? "found no such file, expected a target file, or a folder with a target.yaml"
+    ? `found no such file, expected a ${kind} file, or a folder with a ${kind}.yaml`
     : messageOf(error);
-  return new Failure("usage", `${path}: the target file cannot be read (${why})`, { cause: error });
+  return new Failure("usage", `${path}: the ${kind} file cannot be read (${why})`, { cause: error });
 }

@@ -10,7 +10,7 @@ import { keepSecret } from "../secrets.ts";
 import { type DescribedTarget, targetSchema } from "../target.ts";
 import { PARTS, type Part, partOf } from "./deliveries.ts";
 import { withEnvironment } from "./environment-values.ts";
-import { fileAt, textIn } from "./file-text.ts";
+import { type FileKind, fileAt, textIn } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
 import { otherKindOf } from "./foreign-text.ts";
 import { type Form, formOf } from "./form.ts";
@@ -94,7 +94,7 @@ function check(
 }
 
 /** `contract: strict` is short for `contract: { extends: strict }`. */
-function withLongContract(input: unknown): unknown {
+export function withLongContract(input: unknown): unknown {
   if (!isMap(input) || typeof input["contract"] !== "string") return input;
   return { ...input, contract: { extends: input["contract"] } };
 }
@@ -118,7 +118,7 @@ function withoutRepetitions(mistakes: readonly Mistake[]): readonly Mistake[] {
 }
 
 /** A mistake in a value that aliases repeat is listed once, where the value is. */
-function failureOf(file: string, problems: readonly PlacedProblem[]): Failure {
+export function failureOf(file: string, problems: readonly PlacedProblem[], kind: FileKind = "target"): Failure {
   const lines = new Map<string, string>();
   const sorted = [...problems].sort((one, other) => one.line - other.line || one.column - other.column);
   for (const { line, column, problem } of sorted) {
@@ -129,5 +129,5 @@ function failureOf(file: string, problems: readonly PlacedProblem[]): Failure {
   const listed = [...lines.values()].slice(0, MISTAKES_LISTED_MAX);
   if (lines.size > listed.length) listed.push(`  and ${lines.size - listed.length} more`);
   const amount = lines.size === 1 ? "1 mistake" : `${lines.size} mistakes`;
-  return new Failure("usage", `${file}: ${amount} in the target file\n${listed.join("\n")}`);
+  return new Failure("usage", `${file}: ${amount} in the ${kind} file\n${listed.join("\n")}`);
 }

@@ -1,182 +1,94 @@
-/**
- * The payment provider of the lab. It keeps its own books, honours idempotency keys unless it is started without them,
- * and answers a status query by the caller's key. It misbehaves for single references when the lab tells it to.
- *
- *   POST /charges               { amount, currency, reference }, header idempotency-key
- *   GET  /charges?key=…         the status query: 200 with the charge, 404, or 409 while a call is in flight
- *   POST /lab/instructions      { reference, behaviours }
- *   GET  /lab/account           { calls, charges }
- */
-import { randomUUID } from "node:crypto";
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Account, Call, CallResult, Charge } from "../../account.ts";
-import type { ProcessorBehaviour } from "../../fault.ts";
-import type { CarriedOut } from "./instruction.ts";
+/** The HTTP server of the lab's processor. It reads whole requests, and answers or fails as its API says. */
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  type Server,
+  type ServerResponse,
+} from "node:http";
+import { createServer as createTlsServer } from "node:https";
+import { messageOf } from "../../fail.ts";
 
-/** A call has some hundred bytes. */
-const BODY_BYTES_MAX = 64 * 1024;
+/** A call has some hundred bytes. A client may also upload a document. */
+export const BODY_BYTES_MAX = 16 * 1024 * 1024;
+/** Longer than any wait of a client, which must not meet a closed connection by chance. */
+const KEEP_ALIVE_MS = 120_000;
 
-export interface ProcessorOptions {
-  readonly honoursKeys: boolean;
+export interface Incoming {
+  readonly method: string;
+  readonly path: string;
+  /** With its question mark, or empty. */
+  readonly query: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+  /** Aborted when the caller no longer waits for the answer. */
+  readonly left: AbortSignal;
 }
 
-/** The first call with a key. */
-interface Known {
-  readonly request: string;
-  /** Null while the call is in flight. */
-  charge: Charge | null;
+export interface Reply {
+  readonly status: number;
+  readonly headers: OutgoingHttpHeaders;
+  readonly body: string | Buffer;
+  /** The connection closes in the middle of the body. */
+  readonly isTruncated?: true;
 }
 
-interface Instructed {
-  readonly left: ProcessorBehaviour[];
-  carriedOut: number;
-}
+/** `none` leaves the connection open without an answer. */
+export type Reaction = Reply | "none" | "close" | "reset";
 
-type Answer = readonly [status: number, body: object];
+/** What it throws becomes an answer 400. */
+export type Api = (request: Incoming) => Promise<Reaction>;
 
-/** A stalled call gets no answer. */
-type Reaction = Answer | "none";
-
-export function processorServer({ honoursKeys }: ProcessorOptions): Server {
-  const calls: Call[] = [];
-  const charges: Charge[] = [];
-  const keys = new Map<string, Known>();
-  const instructions = new Map<string, Instructed>();
-
-  return createServer((request, response) => {
-    void react(request)
-      .catch((error: unknown): Answer => [400, { error: error instanceof Error ? error.message : String(error) }])
-      .then((reaction) => reaction !== "none" && send(response, reaction));
+export function processorServer(api: Api, tls?: { readonly key: string; readonly cert: string }): Server {
+  const server = tls === undefined ? createServer() : createTlsServer(tls);
+  server.keepAliveTimeout = KEEP_ALIVE_MS;
+  return server.on("request", (request: IncomingMessage, response: ServerResponse) => {
+    void incomingOf(request, response)
+      .then(api)
+      .then((reaction) => carryOut(reaction, response))
+      .catch((error: unknown) => carryOut(jsonReply(400, { error: messageOf(error) }), response));
   });
-
-  async function react(request: IncomingMessage): Promise<Reaction> {
-    const url = new URL(request.url ?? "/", "http://processor");
-    switch (`${request.method} ${url.pathname}`) {
-      case "POST /charges":
-        return charge(keyOf(request), await bodyOf(request));
-      case "GET /charges":
-        return query(url.searchParams.get("key") ?? "");
-      case "POST /lab/instructions":
-        return [200, await instruct(await bodyOf(request))];
-      case "GET /lab/account":
-        return [200, { calls, charges } satisfies Account];
-      case "GET /health":
-        return [200, { ok: true }];
-      default:
-        return [404, { error: "not found" }];
-    }
-  }
-
-  async function charge(key: string | null, text: string): Promise<Reaction> {
-    const asked = chargeAsked(text);
-    const { reference } = asked;
-    const note = (result: CallResult, id: string | null): void => {
-      calls.push({ kind: "charge", key, reference, result, charge: id });
-    };
-    const known = key === null || !honoursKeys ? undefined : keys.get(key);
-    if (known !== undefined) return again(known, text, note);
-    const entry: Known = { request: text, charge: null };
-    if (key !== null) keys.set(key, entry);
-    const behaviour = nextBehaviour(reference);
-    if (behaviour?.do === "fail-before" || behaviour?.do === "stall-before") {
-      // Nothing was charged, so the key may be used again.
-      if (key !== null) keys.delete(key);
-      note("failed", null);
-      return behaviour.do === "stall-before" ? "none" : [503, { error: "unavailable" }];
-    }
-    if (behaviour?.do === "late") await sleep(behaviour.ms);
-    const made: Charge = {
-      ...asked,
-      id: `ch_${randomUUID()}`,
-      key,
-      status: behaviour?.do === "decline" ? "declined" : "succeeded",
-    };
-    charges.push(made);
-    entry.charge = made;
-    note(made.status === "declined" ? "declined" : "charged", made.id);
-    switch (behaviour?.do) {
-      case "stall-after":
-        return "none";
-      case "fail-after":
-        return [500, { error: "internal error" }];
-      default:
-        return decided(made);
-    }
-  }
-
-  function again(
-    { request, charge }: Known,
-    text: string,
-    note: (result: CallResult, id: string | null) => void,
-  ): Answer {
-    if (request !== text) {
-      note("mismatch", null);
-      return [422, { error: "the key was used for another charge" }];
-    }
-    if (charge === null) {
-      note("in-flight", null);
-      return [409, { error: "a call with this key is in flight" }];
-    }
-    note("replayed", charge.id);
-    return decided(charge);
-  }
-
-  function query(key: string): Answer {
-    const known = keys.get(key);
-    const charge = known?.charge ?? null;
-    const reference = charge?.reference ?? (known === undefined ? null : chargeAsked(known.request).reference);
-    const result: CallResult = charge !== null ? "found" : known === undefined ? "unknown" : "in-flight";
-    calls.push({ kind: "query", key, reference, result, charge: charge?.id ?? null });
-    if (charge !== null) return [200, charge];
-    return known === undefined ? [404, { error: "no charge of this key" }] : [409, { error: "a call is in flight" }];
-  }
-
-  async function instruct(text: string): Promise<CarriedOut> {
-    // Loading the schemas would take half of the start, and most processors get no instruction.
-    const { instructionSchema } = await import("./instruction.ts");
-    const { reference, behaviours } = instructionSchema.parse(JSON.parse(text));
-    const carriedOut = instructions.get(reference)?.carriedOut ?? 0;
-    if (behaviours.length === 0) instructions.delete(reference);
-    else instructions.set(reference, { left: [...behaviours], carriedOut: 0 });
-    return { carriedOut };
-  }
-
-  function nextBehaviour(reference: string): ProcessorBehaviour | undefined {
-    const instructed = instructions.get(reference);
-    const next = instructed?.left.shift();
-    if (instructed !== undefined && next !== undefined) instructed.carriedOut += 1;
-    return next;
-  }
 }
 
-function decided(charge: Charge): Answer {
-  return [charge.status === "declined" ? 402 : 201, charge];
+export function jsonReply(status: number, body: unknown): Reply {
+  return { status, headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
 }
 
-function keyOf({ headers }: IncomingMessage): string | null {
-  const key = headers["idempotency-key"];
-  return typeof key === "string" ? key : null;
+async function incomingOf(request: IncomingMessage, response: ServerResponse): Promise<Incoming> {
+  const left = new AbortController();
+  response.once("close", () => response.writableEnded || left.abort());
+  const body = await wholeBody(request);
+  if (body === null) throw new Error(`the body has more than ${BODY_BYTES_MAX} bytes`);
+  const { method = "GET", url = "/", headers } = request;
+  const [path = "/"] = url.split("?", 1);
+  return { method, path, query: url.slice(path.length), headers, body, left: left.signal };
 }
 
-/** Amounts stay text. A processor that rounds would hide the rounding of a target. */
-function chargeAsked(text: string): Pick<Charge, "reference" | "amount" | "currency"> {
-  const { reference, amount, currency } = JSON.parse(text) as Record<string, unknown>;
-  if (typeof reference !== "string" || reference === "") throw new Error("a charge has a reference");
-  return { reference, amount: String(amount), currency: String(currency) };
-}
-
-async function bodyOf(request: IncomingMessage): Promise<string> {
+/** Null: the body is too long. */
+export async function wholeBody(message: IncomingMessage): Promise<Buffer | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
+  for await (const chunk of message as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > BODY_BYTES_MAX) throw new Error("the body is too long");
-    chunks.push(chunk);
+    if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
   }
-  return Buffer.concat(chunks).toString("utf8");
+  return bytes > BODY_BYTES_MAX ? null : Buffer.concat(chunks);
 }
 
-function send(response: ServerResponse, [status, body]: Answer): void {
-  response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+function carryOut(reaction: Reaction, response: ServerResponse): void {
+  const { socket } = response;
+  if (reaction === "none") return;
+  // Node cannot reset a connection through TLS.
+  if (reaction === "reset" && socket !== null && !("encrypted" in socket)) socket.resetAndDestroy();
+  else if (typeof reaction === "string" || response.headersSent) response.destroy();
+  else send(reaction, response);
+}
+
+function send({ status, headers, body, isTruncated }: Reply, response: ServerResponse): void {
+  const bytes = Buffer.from(body);
+  response.writeHead(status, { "content-length": bytes.length, ...headers });
+  if (!isTruncated) response.end(bytes);
+  else if (bytes.length === 0) response.destroy();
+  else response.write(bytes.subarray(0, bytes.length >> 1), () => response.destroy());
 }

@@ -11,8 +11,8 @@ import { type Keeper, type KeptProcess, ownEnvironment } from "../keeper.ts";
 import { checkListening } from "../port.ts";
 import type { ServerOptions } from "../server.ts";
 import { startOnFreePort } from "../start-on-free-port.ts";
+import type { ProcessorOptions } from "./charges-api.ts";
 import type { CarriedOut, Instruction } from "./instruction.ts";
-import type { ProcessorOptions } from "./processor-server.ts";
 
 const READY_MS = 10_000;
 /** Limit for one question. The processor runs on this machine. */

@@ -8,8 +8,15 @@ const ENTRY =
 const ENTRIES_MAX = 3;
 const BUDGET = /^left out, because/;
 
-export function foldedSkips({ scenarios }: Report): readonly string[] {
+export function foldedSkips({ scenarios, starts }: Report): readonly string[] {
   const skipped = scenarios.filter(({ verdict }) => verdict === "skip");
+  if (starts !== undefined) {
+    // A client has few scenarios, and no target file.
+    const why = [...new Set(skipped.map(({ reasons }) => reasons[0]))];
+    return why.map(
+      (reason) => `${skipped.flatMap(({ id, reasons }) => (reasons[0] === reason ? id : [])).join(", ")}: ${reason}`,
+    );
+  }
   const late = skipped.filter(({ reasons }) => BUDGET.test(reasons[0] ?? ""));
   const others = skipped.filter((one) => !late.includes(one));
   const lines = late.length === 0 ? [] : [`${late[0]?.reasons[0]}: ${late.map(({ id }) => id).join(", ")}`];

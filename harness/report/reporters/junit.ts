@@ -98,13 +98,14 @@ function textOf(violations: readonly ReportedViolation[]): string {
   return violations.map(evidence).join("\n\n");
 }
 
-function evidence({ id, message, expected, actual, witnesses, repeat, replay }: ReportedViolation): string {
+function evidence({ id, message, expected, actual, witnesses, repair, repeat, replay }: ReportedViolation): string {
   return [
     `${id}: ${message}`,
     `expected ${expected}`,
     `actual ${actual}`,
     `picture: report.html#${id}`,
-    ...witnesses.map(({ curl }) => curl),
+    ...witnesses.map(({ request, outcome, curl }) => curl || `${request}: ${outcome}`),
+    ...(repair === undefined ? [] : [`repair: ${repair}`]),
     `again: ${repeat}`,
     ...(replay === "" ? [] : [`replay: ${replay}`]),
   ].join("\n");

@@ -11,9 +11,9 @@ const MARKS: Record<Report["verdict"], string> = { pass: "✅", fail: "❌", inc
 export function markdownReport(given: Report): string {
   const report = printable(given);
   const lines = [
-    `# ${MARKS[report.verdict]} ${report.target}: ${report.verdict}`,
+    `# ${MARKS[report.verdict]} ${cell(report.target)}: ${report.verdict}`,
     "",
-    `Contract ${report.contract}, seed ${report.seed}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
+    `Contract ${report.contract}, ${report.starts ? counted(report.starts.length, "start") : `seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...(report.books.effects ? [] : ["**No books**: this run did not check what really took effect.", ""]),
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
@@ -102,13 +102,16 @@ function failures(report: Report): string[] {
 }
 
 function failure(violation: ReportedViolation): string[] {
-  const curls = violation.witnesses.map(({ id, outcome, curl }) => `# ${id}: ${outcome}\n${curl}`);
+  const curls = violation.witnesses.map(
+    ({ id, request, outcome, curl }) => `# ${id}: ${outcome}\n${curl || `#   ${request}`}`,
+  );
   const lines = [...curls, ...commands(violation)].flatMap((line) => line.split("\n").map((part) => `  ${part}`));
   const fence = fenceFor(lines.join("\n"));
   return [
     `- \`${violation.id}\` **${cell(violation.message)}** (in \`${violation.scenario}\`: ${cell(violation.requirement)})`,
     `  - expected: ${cell(violation.expected)}`,
     `  - actual: ${cell(violation.actual)}`,
+    ...(violation.repair === undefined ? [] : [`  - repair: ${cell(violation.repair)}`]),
     `  - picture: \`report.html#${violation.id}\``,
     "",
     `  ${fence}sh`,

@@ -47,8 +47,10 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
 }
 
 function head(report: Report, colors: Colors): string[] {
-  const { target, contract, seed, race, books, notes } = report;
-  const lines = [`${colors.bold(`idemproof ${target}`)}  contract ${contract}, seed ${seed}`];
+  const { target, contract, seed, race, books, notes, starts } = report;
+  const lines = [
+    `${colors.bold(`idemproof ${target}`)}  contract ${contract}, ${starts ? counted(starts.length, "start") : `seed ${seed}`}`,
+  ];
   if (!books.effects) {
     lines.push(
       colors.yellow(
@@ -172,6 +174,7 @@ function failure(violation: ReportedViolation, colors: Colors): string[] {
         `    ${colors.dim(`${seconds(invokedAt)} to ${completedAt === null ? "?" : seconds(completedAt)}`)}  ${id}  ${request}  ${outcome}`,
     ),
     ...curlsOf(violation).map((curl) => `    ${curl}`),
+    ...(violation.repair === undefined ? [] : [`    repair    ${violation.repair}`]),
     `    again     ${violation.repeat}`,
     ...(violation.replay === "" ? [] : [`    replay    ${violation.replay}`]),
   ];
@@ -179,7 +182,7 @@ function failure(violation: ReportedViolation, colors: Colors): string[] {
 
 /** Two of the curl commands. If the attempts sent different requests, the two differ in more than the replica. */
 function curlsOf({ witnesses }: ReportedViolation): readonly string[] {
-  const [first, ...others] = witnesses.map(({ curl }) => curl);
+  const [first, ...others] = witnesses.flatMap(({ curl }) => curl || []);
   if (first === undefined) return [];
   const another = others.find((curl) => withoutHost(curl) !== withoutHost(first)) ?? others[0];
   return another === undefined ? [first] : [first, another];

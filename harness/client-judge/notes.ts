@@ -1,0 +1,26 @@
+/** What the reader of a client's report should know, and what does not change the verdict. */
+import { answerText } from "./client-invariant.ts";
+import { type Conduct, lastOf } from "./operations.ts";
+
+export function notesOn({ run, operations }: Conduct): readonly string[] {
+  const once = operations.flatMap(({ round, requests }) =>
+    requests.length === 1 && round.end?.how === "exited" ? requests : [],
+  );
+  const dropped = once.filter(
+    ({ answer, disturbance }) => disturbance && (answer === "error" || answer === "unanswered"),
+  );
+  const answers = [...new Set(dropped.map(answerText))];
+  const hasWaited = once.some(({ disturbance, answer }) => disturbance === "slow" && answer === "success");
+  const isUnnamed = run.namesOperations && operations.some(({ requests }) => lastOf(requests).reference === null);
+  return [
+    ...(answers.length > 0 ? [`the client did not send its operation again after ${answers.join(", ")}`] : []),
+    ...(hasWaited
+      ? [
+          "the client waited for the slow answer. To see what it does after its timeout, raise `slowMs` in the client file",
+        ]
+      : []),
+    ...(isUnnamed
+      ? ["some requests have no value at `operation`, so their starts and bodies tell operations apart"]
+      : []),
+  ];
+}

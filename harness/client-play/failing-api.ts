@@ -1,0 +1,70 @@
+/** Decides which requests of a round meet the steps of its script: the attempts of the first operation on each route. */
+import type { DescribedClient } from "../client.ts";
+import type { Disturbance } from "../client-history.ts";
+import { ContractApi } from "../lab/processor/contract-api.ts";
+import { isOperation, type KeyedRequest } from "../lab/processor/keyed-request.ts";
+import { withMishap } from "../lab/processor/mishaps.ts";
+import { isMishap } from "../mishap.ts";
+import type { Counterpart } from "./counterpart.ts";
+import { fingerprintOf, routeOf } from "./request-record.ts";
+import type { Script } from "./scenarios.ts";
+
+/** Each disturbed route adds the client's waits to every round. */
+const ROUTES_MAX = 5;
+
+interface Chosen {
+  readonly first: KeyedRequest;
+  readonly steps: Disturbance[];
+  readonly until: number;
+}
+
+/** Each round has books of its own. `usual`: how many operations an undisturbed start makes on each route. */
+export function failingApi(client: DescribedClient, script: Script, usual: ReadonlyMap<string, number>): Counterpart {
+  const api = new ContractApi(lenient(client));
+  const chosen = new Map<string, Chosen>();
+  const lastRoute = [...usual.keys()].at(-1);
+  // A kill or a refusal ends the work of the client. At its last step, there is the most that it could repeat.
+  const isForLastRoute = script.steps.some((step) => /^kill|^40|^422/.test(step));
+
+  function stepFor(request: KeyedRequest): Disturbance | null {
+    const route = routeOf(request);
+    if (isForLastRoute && route !== lastRoute) return null;
+    if (!chosen.has(route) && chosen.size < ROUTES_MAX) {
+      chosen.set(route, {
+        first: request,
+        steps: [...script.steps],
+        until: performance.now() + (script.forMs ?? Infinity),
+      });
+    }
+    const one = chosen.get(route);
+    if (one === undefined || performance.now() > one.until) return null;
+    return isRetryOf(one.first, request, usual.get(route) === 1) ? (one.steps.shift() ?? null) : null;
+  }
+
+  return {
+    isJudged: isOperation,
+    pass: async (request) => api.read(request),
+    async handle(request) {
+      const disturbance = stepFor(request);
+      if (disturbance === null) return { ...(await api.execute(request)), disturbance };
+      if (isMishap(disturbance)) return { ...(await withMishap(api, request, disturbance)), disturbance };
+      const hasEffect = disturbance === "kill-after-effect" && (await api.execute(request)).hasEffect;
+      return { reaction: "none", kind: "unanswered", hasEffect, disturbance };
+    },
+  };
+}
+
+function isRetryOf(first: KeyedRequest, request: KeyedRequest, isOnlyOperation: boolean): boolean {
+  if (first.reference !== null) return first.reference === request.reference;
+  return isOnlyOperation || (first.key === request.key && fingerprintOf(first) === fingerprintOf(request));
+}
+
+/**
+ * A request with a missing or malformed key is executed, so that the other checks see the client at work. All
+ * credentials belong to one account, because a client may sign each attempt or renew its token.
+ */
+function lenient(client: DescribedClient): DescribedClient {
+  const { contract } = client;
+  const key = { ...contract.key, missing: "executes", malformed: "undocumented" } as const;
+  return { ...client, contract: { ...contract, key, scope: { ...contract.scope, caller: ["shared"] } } };
+}

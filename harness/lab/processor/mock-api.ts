@@ -1,0 +1,56 @@
+/**
+ * The processor as a mock for people's own tests.
+ *
+ *   GET  /lab/account   { calls, charges }
+ *   POST /lab/faults    a list of mishaps for the next operations, such as ["lost", 503]
+ *   POST /lab/reset     forgets all keys, charges, and faults
+ */
+import type { DescribedClient } from "../../client.ts";
+import { parseJson } from "../../json.ts";
+import { isMishap, MISHAPS, type Mishap } from "../../mishap.ts";
+import { ContractApi } from "./contract-api.ts";
+import { isOperation, keyedRequest } from "./keyed-request.ts";
+import { withMishap } from "./mishaps.ts";
+import { type Api, jsonReply } from "./processor-server.ts";
+
+/** The mock keeps every call in memory. To forget one in silence would execute a retry. */
+const CALLS_MAX = 500_000;
+
+export interface MockOptions {
+  /** For the first requests with each key. */
+  readonly mishaps: readonly Mishap[];
+  /** How long a first use is in flight. */
+  readonly workMs: number;
+}
+
+export function mockApi(client: DescribedClient, { mishaps, workMs }: MockOptions): Api {
+  const fresh = () => ({ api: new ContractApi(client), next: [] as Mishap[], uses: new Map<string | null, number>() });
+  let state = fresh();
+  return async (incoming) => {
+    const { api, next, uses } = state;
+    switch (`${incoming.method} ${incoming.path}`) {
+      case "GET /lab/account":
+        return jsonReply(200, api.account);
+      case "POST /lab/faults":
+        state.next = mishapsIn(incoming.body.toString());
+        return jsonReply(200, state.next);
+      case "POST /lab/reset":
+        state = fresh();
+        return jsonReply(200, { ok: true });
+    }
+    const request = keyedRequest(incoming, client);
+    if (!isOperation(request)) return api.read(request);
+    if (api.account.calls.length >= CALLS_MAX) throw new Error(`the mock has ${CALLS_MAX} calls: send POST /lab/reset`);
+    const before = uses.get(request.key) ?? 0;
+    uses.set(request.key, before + 1);
+    const mishap = next.shift() ?? mishaps[before];
+    return (await (mishap === undefined ? api.execute(request, workMs) : withMishap(api, request, mishap))).reaction;
+  };
+}
+
+function mishapsIn(body: string): Mishap[] {
+  const given = parseJson(body);
+  const names = Array.isArray(given) ? given.map(String) : null;
+  if (names?.every(isMishap)) return names;
+  throw new Error(`expected a JSON list with any of ${Object.keys(MISHAPS).join(", ")}`);
+}

@@ -1,0 +1,4 @@
+/** Changes no habit. */
+import { pay } from "./pay.mjs";
+
+await pay();

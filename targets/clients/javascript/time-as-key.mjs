@@ -1,0 +1,4 @@
+/** Two orders in one millisecond get the same key. */
+import { pay } from "./pay.mjs";
+
+await pay({ newKey: () => `pay-${Date.now()}` });
