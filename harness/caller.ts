@@ -1,6 +1,6 @@
 /** The callers of a target: who they are, how they log in, and what must exist before their first operation. */
 import { z } from "zod";
-import { headers, jsonObject, path, pointer, text } from "./schema-text.ts";
+import { field, headers, jsonObject, path, text } from "./schema-text.ts";
 
 const callerRequest = z.strictObject({
   method: z.enum(["GET", "POST", "PUT", "PATCH"]).default("POST").describe("The method of the request"),
@@ -12,8 +12,8 @@ const callerRequest = z.strictObject({
 
 const login = z.strictObject({
   request: callerRequest.describe("The request that returns a token"),
-  token: pointer.default("/access_token").describe("Where the token stands in the answer"),
-  expires: pointer
+  token: field.default("/access_token").describe("Where the token stands in the answer"),
+  expires: field
     .optional()
     .describe(
       "Where the answer says for how many seconds the token is valid, such as /expires_in. It is renewed in time, and after a 401",
@@ -28,7 +28,7 @@ const setup = z
     text(/^[A-Za-z_]\w*$/, "a name such as account"),
     z.strictObject({
       request: callerRequest.describe("The request that makes it"),
-      value: pointer.describe("Where the value stands in the answer"),
+      value: field.describe("Where the value stands in the answer"),
     }),
   )
   .meta({ title: "a map of requests" });

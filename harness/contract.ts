@@ -5,8 +5,9 @@
  * The descriptions are published: `targets/contract.md` and editors show them.
  */
 import { z } from "zod";
-import { parseJson, valueAt } from "./json.ts";
+import { fieldIn } from "./field.ts";
 import type { Responded } from "./operation.ts";
+import { field } from "./schema-text.ts";
 
 const undocumented = z.literal("undocumented");
 
@@ -17,11 +18,7 @@ const answer = z.union([
   status.transform((status) => ({ status })),
   z.strictObject({
     status,
-    pointer: z
-      .string()
-      .startsWith("/")
-      .optional()
-      .describe("JSON pointer of the value that tells this answer from others"),
+    pointer: field.optional().describe("JSON pointer or pattern of the value that tells this answer from others"),
     value: z.string().optional().describe("That value, as text. Without it any value will do"),
   }),
 ]);
@@ -61,11 +58,11 @@ const key = z
             .optional()
             .describe("The key stands in quotes, as a string of a structured field (RFC 9651) does"),
         }),
-        z.strictObject({ body: z.string().startsWith("/") }),
+        z.strictObject({ body: field }),
         z.strictObject({ path: z.literal("${key}") }),
       ])
       .describe(
-        "Where the client puts the key: in a header, at a JSON pointer of the body, or with `path: ${key}` where `request.path` says `${key}`, as in `PUT /orders/${key}`. `quoted: true` puts it in quotes, as the IETF draft writes it",
+        "Where the client puts the key: in a header, at a JSON pointer or a pattern of the body, or with `path: ${key}` where `request.path` says `${key}`, as in `PUT /orders/${key}`. `quoted: true` puts it in quotes, as the IETF draft writes it",
       ),
     maxLength: z
       .union([undocumented, z.int().min(1).meta({ title: "a number of characters" })])
@@ -241,6 +238,11 @@ export function headersJudged({ replay: { headers, marker } }: Contract): readon
   return [...new Set(named.map((name) => name.toLowerCase()))];
 }
 
+/** Some publishers take no more characters than a UUID has without its dashes. */
+export function fittedKey(uuid: string, { key: { maxLength } }: Contract): string {
+  return maxLength === "undocumented" || uuid.length <= maxLength ? uuid : uuid.replaceAll("-", "").slice(0, maxLength);
+}
+
 export function matchesAny(patterns: readonly AnswerPattern[], outcome: Responded): boolean {
   for (const pattern of patterns) if (matches(pattern, outcome)) return true;
   return false;
@@ -249,7 +251,7 @@ export function matchesAny(patterns: readonly AnswerPattern[], outcome: Responde
 export function matches(pattern: AnswerPattern, outcome: Responded): boolean {
   if (pattern.status !== outcome.status) return false;
   if (!("pointer" in pattern) || pattern.pointer === undefined) return true;
-  const found = valueAt(parseJson(outcome.body.text), pattern.pointer);
+  const found = fieldIn(outcome.body.text, pattern.pointer);
   return pattern.value === undefined ? found !== undefined : String(found) === pattern.value;
 }
 

@@ -1,9 +1,11 @@
 /**
  * One line of `history.ndjson`. Verdicts rest on events alone, so everything that the judge needs is one, even the books.
  */
+
 import type { Account } from "./account.ts";
 import type { AnswerPattern, Contract } from "./contract.ts";
 import type { Limit } from "./harm.ts";
+import type { Job, Pending } from "./job.ts";
 import type { Attempt, Micros, Outcome } from "./operation.ts";
 import type { OrderStart, Side } from "./order.ts";
 import type { Recipe } from "./recipe.ts";
@@ -49,6 +51,8 @@ export interface EndpointFacts {
   readonly invalidStatus: readonly number[];
   /** Answers that refuse the request although their status is one of `success`. */
   readonly refused?: readonly AnswerPattern[];
+  /** Left out if the operation is done when it is answered. */
+  readonly pending?: Pending;
   /** Columns of the effects that share only their name with a value of the answer. */
   readonly foreignColumns?: readonly string[];
   /** Columns of the effects, and where an answer has the same value. Null: under the same name, at the top. */
@@ -156,7 +160,15 @@ export type Event =
       readonly isLacking?: boolean;
     }
   | { readonly type: "invoked"; readonly at: Micros; readonly attempt: Attempt }
-  | { readonly type: "completed"; readonly at: Micros; readonly attemptId: string; readonly outcome: Outcome }
+  | {
+      readonly type: "completed";
+      readonly at: Micros;
+      readonly attemptId: string;
+      readonly outcome: Outcome;
+      /** How often the request was sent again with a new token after a 401. Left out: never. */
+      readonly renewals?: number;
+    }
+  | { readonly type: "job"; readonly at: Micros; readonly scenario: string; readonly job: Job }
   | { readonly type: "released"; readonly at: Micros; readonly receipt: RaceReceipt }
   | {
       readonly type: "unraced";

@@ -2,9 +2,11 @@
  * A history is what a run recorded, arranged for the judge: attempts with their outcomes, grouped by effective key and by
  * operation, beside the books. `recording/` makes it, and nothing changes it afterwards.
  */
+
 import type { Call, Charge } from "./account.ts";
 import type { Contract } from "./contract.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
+import type { Job } from "./job.ts";
 import type { Attempt, Micros, Outcome } from "./operation.ts";
 
 /** An attempt with its outcome. To copy it, name each value: some are getters, which `{ ...recorded }` leaves out. */
@@ -123,6 +125,8 @@ export interface History {
   readonly groups: readonly KeyGroup[];
   readonly operations: readonly OperationRecord[];
   readonly receipts: readonly RaceReceipt[];
+  /** What became of the operations that finish after their answer. */
+  readonly jobs: readonly Job[];
   /** Orders of statements that were played, and how many there are. */
   readonly orders: readonly PlayedOrder[];
   readonly explored: readonly Explored[];

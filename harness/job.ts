@@ -1,6 +1,8 @@
 /** A job is the work that goes on after an answer such as 202. `pending` in a target file says how to follow it. */
+
 import { z } from "zod";
-import { pointer, text } from "./schema-text.ts";
+import { fieldText } from "./field.ts";
+import { field, text } from "./schema-text.ts";
 
 const states = z
   .array(
@@ -26,7 +28,7 @@ export const pending = z.strictObject({
     .describe("If `follow` finds an id instead of a URL: the path of the job, such as `/jobs/${job}`"),
   final: z
     .strictObject({
-      pointer: pointer.describe("Where the job shows its state"),
+      pointer: field.describe("Where the job shows its state: a JSON pointer, or a pattern"),
       values: states.min(1).describe("The states in which the job has ended"),
       failed: states
         .optional()
@@ -37,3 +39,46 @@ export const pending = z.strictObject({
     .describe("How the answer to a GET of the job shows that it has ended"),
   withinMs: z.int().min(100).max(600_000).default(30_000).describe("How long a job may take, in milliseconds"),
 });
+
+export type Pending = z.output<typeof pending>;
+
+/** What the harness saw of a job when it last asked. */
+export interface JobSight {
+  /** `open`: it had not ended in time. `gone`: the target does not know it. `unknown`: no answer showed its state. */
+  readonly ending: "done" | "failed" | "open" | "gone" | "unknown";
+  /** The answer, for people: `200 {"state":"queued"}`. */
+  readonly got: string;
+}
+
+export interface Job extends JobSight {
+  /** Path and query. Null: the answers named none. */
+  readonly path: string | null;
+  /** The attempts whose answers led to it. */
+  readonly attempts: readonly string[];
+}
+
+const USUAL_FAILURES =
+  /^(fail(ed|ure)?|error(ed)?|rejected|refused|declined|denied|cancell?ed|aborted|expired|timed?[ _-]?out)$/i;
+
+/** The final states in which the operation has no effect. */
+export function failedStates({ values, failed }: Pending["final"]): readonly string[] {
+  return failed ?? values.filter((state) => USUAL_FAILURES.test(state));
+}
+
+/** What a body says about its job. */
+export function endingIn({ final }: Pending, body: string): JobSight["ending"] {
+  const state = fieldText(body, final.pointer);
+  if (state === null) return "unknown";
+  if (!final.values.includes(state)) return "open";
+  return failedStates(final).includes(state) ? "failed" : "done";
+}
+
+export function hasEnded({ ending }: Pick<JobSight, "ending">): boolean {
+  return ending === "done" || ending === "failed";
+}
+
+/** Where an answer names its job. */
+export function linkPlace({ follow }: Pending): { readonly header: string } | { readonly field: string } {
+  const [, header] = /^header:(.*)/.exec(follow) ?? [];
+  return header === undefined ? { field: follow.replace(/^body:/, "") } : { header: header.toLowerCase() };
+}

@@ -28,7 +28,7 @@ export interface AnswerRules {
   readonly success: readonly number[];
   readonly invalidStatus: readonly number[];
   /** Answers that refuse the request although their status is one of `success`. */
-  readonly refused?: readonly AnswerPattern[];
+  readonly refused?: readonly AnswerPattern[] | undefined;
 }
 
 interface Known {

@@ -4,12 +4,13 @@
  */
 
 import type { Contract } from "./contract.ts";
-import { parseJson, pointerTo, valueAt } from "./json.ts";
+import { fieldIn, isPattern, withField } from "./field.ts";
+import { parseJson, pointerTo } from "./json.ts";
 import type { Payload, Spelling } from "./operation.ts";
+import { escapedFor, filledBody, type Values } from "./payload-format.ts";
 import { inLayout, withValue } from "./payload-text.ts";
 import { otherValueOf } from "./payload-value.ts";
 import { isFreeText, type VariationName, variationsOf, variedValue } from "./payload-variation.ts";
-import { filledIn } from "./placeholder.ts";
 import type { TargetOperation, Variation } from "./target.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -23,24 +24,21 @@ export function spellingsOf(operation: TargetOperation, contract: Contract): rea
   return Object.keys(body).length > 1 ? [{ name: "reordered" }, spaced, ...own] : [spaced, ...own];
 }
 
-/** JSON pointers of the fields that must be fingerprinted and have another valid value. */
+/** The fields that must be fingerprinted and have another valid value. */
 export function changeableFields(operation: TargetOperation): readonly string[] {
-  const body = plainBody(operation);
-  if (body === null) return [];
-  return outcomePointers(operation).filter((field) => otherValue(operation, body, field) !== undefined);
+  return outcomePointers(operation).filter((field) => otherValue(operation, field) !== undefined);
 }
 
 export interface FieldVariations {
-  /** A JSON pointer. */
+  /** A JSON pointer or a pattern. */
   readonly field: string;
   readonly names: readonly VariationName[];
 }
 
 /** The fields that must be fingerprinted and have values that look like the plain one. */
 export function variedFields(operation: TargetOperation): readonly FieldVariations[] {
-  const body = plainBody(operation);
   return outcomePointers(operation)
-    .map((field) => ({ field, names: variationsOf(field, valueAt(body, field)) }))
+    .map((field) => ({ field, names: variationsOf(field, valueToVary(operation, field)) }))
     .filter(({ names }) => names.length > 0);
 }
 
@@ -61,9 +59,9 @@ export function renderBody(
   operation: TargetOperation,
   payload: Payload,
   reference: string,
-  values: Readonly<Record<string, string>> = {},
+  values: Values = {},
 ): string {
-  return filledIn(bodyText(operation, payload), { ...values, operation: reference });
+  return filledBody(bodyText(operation, payload), { ...values, operation: reference });
 }
 
 function bodyText(operation: TargetOperation, payload: Payload): string {
@@ -90,8 +88,9 @@ function bodyText(operation: TargetOperation, payload: Payload): string {
 
 /** With another reference, the effect would not be found in the books. */
 function fieldsWithoutReference(operation: TargetOperation): readonly string[] {
-  const body = plainBody(operation);
-  return changeableFields(operation).filter((field) => !String(valueAt(body, field)).includes("${operation}"));
+  return changeableFields(operation).filter(
+    (field) => !String(fieldIn(plainText(operation), field)).includes("${operation}"),
+  );
 }
 
 /** Written once for each operation, because a bench sends thousands of requests a second. */
@@ -125,31 +124,38 @@ function listedText(operation: TargetOperation, variation: Variation | undefined
 export function variedText(plain: string, variation: JsonObject): string {
   if (typeof variation["raw"] === "string") return variation["raw"];
   const text = plain === "" ? "{}" : plain;
-  return Object.entries(variation).reduce((body, [name, value]) => withValue(body, pointerTo(name), value), text);
+  const fieldOf = text.trimStart().startsWith("{") ? pointerTo : (pattern: string) => pattern;
+  return Object.entries(variation).reduce((body, [name, value]) => withField(body, fieldOf(name), value), text);
 }
 
 function withVariation(operation: TargetOperation, field: string, name: VariationName): string {
-  const value = variedValue(valueAt(plainBody(operation), field), name);
+  const value = variedValue(valueToVary(operation, field), name);
   if (value === undefined) throw new Error(`the plan asks for ${field} with another ${name}, which it does not have`);
-  return withValue(plainText(operation), field, value);
+  return withField(plainText(operation), field, value);
+}
+
+/** Text has no types, so digits count as a number. A change within markup or an entity would break the body. */
+function valueToVary(operation: TargetOperation, field: string): unknown {
+  const value = fieldIn(plainText(operation), field);
+  if (!isPattern(field) || typeof value !== "string") return value;
+  if (/^-?(0|[1-9]\d{0,11})(\.\d+)?$/.test(value)) return Number(value);
+  return /[<&%]/.test(value) ? undefined : value;
 }
 
 function withOtherValues(operation: TargetOperation, fields: readonly string[]): string {
-  const body = plainBody(operation) ?? {};
-  return fields.reduce(
-    (text, field) => withValue(text, field, otherValue(operation, body, field)),
-    plainText(operation),
-  );
+  return fields.reduce((text, field) => withField(text, field, otherValue(operation, field)), plainText(operation));
 }
 
 /** The other value that the target file names, or one that is made from the plain value. Undefined: there is none. */
-function otherValue({ outcome }: TargetOperation, body: JsonObject, field: string): unknown {
+function otherValue(operation: TargetOperation, field: string): unknown {
+  const { outcome } = operation;
   if (!Array.isArray(outcome)) return (outcome as JsonObject)[field];
-  return otherValueOf(field, valueAt(body, field));
+  return otherValueOf(field, fieldIn(plainText(operation), field));
 }
 
-/** The body with the key at a JSON pointer, for contracts that have the key in the body. */
+/** The body with the key at a JSON pointer or a pattern, for contracts that have the key in the body. */
 export function withKeyInBody(text: string, pointer: string, key: string): string {
+  if (isPattern(pointer)) return withField(text, pointer, escapedFor(text, key));
   const body = parseJson(text);
   if (typeof body !== "object" || body === null) return text;
   // A message can name its id in several places.

@@ -3,7 +3,9 @@
  * values stay equal and others stay different. Its salt is never written, because a card number has so few digits that
  * a plain hash could be turned back.
  */
+
 import { createHmac, randomBytes } from "node:crypto";
+import { isPattern, withEachMatch } from "./field.ts";
 import { parseJson, valueAt } from "./json.ts";
 import { withValue } from "./payload-text.ts";
 
@@ -16,11 +18,12 @@ const REMEMBERED_MAX = 1_000;
 /** Values that were seen at a pointer. Logs and books may repeat them elsewhere. */
 const seen = new Map<string, string>();
 
-/** The text with a hash at each pointer. A text that is not JSON stays as it is. */
+/** The text with a hash at each pointer, and in each match of a pattern. */
 export function withHashesAt(text: string, pointers: readonly string[]): string {
   if (pointers.length === 0) return text;
   const document = parseJson(text);
   return pointers.reduce((clean, pointer) => {
+    if (isPattern(pointer)) return withEachMatch(clean, pointer, (value) => String(hashOf(value)));
     const value = valueAt(document, pointer);
     return value === undefined || value === null ? clean : withValue(clean, pointer, hashOf(value));
   }, text);

@@ -216,6 +216,8 @@ export interface AttemptPlan {
   readonly forged?: readonly string[];
   /** The client uses this one of its further credentials, counted from 0. */
   readonly credential?: number;
+  /** If the operation finishes after its answer, the client first waits until its job has ended. */
+  readonly afterJob?: boolean;
   /** The signature is so old, or the message by its `timestamp`. Default: it is new. */
   readonly signedMsAgo?: number;
   /** The request for a large answer. */

@@ -1,5 +1,7 @@
 /** Parts of schemas that describe text: JSON pointers, paths, and headers. A `title` completes the message "found …, expected …". */
+
 import { z } from "zod";
+import { isPattern, isValidPattern } from "./field.ts";
 
 type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export const json: z.ZodType<Json> = z
@@ -13,6 +15,12 @@ export function text(pattern: RegExp, title: string): z.ZodString {
 }
 /** RFC 6901, without the empty pointer, which means the whole document. */
 export const pointer = text(/^(\/([^/~]|~[01])*)+$/, "a JSON pointer such as /amount");
+/** A pointer or a pattern: see field.ts. */
+export const field = z
+  .string()
+  .regex(/^(\/([^/~]|~[01])*)+$|^(?!\/)[\s\S]*\(/)
+  .refine((one) => !isPattern(one) || isValidPattern(one))
+  .meta({ title: "a JSON pointer such as /amount, or a pattern with one group such as <amount>(.*?)</amount>" });
 export const route = text(/^[A-Z]+ \/[!-~]*$/, "a method and a path such as GET /health");
 const headerName = text(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/, "a header name such as x-tenant");
 export const headers = z

@@ -3,15 +3,19 @@
  * callers, and everything that a target file takes from the environment. A value that is also a caller's name is public
  * already and stays readable.
  */
+import type { Login } from "./caller.ts";
+import { parseJson } from "./json.ts";
 import type { Headers, Outcome } from "./operation.ts";
 import { withHashesAt, withoutSeen } from "./personal-data.ts";
 import type { TargetFile } from "./target.ts";
+import { noteTokenNews, withoutTokens } from "./tokens.ts";
 
 /** Shorter texts also occur by chance, and would be replaced everywhere. */
 export const SECRET_CHARACTERS_MIN = 4;
 /** Shorter numbers are often amounts or counts. Without them, a body could not be judged. */
 const SECRET_DIGITS_MIN = 8;
 const SECRET_HEADER = /auth|token|secret|cookie|key|password|session|signature|credential/i;
+const SECRET_FIELD = /(token|secret|password|assertion|key)$/i;
 /** Headers that any client sends, with values that are no secrets. */
 const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
 const JSON_WORDS = new Set(["true", "false", "null"]);
@@ -30,13 +34,22 @@ function hostsIn(value: string): readonly string[] {
   return /^(|localhost|127\.[\d.]+|\[::1\])$/.test(hostname) ? [] : [host, hostname];
 }
 
-/** Tokens that callers got while a run went on. The last ones are enough: a service no longer repeats what has expired. */
-const tokens: string[] = [];
-const TOKENS_MAX = 20;
+/** `answer`: that of the login, which may have further secrets, such as a refresh token. */
+export function keepToken(token: string, answer = ""): void {
+  const found = [token, ...secretFields(parseJson(answer))].filter(isLongEnough);
+  for (const one of new Set(found.flatMap(spellings))) noteTokenNews({ token: one });
+}
 
-export function keepToken(token: string): void {
-  if (isLongEnough(token) && !tokens.includes(token)) tokens.push(token);
-  if (tokens.length > TOKENS_MAX) tokens.shift();
+function secretFields(document: unknown): readonly string[] {
+  if (typeof document !== "object" || document === null) return [];
+  return Object.entries(document).flatMap(([name, value]) =>
+    typeof value === "string" && SECRET_FIELD.test(name) ? [value] : secretFields(value),
+  );
+}
+
+function secretsOfLogin({ request: { headers, form, body } }: Login): readonly string[] {
+  const fields = typeof body === "string" ? (parseJson(body) ?? Object.fromEntries(new URLSearchParams(body))) : body;
+  return [...valuesOf(headers, (name) => SECRET_HEADER.test(name)), ...secretFields(form ?? fields)];
 }
 
 /** For messages that are printed outside a run. */
@@ -82,6 +95,12 @@ function rawSecrets(file: TargetFile): readonly string[] {
       if ("http" in source) return valuesOf(source.headers, (name) => !PUBLIC_HEADER.test(name));
       return "on" in source ? [source.on].flat().flatMap(passwordIn) : [];
     }),
+    ...Object.values(callers).flatMap(({ login, setup = {} }) => [
+      ...(login === undefined ? [] : secretsOfLogin(login)),
+      ...Object.values(setup).flatMap(({ request }) =>
+        valuesOf(request.headers, (name) => SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name)),
+      ),
+    ]),
     ...urls.flatMap(passwordIn),
   ];
 }
@@ -103,10 +122,11 @@ function isLongEnough(text: string): boolean {
   return text.length >= (isNumber ? SECRET_DIGITS_MIN : SECRET_CHARACTERS_MIN) && !JSON_WORDS.has(text);
 }
 
-/** The text itself, as it appears in JSON with and without escaped slashes, and as it appears in a URL. */
+/** The text itself, as it appears in JSON with and without escaped slashes, and as it appears in a URL or a form. */
 function spellings(text: string): readonly string[] {
   const json = JSON.stringify(text).slice(1, -1);
-  return [text, json, json.replaceAll("/", "\\/"), encodeURIComponent(text)];
+  const inForm = new URLSearchParams({ "": text }).toString().slice(1);
+  return [text, json, json.replaceAll("/", "\\/"), encodeURIComponent(text), inForm];
 }
 
 /** The password in a URL, as written there and decoded. */
@@ -122,10 +142,7 @@ export function passwordIn(url: string): string[] {
 
 /** The text with every secret replaced. */
 export function redacted(whole: string, secrets: readonly string[]): string {
-  const text = tokens.reduce(
-    (clean, token) => (clean.includes(token) ? clean.replaceAll(token, REDACTED) : clean),
-    whole,
-  );
+  const text = withoutTokens(whole, REDACTED);
   if (!holdsAny(text, secrets)) return withoutSeen(text);
   return withoutSeen(secrets.reduce((clean, secret) => clean.replaceAll(secret, standIn(secret)), text));
 }

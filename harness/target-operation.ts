@@ -3,7 +3,7 @@ import { z } from "zod";
 import { answers, status } from "./contract.ts";
 import { signSchema } from "./delivery.ts";
 import { pending } from "./job.ts";
-import { headers, json, jsonObject, path, pointer, text } from "./schema-text.ts";
+import { field, headers, json, jsonObject, path, text } from "./schema-text.ts";
 
 /** Fields that replace those of the body, or the whole body as text for spellings that YAML would not preserve. */
 export const variation = z
@@ -44,11 +44,11 @@ export const operation = z.strictObject({
     .optional()
     .describe("For an operation that finishes after its answer: how to find its job, and when the job has ended"),
   outcome: z
-    .union([z.array(pointer), z.record(pointer, json)])
+    .union([z.array(field), z.record(field, json)])
     .meta({ title: "a list of JSON pointers such as /amount, or a map of them" })
     .default([])
     .describe(
-      "Fields that the target must fingerprint: a list of JSON pointers, or a map from each pointer to another valid value",
+      "Fields that the target must fingerprint: a list of JSON pointers, or a map from each pointer to another valid value. XML and other text have patterns instead, such as `<amount>(.*?)</amount>`",
     ),
   equal: z.array(variation).default([]).describe("Other spellings of the body that mean the same request"),
   different: z
@@ -102,10 +102,10 @@ export const operation = z.strictObject({
       "For `bench`: how to get a large answer from the same operation, to measure storage with small and large answers",
     ),
   answer: z
-    .record(z.string(), pointer)
+    .record(z.string(), field)
     .meta({ title: "a map of JSON pointers" })
     .optional()
     .describe(
-      "Which field of the answer must equal which column of the effects: a map from column names to JSON pointers. Default: fields at the top level with the name of a column",
+      "Which field of the answer must equal which column of the effects: a map from column names to JSON pointers or patterns. Default: fields at the top level with the name of a column",
     ),
 });

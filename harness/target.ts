@@ -7,7 +7,7 @@ import { z } from "zod";
 import { caller } from "./caller.ts";
 import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
-import { pointer, text } from "./schema-text.ts";
+import { field, text } from "./schema-text.ts";
 import { books } from "./target-books.ts";
 import { delivery } from "./target-delivery.ts";
 import { operation, operationName, type variation } from "./target-operation.ts";
@@ -27,6 +27,10 @@ export const targetSchema = z
     name: text(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, "a name of letters from a to z, digits, dots and dashes").describe(
       "The target's name in reports",
     ),
+    versions: z
+      .record(z.string().min(1), z.string().min(1))
+      .optional()
+      .describe('The exact versions under test, such as `{ idemkit: "1.0.2" }`. `idemproof matrix` shows them'),
     start: start
       .optional()
       .describe("How the lab starts the target. Leave this out if the target is already running at `urls`"),
@@ -88,7 +92,7 @@ export const targetSchema = z
       .optional()
       .describe("How the lab starts the target for `explore`, which plays every order of its SQL statements"),
     redact: z
-      .array(pointer)
+      .array(field)
       .optional()
       .describe(
         "Personal data in requests and answers, such as `[/card/number]`. Histories and reports have a hash in its place, which still shows whether two values are equal",

@@ -1,6 +1,6 @@
 /**
  * The simplest retry: the answer came, and the client sends the request again, to each replica in turn and then many at
- * once.
+ * once. If the operation has a job, these come after its end: many queues forget a job that is done.
  */
 import { copies, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
@@ -28,7 +28,7 @@ const scenario: Scenario = {
     const [caller] = callers;
     // To read a stored answer needs no lock, so these retries must not block each other.
     const atOnce = endpoints.map(({ name: endpoint }, index): Step => {
-      const attempt = { operation: `${endpoint}-${caller}-1`, endpoint, caller };
+      const attempt = { operation: `${endpoint}-${caller}-1`, endpoint, caller, afterJob: true };
       return { do: "burst", gate: gateOf(context, index), mayMiss: true, attempts: copies(RETRIES_AT_ONCE, attempt) };
     });
     return [...inTurn, ...atOnce, { do: "observe" }];

@@ -42,6 +42,12 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
   if (operation === undefined) {
     throw new Failure("usage", `--operation: found ${name}, expected one of ${file.name}: ${names.join(", ")}`);
   }
+  if (operation.pending !== undefined) {
+    throw new Failure(
+      "usage",
+      `${file.name}: found \`pending\` in ${name}, expected an operation that is done when it is answered: a bench does not follow jobs. Choose another one with --operation`,
+    );
+  }
   const hasBaseline = operation.baseline !== undefined || file.start?.baseline !== undefined;
   const baseline = hasBaseline ? `${name} (baseline)` : null;
   const large = operation.large === undefined ? null : `${name} (large)`;

@@ -6,6 +6,7 @@ import { endpointOf, isAnswered, isConflict, isKeyRefused, isRejected, isSuccess
 import { keepsDeclines, wasDeclined } from "./declines.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "./explanation.ts";
 import { faultReach } from "./fault-reach.ts";
+import { jobOf } from "./jobs.ts";
 import { requestOf } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 import { hasLeftItsKey } from "./slow-machine.ts";
@@ -45,7 +46,7 @@ function executionsAllowed(history: History, operation: OperationRecord): number
 }
 
 /**
- * Who asks for the same again when all others are over is told what became of it. Not where a decline frees the key: an
+ * A retry after all other attempts learns what became of the operation. Not where a decline frees the key: an
  * attempt that nobody waits for any longer may then try anew.
  */
 function isRejectedInTheEnd(history: History, { reference, attempts, kinds }: OperationRecord): boolean {
@@ -74,6 +75,7 @@ function isRejectedForGood(history: History, recorded: Recorded): boolean {
  * have kept the target from finishing, or a processor has not said yet what it did: a process of its own may finish later.
  */
 function mayHaveExecuted(history: History, recorded: Recorded): boolean {
+  if (jobOf(history, recorded)?.ending === "failed") return false;
   if (recorded.outcome.kind === "refused" || isKeyRefused(history.contract, recorded)) return false;
   if (isSuccess(history, recorded) || !isAnswered(recorded) || hasLeftItsKey(history.contract, recorded)) return true;
   if (isConflict(history.contract, recorded) && mayFinishLater(history, recorded)) return true;

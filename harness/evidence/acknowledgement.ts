@@ -1,8 +1,10 @@
 /** Operations that were acknowledged, and how many effects there must be of them. */
+
 import type { Contract } from "../contract.ts";
 import type { Recorded } from "../history.ts";
 import type { Attempt, Micros } from "../operation.ts";
 import { AFTER_RETENTION_MS, isAlwaysNewAgain, isSuccess } from "./answers.ts";
+import { promisesEffect } from "./jobs.ts";
 import { operationIdentity } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 
@@ -31,7 +33,9 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
   const uses = new Map<string, Use>();
   for (const { reference, attempts, lastAt } of history.operations) {
     // With a changed field it may be the reference that was changed, and the effect has another name.
-    const first = attempts.find((one) => one.attempt.payload.kind !== "changed" && isSuccess(history, one));
+    const first = attempts.find(
+      (one) => one.attempt.payload.kind !== "changed" && isSuccess(history, one) && promisesEffect(history, one),
+    );
     if (first === undefined) continue;
     const asked = askedBy(contract, first.attempt);
     const before = uses.get(asked);

@@ -3,10 +3,13 @@
  * two for one value, if it rounds numbers or trims texts before it does anything else. It tells them apart if a request
  * of its own with the other value left that value in the answer or in the books.
  */
+
+import { fieldIn, isPattern } from "../field.ts";
 import type { History, OperationRecord, Recorded } from "../history.ts";
 import type { Verdict } from "../invariant.ts";
-import { parseJson, valueAt } from "../json.ts";
+import { parseJson } from "../json.ts";
 import type { Attempt, Payload } from "../operation.ts";
+import { formValue } from "../payload-form.ts";
 import type { VariationName } from "../payload-variation.ts";
 import { isAnswered, isSuccess } from "./answers.ts";
 import { oncePerHistory } from "./once.ts";
@@ -47,10 +50,15 @@ const variationsShown = oncePerHistory((history): ReadonlySet<string> => {
 function isShown(history: History, { reference, attempts }: OperationRecord, { payload, request }: Attempt): boolean {
   const success = attempts.find((one) => isSuccess(history, one));
   if (success === undefined || !isAnswered(success) || payload.kind !== "changed") return false;
-  const sent = valueAt(parseJson(request.body), payload.field);
+  const written = fieldIn(request.body, payload.field) ?? formValue(request.body, payload.field);
+  if (written === undefined) return false;
+  // Forms and other text have no types.
+  const sent = payload.variation === "fraction" ? Number(written) : written;
+  const { text } = success.outcome.body;
   const effects = history.effects.known ? (history.effects.value.get(reference) ?? []) : [];
   const values = [
-    ...scalarsIn(parseJson(success.outcome.body.text)),
+    ...scalarsIn(parseJson(text)),
+    ...(isPattern(payload.field) ? [fieldIn(text, payload.field)] : []),
     ...effects.flatMap(({ columns }) => Object.values(columns)),
   ];
   return values.some((value) => isSame(sent, value));

@@ -29,7 +29,12 @@ export const atomicRecordAndEffect = {
     if (!effects) return notNamed("effects");
     const accused = new Map<KeyGroup, Violation>();
     let checked = 0;
-    const subjects = subjectsOf(history);
+    // The record of such an operation is written with its job, and the effect later.
+    const hasJob = ({ endpoint }: KeyGroup): boolean => history.run.endpoints[endpoint]?.pending !== undefined;
+    const subjects = subjectsOf(history).filter(({ group }) => !hasJob(group));
+    if (subjects.length === 0 && history.groups.some(hasJob)) {
+      return { result: "skip", reason: "the operation finishes after its answer (pending)", excused: true };
+    }
     const readings = readingsOf(history);
     // Where none of them holds any record, it may be the reading that is at fault.
     const areRecordsRead = readings.some(({ states }) => states.size > 0);

@@ -7,6 +7,7 @@
 import type { Effect } from "../event.ts";
 import { endpointOf, isSuccess, name } from "../evidence/answers.ts";
 import { mayShowOthers, nothingRemembered, rememberedReferences } from "../evidence/reference-use.ts";
+import { fieldIn, isPattern } from "../field.ts";
 import type { History, OperationRecord, Recorded } from "../history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../invariant.ts";
 import { parseJson, valueAt } from "../json.ts";
@@ -75,7 +76,7 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
     const { text, digest } = recorded.outcome.body;
     if (digest !== undefined || seen.has(text)) continue;
     seen.add(text);
-    const document = parseJson(text);
+    const document = parseJson(text) ?? text;
     const mapping = endpointOf(history, recorded).answer;
     if (mapping === null && history.contract.replay.body === "current-state") continue;
     if (index.isPlainly(document, mapping)) {
@@ -128,7 +129,11 @@ function textShown(document: unknown, mapping: Readonly<Record<string, string>> 
 }
 
 function valueFor(document: unknown, pointer: string | undefined): unknown {
-  return pointer === undefined ? undefined : valueAt(document, pointer);
+  if (pointer === undefined) return undefined;
+  if (!isPattern(pointer)) return valueAt(document, pointer);
+  const found = fieldIn(typeof document === "string" ? document : JSON.stringify(document), pointer);
+  // The books have the character for which an entity of XML stands.
+  return /&#?\w+;/.test(String(found)) ? undefined : found;
 }
 
 function memberOf(document: unknown, name: string): unknown {

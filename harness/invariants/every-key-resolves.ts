@@ -4,6 +4,7 @@ import type { Contract } from "../contract.ts";
 import { endpointOf, isConflict, isServerError, name } from "../evidence/answers.ts";
 import { explanationOf } from "../evidence/explanation.ts";
 import { type FaultReach, faultReach } from "../evidence/fault-reach.ts";
+import { jobOf } from "../evidence/jobs.ts";
 import { throttledForGood } from "../evidence/throttled.ts";
 import { natureOf } from "../fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../history.ts";
@@ -27,9 +28,9 @@ export const everyKeyResolves = {
   check(history: History) {
     const { contract } = history;
     const faults = faultReach(history);
-    const violations: Violation[] = [];
+    const violations: Violation[] = endlessJobs(history);
     const undecided: Recorded[] = [];
-    let checked = 0;
+    let checked = violations.length;
     for (const operation of history.operations) {
       if (!operation.kinds.some(({ persistent }) => persistent)) continue;
       const tries = triesOf(history, operation);
@@ -66,6 +67,22 @@ export const everyKeyResolves = {
   },
 } as const satisfies Invariant;
 
+/** The final answer to an operation that finishes later is the end of its job. */
+function endlessJobs(history: History): Violation[] {
+  if (history.jobs.length === 0) return [];
+  return history.attempts.flatMap((accepted) => {
+    const job = jobOf(history, accepted);
+    const { pending } = endpointOf(history, accepted);
+    if (job?.ending !== "open" || job.attempts[0] !== accepted.attempt.id || pending === undefined) return [];
+    return violation([accepted], {
+      harm: "stuck",
+      message: `${name(accepted)} led to the job ${job.path}, which had not ended ${pending.withinMs} ms after the last scenario and the last other job`,
+      expected: `${pending.final.values.join(" or ")} at ${pending.final.pointer}`,
+      actual: job.got,
+    });
+  });
+}
+
 /** How long a key may stay in progress, in milliseconds. */
 function limitOf(history: History, last: Recorded): number {
   const { leaseMs } = history.contract;
@@ -101,7 +118,7 @@ function saysNothing({ outcome }: Recorded): boolean {
 }
 
 /**
- * A client that has its answer is done; whoever asks afterwards has not waited since before. Nor has a client who had
+ * A client that has its answer is done; a later request starts a new wait. Nor has a client who had
  * the key itself meanwhile.
  */
 function firstWaiting(contract: Contract, tries: readonly Recorded[]): Recorded | null {
@@ -112,7 +129,7 @@ function firstWaiting(contract: Contract, tries: readonly Recorded[]): Recorded 
 }
 
 /**
- * Whoever holds the key took it before others were told so, which on a busy machine is long after they asked. A lease that
+ * The holder of the key took it before others were told so, which on a busy machine is long after they asked. A lease that
  * runs since a fault took its holder away began no earlier than that.
  */
 function waitedFor(contract: Contract, faults: FaultReach, first: Recorded, last: Recorded): Micros {

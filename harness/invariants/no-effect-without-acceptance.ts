@@ -1,7 +1,9 @@
 /** Finds ghosts: every attempt of an operation was rejected, and it took effect or was charged nevertheless. */
+
 import { counted } from "../counted.ts";
 import { acceptanceByReference } from "../evidence/acceptance.ts";
 import { name } from "../evidence/answers.ts";
+import { jobOf } from "../evidence/jobs.ts";
 import { withoutPromisedRejection } from "../evidence/other-payload.ts";
 import { heldOf } from "../evidence/took-effect.ts";
 import type { History } from "../history.ts";
@@ -24,9 +26,10 @@ export const noEffectWithoutAcceptance = {
       const ghost = held.find(({ count }) => count > allowed);
       if (ghost === undefined) continue;
       const { count, what, where } = ghost;
+      const hasFailed = rejections.some((one) => jobOf(history, one)?.ending === "failed");
       violations.push(
         violation(rejections, {
-          message: `${rejections.slice(0, 8).map(name).join(", ")} rejected ${reference}, and ${where} hold ${counted(count, what)} of it`,
+          message: `${rejections.slice(0, 8).map(name).join(", ")} ${hasFailed ? "led to a failed job for" : "rejected"} ${reference}, and ${where} hold ${counted(count, what)} of it`,
           expected: `at most ${counted(allowed, what)}`,
           actual: `${counted(count, what)} in ${where}`,
         }),

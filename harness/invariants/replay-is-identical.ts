@@ -1,7 +1,9 @@
 /** Every retry gets the same answer: status, body and promised headers. */
-import { difference } from "../evidence/answer-difference.ts";
+
+import { type Difference, difference } from "../evidence/answer-difference.ts";
 import {
   type Answered,
+  endpointOf,
   isAnswered,
   isConflict,
   isMismatch,
@@ -9,11 +11,13 @@ import {
   name,
   withinRetention,
 } from "../evidence/answers.ts";
+import { areTwoJobs, jobOf } from "../evidence/jobs.ts";
 import { ownerOf } from "../evidence/key-group.ts";
 import { requestOf } from "../evidence/key-scope.ts";
 import { withoutLongAnswers } from "../evidence/told-apart.ts";
 import type { History, Recorded } from "../history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../invariant.ts";
+import { linkPlace } from "../job.ts";
 
 export const replayIsIdentical = {
   id: "replay-is-identical",
@@ -32,13 +36,16 @@ export const replayIsIdentical = {
         if (later === first || !isDone(history, first, later)) continue;
         if (requestOf(contract, later.attempt) !== requestOf(contract, first.attempt)) continue;
         checked += 1;
-        const found = difference(first.outcome, later.outcome, contract, contract.replay.headers);
+        const found =
+          otherJob(history, first, later) ??
+          difference(first.outcome, later.outcome, contract, headersToCompare(history, first, later));
         if (found === null) continue;
         violations.push(
           violation([first, later], {
             message: `${name(first)} and ${name(later)} sent the same key and payload, and their answers differ in the ${found.what}`,
             expected: found.expected,
             actual: found.actual,
+            ...permitOf(history, first, later, found),
           }),
         );
         break;
@@ -58,4 +65,30 @@ function isDone(history: History, first: Answered, recorded: Recorded): recorded
   if (recorded.invokedAt <= first.completedAt) return false;
   const isOfThatKind = isAnswered(recorded) && recorded.outcome.status >= 200 && recorded.outcome.status < 300;
   return isOfThatKind && !isConflict(history.contract, recorded) && !isMismatch(history.contract, recorded);
+}
+
+/** Also where a replay may show the present state, it is the state of the same job. */
+function otherJob(history: History, first: Answered, later: Answered): Difference | null {
+  const [one, other] = [jobOf(history, first), jobOf(history, later)];
+  return areTwoJobs(one, other)
+    ? { what: "job", expected: `the job ${one?.path}`, actual: `the job ${other?.path}` }
+    : null;
+}
+
+/** The link to a job may name the replica that answers, so the jobs are compared instead. */
+function headersToCompare(history: History, first: Answered, later: Answered): readonly string[] {
+  const { headers } = history.contract.replay;
+  const { pending } = endpointOf(history, first);
+  const isKnown = (one: Answered): boolean =>
+    Boolean(jobOf(history, one)?.path) || one.outcome.status !== pending?.status;
+  if (pending === undefined || !jobOf(history, first) || !isKnown(first) || !isKnown(later)) return headers;
+  const place = linkPlace(pending);
+  return headers.filter((header) => !("header" in place && header.toLowerCase() === place.header));
+}
+
+/** Many APIs answer a retry with what has become of its job. */
+function permitOf(history: History, first: Answered, later: Answered, { what }: Difference): Pick<Violation, "permit"> {
+  if (jobOf(history, first) === undefined || !/^(status|body)/.test(what)) return {};
+  const statuses = what === "status" ? `, statuses: [${later.outcome.status}]` : "";
+  return { permit: `contract.replay: { body: current-state${statuses} }` };
 }

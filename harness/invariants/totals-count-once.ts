@@ -2,6 +2,7 @@
 
 import type { PlainTotals } from "../event.ts";
 import { isSuccess, name } from "../evidence/answers.ts";
+import { promisesEffect } from "../evidence/jobs.ts";
 import { type ReferenceUse, rememberedReferences } from "../evidence/reference-use.ts";
 import type { History, Recorded } from "../history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation, withoutBooks } from "../invariant.ts";
@@ -59,7 +60,7 @@ function differing(
   plain: PlainTotals["columns"],
   found: PlainTotals["columns"],
 ): readonly [column: string, expected: string] | null {
-  const isAcknowledged = attempts.some((one) => isSuccess(history, one));
+  const isAcknowledged = attempts.some((one) => isSuccess(history, one) && promisesEffect(history, one));
   const other = Object.entries(plain).find(([column, expected]) => {
     const value = found[column] ?? "";
     // Where even a plain request has no total, it may have come too late to be read.

@@ -1,7 +1,9 @@
 /** Why a scenario proves less than it set out to, whatever its invariants found. */
+
 import { counted } from "../counted.ts";
 import { credentialsLostAt } from "../evidence/credentials.ts";
 import { explanationOf } from "../evidence/explanation.ts";
+import { unfollowedReasons } from "../evidence/jobs.ts";
 import type { History, Recorded } from "../history.ts";
 import { describe } from "../operation.ts";
 import type { Reconciliation } from "./reconciliation.ts";
@@ -32,7 +34,7 @@ export function scenarioReasons(history: History): string[] {
       `${unanswered.length} of ${attempts.length} attempts got no answer, and no fault that was at work explains it (${how})${resetsIn(unanswered)}`,
     );
   }
-  return reasons;
+  return [...reasons, ...unfollowedReasons(history)];
 }
 
 /** A burst is as many connections at one moment, and a close with bytes unread is a reset. */

@@ -1,7 +1,10 @@
 /** Writes the output of a process to a file in whole lines, up to a limit, and without secrets. */
+
 import { createWriteStream, type WriteStream } from "node:fs";
 import type { Readable } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { redacted } from "../secrets.ts";
+import { openLogins } from "../tokens.ts";
 
 /** A target that logs without end must not fill the disk. */
 export const LOG_BYTES_MAX = 32 * 1024 * 1024;
@@ -16,6 +19,8 @@ export class ProcessLog {
   readonly #sources: Promise<void>[] = [];
   #closed: Promise<void> | undefined;
   #bytes = 0;
+  /** Lines that wait for a login, whose token they may contain. */
+  #waiting: Promise<void> = Promise.resolve();
 
   constructor(path: string, secrets: readonly string[]) {
     this.#stream = createWriteStream(path, { flags: "a" });
@@ -48,6 +53,7 @@ export class ProcessLog {
 
   async #close(): Promise<void> {
     await Promise.all(this.#sources);
+    await this.#waiting;
     await new Promise<void>((resolve) => {
       this.#stream.once("close", resolve);
       this.#stream.end();
@@ -62,6 +68,12 @@ export class ProcessLog {
   }
 
   #write(lines: string): void {
+    if (this.#bytes > LOG_BYTES_MAX) return;
+    // The news of a login may be read in the same turn as its lines, and after them.
+    this.#waiting = Promise.all([this.#waiting, nextTurn().then(openLogins)]).then(() => this.#writeNow(lines));
+  }
+
+  #writeNow(lines: string): void {
     if (this.#bytes > LOG_BYTES_MAX) return;
     const text = redacted(lines, this.#secrets);
     this.#bytes += Buffer.byteLength(text);

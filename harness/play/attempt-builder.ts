@@ -1,17 +1,17 @@
 /** Turns a planned attempt into one that can be sent: its names become unique to the run, and its request is written. */
 
-import type { Contract } from "../contract.ts";
+import { type Contract, fittedKey } from "../contract.ts";
 import { signatureOf } from "../delivery.ts";
 import type { Attempt, HttpRequest } from "../operation.ts";
 import { fingerprintOf } from "../operation.ts";
 import { renderBody, withKeyInBody } from "../payload.ts";
 import { formText } from "../payload-form.ts";
+import { filledPath } from "../payload-format.ts";
 import { withHashesAt } from "../personal-data.ts";
 import { withRequest } from "../request-variant.ts";
 import type { AttemptPlan } from "../scenario.ts";
 import { redacted } from "../secrets.ts";
 import { AttemptHeaders } from "./attempt-headers.ts";
-import { filledPath, inJson } from "./caller-sessions.ts";
 import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts";
 import { SentNames } from "./sent-names.ts";
 import type { Stage } from "./stage.ts";
@@ -29,6 +29,10 @@ export interface BuiltAttempt {
   readonly isMessage: boolean;
   /** It is sent through the link that a fault of the client's network strikes. */
   readonly isThroughLink: boolean;
+  /** Which token of the caller's login it carries: the present one, or one that is fetched for it. Null: none. */
+  readonly token: "present" | "new" | null;
+  /** It is sent when the job of its operation has ended. */
+  readonly isAfterJob: boolean;
 }
 
 /** The parts of a stage that attempts are built from. */
@@ -71,7 +75,7 @@ export class AttemptBuilder {
     const key = this.#key(plan, names);
     const query = plan.withQuery && operation.query ? operation.query : "";
     const values = this.#stage.sessions.valuesOf(plan.caller);
-    const text = renderBody(operation, payload, reference, inJson(values));
+    const text = renderBody(operation, payload, reference, values);
     const { placement } = contract.key;
     const headers = this.#headers.of({
       plan,
@@ -135,6 +139,8 @@ export class AttemptBuilder {
       isPatientUntilStruck: plan.patientUntilStruck ?? false,
       isMessage,
       isThroughLink: plan.throughLink ?? false,
+      token: this.#stage.sessions.tokenFor(plan.caller, plan.credential),
+      isAfterJob: plan.afterJob ?? false,
     };
   }
 
@@ -157,10 +163,8 @@ export class AttemptBuilder {
   /** The names of a planned operation in its present try. */
   namesOf(operation: string): OperationNames {
     const names = namesFor(this.#stage.runId, this.#scenario, operation, this.#tryOf(operation));
-    const { maxLength } = this.#stage.target.contract.key;
-    if (maxLength === "undocumented" || names.uuid.length <= maxLength) return names;
-    // Some publishers take no more characters than a UUID has without its dashes.
-    return { ...names, uuid: names.uuid.replaceAll("-", "").slice(0, maxLength) };
+    const uuid = fittedKey(names.uuid, this.#stage.target.contract);
+    return uuid === names.uuid ? names : { ...names, uuid };
   }
 
   /** Was none of these operations sent yet? */

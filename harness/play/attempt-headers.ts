@@ -2,12 +2,13 @@
  * The headers of attempts, as they are sent and as they are recorded. Most attempts differ only in their key, so everything
  * else is worked out once: a bench sends thousands of requests a second.
  */
+
 import type { Headers } from "../operation.ts";
+import { contentTypeOf } from "../payload-format.ts";
 import { filledIn } from "../placeholder.ts";
 import type { AttemptPlan } from "../scenario.ts";
 import { redacted, redactedHeaders } from "../secrets.ts";
 import type { Target } from "../target.ts";
-import type { CallerSessions } from "./caller-sessions.ts";
 
 export interface SentAndRecorded {
   readonly sent: Headers;
@@ -24,7 +25,11 @@ export interface HeaderFacts {
   readonly hasBody: boolean;
 }
 
-type Sessions = Pick<CallerSessions, "headersOf" | "version">;
+interface Sessions {
+  /** Grows when the headers of a caller change. */
+  readonly version: number;
+  headersOf(caller: string, credential?: number): Headers;
+}
 
 /** Headers that lack only the value of the key. */
 interface Template extends SentAndRecorded {
@@ -33,9 +38,6 @@ interface Template extends SentAndRecorded {
   /** The record does not show the key, because the header belongs to the caller. */
   readonly isKeyHidden: boolean;
 }
-
-const JSON_TYPE = "application/json";
-const FORM_TYPE = "application/x-www-form-urlencoded";
 
 /** Stands for the key in a template. No header can contain this character. */
 const KEY = "\0";
@@ -90,7 +92,7 @@ export class AttemptHeaders {
     const { placement } = contract.key;
     const name = key !== null && "header" in placement ? placement.header.toLowerCase() : null;
     const sent: Headers = {
-      ...(hasBody ? { "content-type": operation?.request.form === undefined ? JSON_TYPE : FORM_TYPE } : {}),
+      ...(hasBody ? { "content-type": contentTypeOf(operation?.request ?? {}) } : {}),
       ...lowerCased(operation?.request.headers),
       ...lowerCased(plan.large ? operation?.large?.headers : undefined),
       ...lowerCased(own),
@@ -115,7 +117,7 @@ function internalHeader(entry: string): readonly [name: string, value: string] {
  * Spaces around the value of a header are not part of it. Within the quotes they would be. Quotes and backslashes of the key
  * itself are escaped (RFC 9651 section 4.1.6).
  */
-function quoted(key: string): string {
+export function quoted(key: string): string {
   return `"${key.trim().replace(/["\\]/g, "\\$&")}"`;
 }
 
@@ -128,7 +130,7 @@ function withPhases(headers: Headers | undefined, phases: readonly string[]): He
   return Object.fromEntries(filled);
 }
 
-function lowerCased(headers: Headers | undefined): Headers {
+export function lowerCased(headers: Headers | undefined): Headers {
   return Object.fromEntries(
     Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), filledIn(value, {})]),
   );

@@ -2,8 +2,10 @@
  * Columns of the books that only share their name with a value of the answer. Many ledgers number their rows with an `id`
  * that is not the order's `id`. One plain request shows it: with nothing else going on, the two must be equal.
  */
+
 import type { Effect } from "../event.ts";
 import { parseJson } from "../json.ts";
+import type { Attempt } from "../operation.ts";
 
 /** Names under which books and answers number different things. */
 const NUMBERS_THINGS = /(^|_)(id|uuid|guid|no|number|seq|version|revision)$/i;
@@ -23,4 +25,9 @@ export function foreignColumnNote(endpoint: string, foreign: readonly string[], 
   const own = Object.keys(columns).filter((column) => !foreign.includes(column));
   const answer = own.length === 0 ? "{}" : `{ ${own.map((column) => `${column}: /${column}`).join(", ")} }`;
   return `the ${foreign.join(" and ")} in \`effects\` is not the one that ${endpoint} answers, so they are not compared. To say so yourself, set \`operations.${endpoint}.answer: ${answer}\``;
+}
+
+/** An answer that comes before the effect has the number and the state of its job. Only what the request said is compared. */
+export function columnsOfJob({ columns }: Effect, { request }: Attempt): readonly string[] {
+  return Object.keys(columns).filter((column) => NUMBERS_THINGS.test(column) || !request.body.includes(column));
 }

@@ -1,15 +1,20 @@
 /** The last reading of the books of a stage. */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { jobsOf } from "./jobs.ts";
 import type { Stage } from "./stage.ts";
 
 /** The longest wait for the books to stop changing. */
 const QUIET_WITHIN_MS = 10_000;
 
 /** The last reading of a stage: when it is quiet, or as quiet as it gets. */
-export async function readBooks({ name, target, books, journal, signal, now }: Stage): Promise<void> {
-  // Who interrupts a run does not wait for it to become quiet.
-  if (!books.exists || signal.aborted) return;
+export async function readBooks(stage: Stage): Promise<void> {
+  const { name, target, books, journal, signal, now } = stage;
+  // An interrupted run does not wait until the books are quiet.
+  if (signal.aborted) return;
   try {
+    await jobsOf(stage).finish(stage);
+    if (!books.exists) return;
     // A handler whose client hung up may still be at work, for as long as the target can be asked to take.
     const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));
     await sleep(slowestMs, undefined, { signal });

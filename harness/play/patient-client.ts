@@ -22,6 +22,8 @@ const SCENARIO_WAITS_MS = 3_000;
 export interface Tried {
   readonly outcome: Outcome;
   readonly completedAt: Micros;
+  /** Its token was refused and the login gave no better one, as during an outage. The client asks again. */
+  readonly lacksToken?: boolean;
 }
 
 export interface PatientClient {
@@ -51,7 +53,7 @@ export async function askUntilFinal(client: PatientClient): Promise<void> {
     const invokedAt = now();
     const isLast = invokedAt > giveUpAt;
     const tried = await send();
-    if (tried === null || signal.aborted || isFinal(contract, tried.outcome)) return;
+    if (tried === null || signal.aborted || (isFinal(contract, tried.outcome) && !tried.lacksToken)) return;
     if (giveUpAt === Infinity) giveUpAt = now() + patienceMicros;
     if (wasItsOwnTurn(contract, { ...tried, invokedAt }) && ownTurns < OWN_TURNS_MAX) {
       ownTurns += 1;

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords } from "../burst/send-once.ts";
 import type { Books, Effect, PlainTotals } from "../event.ts";
-import { Failure } from "../fail.ts";
+import { Failure, messageOf } from "../fail.ts";
 import { type Attempt, excerpt, type Outcome } from "../operation.ts";
 import { isToldToWait, retryAfterMs } from "../patience.ts";
 import { EFFECT_WITHIN_MS } from "../probes/books.ts";
@@ -14,7 +14,8 @@ import type { AttemptPlan } from "../scenario.ts";
 import { redacted } from "../secrets.ts";
 import { settleAll } from "../settle-all.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
-import { foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
+import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
+import { failureOfJob } from "./plain-job.ts";
 import { plainTotals } from "./plain-totals.ts";
 import { placeOf, sendAttempt } from "./send-attempt.ts";
 import type { Stage } from "./stage.ts";
@@ -26,6 +27,8 @@ const BETWEEN_READINGS_MS = 50;
 /** On a busy machine a target may not finish even a plain request at once, and tells the client to ask again. */
 const ANSWER_WITHIN_MS = 10_000;
 const END_KNOWN_MS = 300;
+/** A job may fail, but a plain request must take effect within so many tries. */
+const JOB_TRIES = 8;
 
 /** Of the time that a slow handler is said to take, so much has to pass before its answer. */
 const SLOW_SHARE = 0.5;
@@ -123,6 +126,8 @@ async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<
   if (endpoint === undefined || operation === undefined || caller === undefined) return true;
   const plan: AttemptPlan = { operation: "again", reference: `${endpoint}-${caller}`, endpoint, caller };
   const { attempt, outcome } = await sendPatiently(stage, builder, plan);
+  // A job that fails or hangs here may do so because its reference is taken.
+  if ((await failureOfJob(stage, attempt, outcome).catch(messageOf)) !== null) return false;
   if (outcome.kind !== "responded" || !operation.success.includes(outcome.status)) return false;
   if (file.effects === undefined) return true;
   const isTwice = ({ effects }: Books): boolean =>
@@ -137,15 +142,32 @@ export interface Look {
   readonly acknowledged: readonly Attempt[];
 }
 
-export async function checkPlainRequest(stage: Stage, builder: AttemptBuilder, plan: AttemptPlan): Promise<Look> {
+export async function checkPlainRequest(
+  stage: Stage,
+  builder: AttemptBuilder,
+  plan: AttemptPlan,
+  tries = 1,
+): Promise<Look> {
   const { endpoint, caller } = plan;
   const { attempt, place, outcome } = await sendPatiently(stage, builder, plan);
   await checkAnswer(stage, { what: `a plain ${endpoint} by ${caller}`, endpoint, place, attempt }, outcome);
+  const failure = await failureOfJob(stage, attempt, outcome);
+  if (failure !== null) {
+    builder.renew([plan]);
+    if (tries < JOB_TRIES) return checkPlainRequest(stage, builder, plan, tries + 1);
+    throw new Failure(
+      "not-ready",
+      `${stage.target.file.name}: the jobs of ${tries} plain requests of ${endpoint} failed (${failure}), expected one that takes effect: check request and callers in the target file`,
+    );
+  }
   const effect = await checkEffect(stage, endpoint, attempt.reference);
   const keyNotes = await checkRecord(stage, endpoint, attempt.key);
   const isMapped = stage.target.file.operations[endpoint]?.answer !== undefined;
   if (effect === null || isMapped || outcome.kind !== "responded")
     return { notes: keyNotes, foreign: [], acknowledged: [attempt] };
+  if (stage.target.file.operations[endpoint]?.pending !== undefined) {
+    return { notes: keyNotes, foreign: columnsOfJob(effect, attempt), acknowledged: [attempt] };
+  }
   const foreign = foreignColumns(effect, outcome.body.text);
   return {
     notes: [...keyNotes, ...(foreign.length === 0 ? [] : [foreignColumnNote(endpoint, foreign, effect)])],

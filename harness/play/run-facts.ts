@@ -18,6 +18,7 @@ export interface FactsOptions {
 export function runFactsOf({ runId, target, running, secrets, sessions }: Stage, options: FactsOptions): RunFacts {
   const { file, contract } = target;
   const { found } = options;
+  const notes = [...sessions.notes, ...(found?.notes ?? [])];
   return {
     runId,
     seed: options.seed,
@@ -35,6 +36,7 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
         success: operation.success,
         invalidStatus: operation.invalidStatus,
         ...(operation.refused && { refused: operation.refused }),
+        ...(operation.pending && { pending: operation.pending }),
         answer: operation.answer ?? null,
         slowMs: operation.slow?.ms ?? running.statements?.slowMsOf(name) ?? null,
         isDownstream: operation.downstream,
@@ -49,7 +51,7 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
       downstream: running.processor !== null,
       ...(file.totals && { totals: true }),
     },
-    ...(found?.notes.length && { notes: found.notes.map((note) => redacted(note, secrets)) }),
+    ...(notes.length > 0 && { notes: notes.map((note) => redacted(note, secrets)) }),
     ...(file.deliveries && { isReceiver: true as const }),
     ...(file.limits && { limits: file.limits }),
     ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),

@@ -1,14 +1,14 @@
 /** Sends one attempt that belongs to no scenario: as a request to its replica, or as a message through the broker. */
-import { outcomeOf, sendOnce } from "../burst/send-once.ts";
+import { outcomeOf } from "../burst/send-once.ts";
 import { Failure } from "../fail.ts";
 import type { Outcome } from "../operation.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import type { Stage } from "./stage.ts";
 
-type Sender = Pick<Stage, "running" | "signal" | "timeoutMs">;
+type Sender = Pick<Stage, "running" | "signal" | "timeoutMs" | "sessions">;
 
 export function sendAttempt(
-  { running, signal, timeoutMs }: Sender,
+  { running, signal, timeoutMs, sessions }: Sender,
   { attempt, request, isMessage }: BuiltAttempt,
 ): Promise<Outcome> {
   if (isMessage) {
@@ -20,7 +20,7 @@ export function sendAttempt(
   }
   const url = running.urls[attempt.replica];
   if (url === undefined) throw new Failure("usage", "the target has no URL");
-  return sendOnce(url, request, { timeoutMs, signal });
+  return sessions.send(attempt.caller, url, request, { timeoutMs, signal });
 }
 
 /** Where it is sent, for messages to people. */

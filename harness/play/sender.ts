@@ -1,13 +1,17 @@
 /** Sends the attempts of a scenario, records how they end, and notices when there is no target left to play against. */
-import { burst } from "../burst/burst.ts";
+
 import type { Gate } from "../event.ts";
 import { Failure } from "../fail.ts";
 import type { Attempt, Micros, Outcome } from "../operation.ts";
 import { isFinal } from "../patience.ts";
 import { redactedOutcome } from "../secrets.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
+import { refusesToken } from "./caller-sessions.ts";
 import type { Disturbances } from "./disturbances.ts";
+import { jobsOf } from "./jobs.ts";
 import { conditionAtStore, type Landed, MessageRecord } from "./message-record.ts";
+import type { Tried } from "./patient-client.ts";
+import { renewingBurst, withNewTokens } from "./renewing-burst.ts";
 import type { Stage } from "./stage.ts";
 
 /** So many attempts in a row without any answer, and there is no target left. A timeout weighs more: it costs more. */
@@ -34,8 +38,10 @@ export class Sender {
   }
 
   /** Sends attempts together and records how each of them ended, as it ends. */
-  async send(built: readonly BuiltAttempt[], gate: Gate): Promise<readonly Landed[]> {
-    const { journal, running, secrets, now, timeoutMs, signal, target, books } = this.#stage;
+  async send(planned: readonly BuiltAttempt[], gate: Gate): Promise<readonly (Landed & Tried)[]> {
+    const waits = planned.some(({ token, isAfterJob }) => token === "new" || isAfterJob);
+    const built = waits ? await this.#whenReady(planned) : planned;
+    const { journal, running, secrets, now, timeoutMs, signal, target, sessions } = this.#stage;
     const from = now();
     const messages = built.map((one) =>
       one.isMessage ? new MessageRecord(this.#stage, one, () => this.#nextId()) : null,
@@ -54,8 +60,10 @@ export class Sender {
         endStriking();
       };
     });
-    const completions = await burst(
-      built.map(({ attempt, request, abortAfterMs, isPatientUntilStruck, isThroughLink }, index) => ({
+    const completions = await renewingBurst(
+      sessions,
+      built.map(({ attempt, request, abortAfterMs, isPatientUntilStruck, isThroughLink, token }, index) => ({
+        login: token === null ? null : attempt.caller,
         replica: attempt.replica,
         request,
         abortAfterMs,
@@ -64,7 +72,7 @@ export class Sender {
         ...(isThroughLink ? { url: linkUrl(running, attempt.replica) } : {}),
       })),
       { gate, timeoutMs, urls: running.urls, http2Urls: running.http2Urls, now, signal },
-      (index, { completedAt, outcome }) => {
+      (index, { completedAt, outcome }, renewals) => {
         over[index]?.();
         const attempt = built[index]?.attempt;
         if (!messages[index]) {
@@ -73,20 +81,21 @@ export class Sender {
             at: completedAt,
             attemptId: attempt?.id ?? "",
             outcome: redactedOutcome(outcome, secrets, target.file.redact),
+            ...(renewals > 0 && { renewals }),
           });
         }
-        if (attempt !== undefined && outcome.kind === "responded" && outcome.status === 401) {
-          this.#stage.sessions.renew(attempt.caller);
-        }
-        if (attempt !== undefined && isFinal(target.contract, outcome)) this.answered.add(attempt.operation);
-        if (attempt !== undefined && isAcknowledged(target, attempt, outcome)) books.expect(attempt.reference);
+        if (attempt !== undefined) this.#note(attempt, outcome, lacksToken(built[index], outcome));
         if (built[index]?.isThroughLink) this.throughLink.push(outcome);
         this.#weigh(outcome, from);
       },
     );
     return completions.map(
       (completion, index) =>
-        messages[index]?.settle(completion) ?? { ...completion, replica: built[index]?.attempt.replica ?? 0 },
+        messages[index]?.settle(completion) ?? {
+          ...completion,
+          replica: built[index]?.attempt.replica ?? 0,
+          lacksToken: lacksToken(built[index], completion.outcome),
+        },
     );
   }
 
@@ -101,11 +110,27 @@ export class Sender {
     }
   }
 
+  async #whenReady(built: readonly BuiltAttempt[]): Promise<readonly BuiltAttempt[]> {
+    for (const { attempt, isAfterJob } of built) if (isAfterJob) await jobsOf(this.#stage).untilEnded(attempt);
+    return withNewTokens(this.#stage.sessions, built);
+  }
+
+  #note(attempt: Attempt, outcome: Outcome, isWithoutToken: boolean): void {
+    const { target, books } = this.#stage;
+    if (isFinal(target.contract, outcome) && !isWithoutToken) this.answered.add(attempt.operation);
+    if (isAcknowledged(target, attempt, outcome)) books.expect(attempt.reference);
+    jobsOf(this.#stage).note(attempt, outcome);
+  }
+
   #weigh(outcome: Outcome, from: Micros): void {
     if (outcome.kind === "responded") this.#lostWeight = 0;
     else if (this.#disturbances.mayExplain(from) || isOwnDoing(outcome)) return;
     else this.#lostWeight += outcome.kind === "indeterminate" && outcome.reason === "timeout" ? TIMEOUT_WEIGHT : 1;
   }
+}
+
+function lacksToken(built: BuiltAttempt | undefined, outcome: Outcome): boolean {
+  return Boolean(built?.token) && refusesToken(outcome);
 }
 
 /** A changed payload may have changed the reference, by which the books name the effect. */

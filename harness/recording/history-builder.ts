@@ -57,6 +57,9 @@ export class HistoryBuilder {
       case "released":
         this.#draft(event.receipt.scenario).receipts.push(event.receipt);
         return;
+      case "job":
+        this.#draft(event.scenario).jobs.push(event.job);
+        return;
       case "statement": {
         const { type: _, ...step } = event;
         this.#steps.push(step);

@@ -1,6 +1,8 @@
 /** One scenario while its events are read, and the history that is made of them. */
+
 import type { Books, Event, RaceReceipt, RunFacts, StageName } from "../event.ts";
 import type { Explored, FaultWindow, History, OrderStep, PlayedOrder, ScenarioFacts } from "../history.ts";
+import type { Job } from "../job.ts";
 import type { Micros } from "../operation.ts";
 import type { ScenarioAttempts } from "./attempts/attempt-store.ts";
 import { effectsByReference, type Truths } from "./ground-truth.ts";
@@ -11,6 +13,7 @@ export class ScenarioDraft {
   readonly #attempts: ScenarioAttempts;
   readonly faults = new ScenarioFaults();
   readonly receipts: RaceReceipt[] = [];
+  readonly jobs: Job[] = [];
   readonly #orders: PlayedOrder[] = [];
   readonly #explored: Explored[] = [];
   readonly #observations: { readonly from: Micros; readonly at: Micros; readonly books: Books }[] = [];
@@ -113,6 +116,7 @@ export class ScenarioDraft {
         grouped = null;
       },
       receipts: this.receipts,
+      jobs: this.jobs,
       orders: this.#orders,
       explored: this.#explored,
       faults: this.faults.windows,

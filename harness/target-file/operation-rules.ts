@@ -1,5 +1,7 @@
 /** Rules for one operation: its name, its request, and the way around the key layer. Paths start at the operation. */
+
 import { contracts } from "../contracts/list.ts";
+import { isPattern } from "../field.ts";
 import { namesIn } from "../placeholder.ts";
 import { operationName } from "../target-operation.ts";
 import { withoutKeyLayer } from "./baseline-rule.ts";
@@ -7,7 +9,8 @@ import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import { formRules } from "./forms.ts";
 import { found, type Mistake } from "./mistake.ts";
 import { outcomeRules } from "./outcome-rules.ts";
-import { bodyOf } from "./request-body.ts";
+import { pendingRules } from "./pending-rules.ts";
+import { bodyOf, matchesBody } from "./request-body.ts";
 import { variationRules } from "./variation-rules.ts";
 
 export function operationNames(file: Json): readonly Mistake[] {
@@ -23,6 +26,7 @@ export function operationRules(file: Json, operation: Json): readonly Mistake[] 
   return [
     ...reference(file, operation),
     ...formRules(operation),
+    ...pendingRules(operation),
     ...outcomeRules(operation),
     ...variationRules(operation),
     ...keyInBody(file, operation),
@@ -66,7 +70,12 @@ function keyInBody(file: Json, operation: Json): readonly Mistake[] {
   const id = valueIn(file, ["contract", "extends"]) ?? "strict";
   const placement =
     valueIn(file, ["contract", "key", "placement"]) ?? contracts.find((contract) => contract.id === id)?.key.placement;
-  if (!isMap(placement) || placement["body"] === undefined || bodyOf(operation) !== undefined) return [];
+  if (!isMap(placement) || typeof placement["body"] !== "string") return [];
+  if (isPattern(placement["body"])) {
+    const problem = `found no match of ${placement["body"]} in the body, expected one: the contract puts the key there`;
+    return matchesBody(operation, placement["body"]) ? [] : [{ path: ["request"], isName: true, problem }];
+  }
+  if (bodyOf(operation) !== undefined) return [];
   const problem = `found no JSON object as body, expected one: the contract puts the key at ${found(placement["body"])} in the body`;
   return [{ path: ["request"], isName: true, problem }];
 }

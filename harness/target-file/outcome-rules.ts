@@ -1,11 +1,12 @@
 /** Rules for `outcome`: fields of the body, each with another valid value that the harness can send. */
-import { pointerTo, valueAt } from "../json.ts";
+import { fieldIn, isPattern } from "../field.ts";
+import { pointerTo } from "../json.ts";
 import { otherValueOf } from "../payload-value.ts";
-import { pointer as pointerSchema } from "../schema-text.ts";
+import { field } from "../schema-text.ts";
 import { isMap, type Json, listIn, mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";
-import { bodyOf } from "./request-body.ts";
+import { bodyOf, bodyText } from "./request-body.ts";
 
 export function outcomeRules(operation: Json): readonly Mistake[] {
   return [...listedFields(operation), ...fieldsWithValues(operation)];
@@ -15,9 +16,9 @@ export function outcomeRules(operation: Json): readonly Mistake[] {
 function listedFields(operation: Json): readonly Mistake[] {
   const body = bodyOf(operation);
   return listIn(operation, ["outcome"]).flatMap((pointer, index) => {
-    if (!isPointer(pointer)) return [];
+    if (!isField(pointer)) return [];
     const path = ["outcome", index];
-    const value = valueAt(body, pointer);
+    const value = fieldIn(bodyText(operation), pointer);
     if (value === undefined) return [{ path, problem: unknownField(body, pointer) }];
     if (otherValueOf(pointer, value) !== undefined) return [];
     const expected = `another valid value for it: \`outcome\` as a map such as { ${pointer}: … }`;
@@ -29,22 +30,24 @@ function listedFields(operation: Json): readonly Mistake[] {
 function fieldsWithValues(operation: Json): readonly Mistake[] {
   const body = bodyOf(operation);
   return Object.entries(mapIn(operation, ["outcome"])).flatMap(([pointer, other]) => {
-    if (!isPointer(pointer)) return [];
+    if (!isField(pointer)) return [];
     const path = ["outcome", pointer];
-    const value = valueAt(body, pointer);
+    const value = fieldIn(bodyText(operation), pointer);
     if (value === undefined) return [{ path, isName: true, problem: unknownField(body, pointer) }];
-    if (JSON.stringify(other) !== JSON.stringify(value)) return [];
+    if (JSON.stringify(isPattern(pointer) ? String(other) : other) !== JSON.stringify(value)) return [];
     return [{ path, problem: "found the value of request.body, expected another valid value" }];
   });
 }
 
-function isPointer(value: unknown): value is string {
-  return pointerSchema.safeParse(value).success;
+function isField(value: unknown): value is string {
+  return field.safeParse(value).success;
 }
 
 function unknownField(body: Json | undefined, pointer: string): string {
+  if (isPattern(pointer)) return `found ${pointer}, expected a pattern that matches request.body`;
   const problem = `found ${pointer}, expected a field of request.body`;
-  if (body === undefined) return `${problem}, which is not a JSON object`;
+  if (body === undefined)
+    return `${problem}, which is not a JSON object: name a field of other text by a pattern such as <amount>(.*?)</amount>`;
   return `${problem}${suggestion(pointer, Object.keys(body).map(pointerTo))}`;
 }
 

@@ -1,4 +1,5 @@
 /** The body of an operation's request, before a schema has checked it. */
+import { fieldIn, isPattern, isValidPattern } from "../field.ts";
 import { parseJson } from "../json.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 
@@ -11,4 +12,9 @@ export function bodyOf(operation: Json): Json | undefined {
 export function bodyText(operation: Json): string {
   const body = valueIn(operation, ["request", "body"]);
   return typeof body === "string" ? body : (JSON.stringify(body) ?? "");
+}
+
+/** Is it a pattern that finds a value in the body? */
+export function matchesBody(operation: Json, pattern: string): boolean {
+  return isPattern(pattern) && isValidPattern(pattern) && fieldIn(bodyText(operation), pattern) !== undefined;
 }

@@ -2,6 +2,7 @@
  * Reads target.yaml. It reports all mistakes at once, each with its line and column, what was found, and what was
  * expected.
  */
+
 import { dirname, resolve } from "node:path";
 import { extendContract } from "../contract.ts";
 import { contracts } from "../contracts/list.ts";
@@ -16,6 +17,7 @@ import { otherKindOf } from "./foreign-text.ts";
 import { type Form, formOf } from "./form.ts";
 import { withForms } from "./forms.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
+import { withPendingStatuses } from "./pending-rules.ts";
 import { unknownInBodies } from "./placeholder-rules.ts";
 import { schemaMistakes } from "./schema-mistakes.ts";
 import { brokenRules } from "./target-rules.ts";
@@ -76,7 +78,7 @@ function check(
     ...brokenRules(value),
   ];
   if (!parsed.success || mistakes.length > 0) return { mistakes: withoutRepetitions(mistakes) };
-  const file = partOf(parsed.data, value, part);
+  const file = partOf(withPendingStatuses(parsed.data), value, part);
   const profile = contracts.find(({ id }) => id === (file.contract.extends ?? "strict"));
   if (profile === undefined) throw new Error(`there is no contract ${file.contract.extends}`);
   const written = input as DescribedTarget["written"];

@@ -2,6 +2,7 @@
  * Rules that a schema cannot express: how the parts of a target file must fit together. Each rule reads the file as
  * its author wrote it. It skips what the schema finds wrong, so that all mistakes are reported at once.
  */
+
 import { booksRules } from "./books-rules.ts";
 import { contractRules } from "./contract-rules.ts";
 import { deliveryRules } from "./deliveries.ts";
@@ -11,6 +12,7 @@ import { callerFormRules } from "./forms.ts";
 import type { Mistake } from "./mistake.ts";
 import { operationNames, operationRules } from "./operation-rules.ts";
 import { unknownInHeaders } from "./placeholder-rules.ts";
+import { setupRules } from "./setup-rules.ts";
 import { startRules } from "./start-rules.ts";
 
 export function brokenRules(file: unknown): readonly Mistake[] {
@@ -20,6 +22,7 @@ export function brokenRules(file: unknown): readonly Mistake[] {
     ...startRules(file),
     ...deliveryRules(file),
     ...callerFormRules(file),
+    ...setupRules(file),
     ...emptyMaps(file),
     ...operationNames(file),
     ...contractRules(file),

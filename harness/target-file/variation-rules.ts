@@ -2,7 +2,7 @@
 import { variedText } from "../payload.ts";
 import { isMap, type Json, listIn, type Path } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
-import { bodyOf, bodyText } from "./request-body.ts";
+import { bodyOf, bodyText, matchesBody } from "./request-body.ts";
 
 export function variationRules(operation: Json): readonly Mistake[] {
   const equal = listIn(operation, ["equal"]).map((one, index): [Path, unknown] => [["equal", index], one]);
@@ -24,8 +24,9 @@ function shape(operation: Json, path: Path, variation: unknown): readonly Mistak
     return [{ path, problem: `found ${others.join(", ")} beside raw, expected raw alone: it is the whole body` }];
   }
   if (bodyOf(operation) !== undefined) return [];
-  const problem =
-    "found fields, expected { raw: text }: request.body is not a JSON object, so it has no fields to replace";
+  const other = Object.keys(variation).find((name) => !matchesBody(operation, name));
+  if (other === undefined) return [];
+  const problem = `found ${other}, expected { raw: text }, or a pattern with one group that matches request.body, which is not a JSON object`;
   return [{ path, problem }];
 }
 

@@ -153,6 +153,7 @@ function aboutText(attempt: AttemptPlan, { endpoints, callers }: TargetFacts): s
     ...(attempt.large ? ["large answer"] : []),
     ...(condition === undefined ? [] : [condition]),
     ...(replica === undefined ? [] : [`replica ${replica}`]),
+    ...(attempt.afterJob ? ["after its job"] : []),
     ...(attempt.throughLink ? ["through link"] : []),
     ...(abortAfterMs === undefined ? [] : [`aborts after ${abortAfterMs} ms`]),
     ...(attempt.patientUntilStruck ? ["once struck"] : []),

@@ -111,6 +111,7 @@ const OF_STORES: Readonly<Record<string, string>> = {
   "collation-folds-keys": "mysql",
   "expiry-in-second-step": "redis-expiry",
   "insert-ignore-truncates": "mysql",
+  "key-ends-with-job": "job-queue",
   "region-decides": "sharded",
   "resharded-between-retries": "sharded",
   "snapshot-hides-winner": "mysql",

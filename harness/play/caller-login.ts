@@ -1,0 +1,96 @@
+/** The token of one caller at one copy of the target, and its renewal. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Login } from "../caller.ts";
+import { Failure } from "../fail.ts";
+import type { Headers } from "../operation.ts";
+import { filledIn } from "../placeholder.ts";
+import { keepToken } from "../secrets.ts";
+import { asLogin } from "../tokens.ts";
+import { type AskOptions, answerValue, ask, requestOf } from "./caller-request.ts";
+
+/** A token is renewed after this share of its life. A request may be on its way for the rest of it. */
+const RENEW_AFTER = 0.5;
+const RENEW_MS_MIN = 100;
+/** `setTimeout` takes no more. */
+const RENEW_MS_MAX = 2 ** 31 - 1;
+/** Signed tokens often hold a time in whole seconds, so they differ only after a second. */
+const CHANGE_TRIES = 6;
+const BETWEEN_TRIES_MS = 250;
+
+export class CallerLogin {
+  readonly #place: string;
+  readonly #login: Login;
+  readonly #options: AskOptions;
+  readonly #onToken: () => void;
+  /** By replica, since a login at one that stands still must not hold up the others. */
+  readonly #renewals = new Map<string | undefined, Promise<boolean>>();
+  #timer: NodeJS.Timeout | undefined;
+  /** The header with the present token. */
+  headers: Headers = {};
+  /** The target gives the same token at every login. */
+  isConstant = false;
+
+  constructor(caller: string, login: Login, options: AskOptions, onToken: () => void) {
+    this.#place = `callers.${caller}.login`;
+    this.#login = login;
+    this.#options = options;
+    this.#onToken = onToken;
+  }
+
+  /** Throws a `Failure` that says what the login got. */
+  async open(): Promise<void> {
+    await asLogin(() => this.#logIn(this.#options.url));
+    await this.change();
+  }
+
+  /** Do these headers have the present token? */
+  isIn(headers: Headers): boolean {
+    return Object.entries(this.headers).every(([name, value]) => headers[name] === value);
+  }
+
+  /** Resolves to whether the login worked. Under a fault it may not, and the history then shows a 401. */
+  renew(url = this.#options.url): Promise<boolean> {
+    const renewal =
+      this.#renewals.get(url?.href) ??
+      asLogin(() => this.#logIn(url))
+        .then(
+          () => true,
+          () => false,
+        )
+        .finally(() => this.#renewals.delete(url?.href));
+    this.#renewals.set(url?.href, renewal);
+    return renewal;
+  }
+
+  /** Gets a token that differs from the present one, if the target gives one. */
+  async change(): Promise<void> {
+    const before = this.headers;
+    for (let tries = 1; !this.isConstant; tries += 1) {
+      await this.renew();
+      if (!this.isIn(before)) return;
+      if (tries === CHANGE_TRIES) this.isConstant = true;
+      else await sleep(BETWEEN_TRIES_MS, undefined, { signal: this.#options.signal });
+    }
+  }
+
+  async #logIn(url: URL | undefined): Promise<void> {
+    const { request, token: field, expires, header } = this.#login;
+    const answer = await ask(this.#place, requestOf(request, {}, {}), { ...this.#options, url });
+    const token = String(answerValue(answer, field, `${this.#place}.token`));
+    keepToken(token, answer);
+    if (!/^[ -~]+$/.test(token)) {
+      throw new Failure(
+        "not-ready",
+        `${this.#place}.token: found text at ${field} that no header can carry, expected one line of ASCII`,
+      );
+    }
+    const [name = "", ...value] = header.split(":");
+    this.headers = { [name.toLowerCase()]: filledIn(value.join(":").trim(), { token }) };
+    this.#onToken();
+    const seconds = expires === undefined ? Number.NaN : Number(answerValue(answer, expires, `${this.#place}.expires`));
+    if (!(seconds > 0)) return;
+    clearTimeout(this.#timer);
+    const ms = Math.min(RENEW_MS_MAX, Math.max(RENEW_MS_MIN, seconds * 1000 * RENEW_AFTER));
+    this.#timer = setTimeout(() => this.renew(url), ms).unref();
+  }
+}

@@ -1,0 +1,77 @@
+/** The requests that a caller sends beside its operations: its login, and its `setup`. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { lossInWords, sendOnce } from "../burst/send-once.ts";
+import type { CallerRequest } from "../caller.ts";
+import { Failure } from "../fail.ts";
+import { fieldIn } from "../field.ts";
+import { parseJson, pointerTo } from "../json.ts";
+import { excerpt, type Headers, type HttpRequest } from "../operation.ts";
+import { retryAfterMs } from "../patience.ts";
+import { formText } from "../payload-form.ts";
+import { contentTypeOf, filledBody, filledPath, type Values } from "../payload-format.ts";
+import { redacted } from "../secrets.ts";
+import { lowerCased } from "./attempt-headers.ts";
+
+/** A service that has just begun, or whose connections were cut, may fail at first. */
+const TRIES = 4;
+
+export interface AskOptions {
+  readonly url: URL | undefined;
+  readonly secrets: readonly string[];
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** The request's own headers replace those of `others`. */
+export function requestOf(request: CallerRequest, others: Headers, values: Values): HttpRequest {
+  const { method, path, headers, body = "", form } = request;
+  const content = form ?? body;
+  const text = filledBody(typeof content === "string" ? content : JSON.stringify(content), values);
+  return {
+    method,
+    path: filledPath(path, values),
+    headers: {
+      ...(text !== "" && { "content-type": contentTypeOf(request) }),
+      ...lowerCased(others),
+      ...lowerCased(headers),
+    },
+    body: form === undefined ? text : formText(text),
+  };
+}
+
+/** The body of a 2xx. Throws a `not-ready` failure that begins with `place`, the request's key in the target file. */
+export async function ask(place: string, request: HttpRequest, options: AskOptions, send = sendOnce): Promise<string> {
+  const { url, timeoutMs, signal, secrets } = options;
+  if (url === undefined) throw new Error("the target has no URL");
+  for (let tries = 1; ; tries += 1) {
+    const outcome = await send(url, request, { timeoutMs, signal });
+    const isAnswer = outcome.kind === "responded";
+    if (isAnswer && outcome.status >= 200 && outcome.status < 300) return outcome.body.text;
+    if (tries === TRIES || (outcome.kind === "indeterminate" && outcome.reason === "timeout")) {
+      const got = isAnswer
+        ? `${outcome.status} ${excerpt(redacted(outcome.body.text, secrets))}`
+        : lossInWords(outcome, timeoutMs);
+      throw new Failure(
+        "not-ready",
+        `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx`,
+      );
+    }
+    await sleep(retryAfterMs(outcome), undefined, { signal });
+  }
+}
+
+/** Its failure shows only the names in the answer: any value may be the token. */
+export function answerValue(answer: string, field: string, place: string): string | number {
+  const value = fieldIn(answer, field);
+  if (typeof value === "string" || typeof value === "number") return value;
+  const document = parseJson(answer);
+  const advice =
+    typeof document === "object" && document !== null
+      ? `the answer has ${excerpt(Object.keys(document).map(pointerTo).join(", ")) || "no fields"}`
+      : "the answer is not JSON, so name a pattern that matches it, such as <id>(.*?)</id>";
+  const found = value === undefined ? "nothing" : "another kind of value";
+  throw new Failure(
+    "not-ready",
+    `${place}: found ${found} at ${field} in the answer, expected text or a number; ${advice}`,
+  );
+}

@@ -1,0 +1,27 @@
+/** The job of a plain request. If the harness cannot follow it, `pending` is wrong, and no verdict would be worth anything. */
+import { Failure } from "../fail.ts";
+import { hasEnded } from "../job.ts";
+import type { Attempt, Outcome } from "../operation.ts";
+import { redacted } from "../secrets.ts";
+import { type Followed, follow, jobIn } from "./jobs.ts";
+import type { Stage } from "./stage.ts";
+
+/** Waits for its end. Resolves to its last answer if it failed, and else to null. Throws a `not-ready` failure. */
+export async function failureOfJob(stage: Stage, attempt: Attempt, outcome: Outcome): Promise<string | null> {
+  const job = jobIn(stage, attempt, outcome);
+  if (job === null) return null;
+  await follow(stage, [job]);
+  if (hasEnded(job.sight)) return job.sight.ending === "failed" ? job.sight.got : null;
+  const message = `${stage.target.file.name}: a plain ${attempt.endpoint} was accepted, and ${problemOf(job)}`;
+  throw new Failure("not-ready", redacted(message, stage.secrets));
+}
+
+function problemOf({ path, sight, pending: { follow: place, final, withinMs } }: Followed): string {
+  if (path === null) return `its answer (${sight.got}) names no job at ${place}: check \`pending.follow\``;
+  const found = `after ${withinMs} ms GET ${path} got ${sight.got}, expected ${final.values.join(" or ")} at ${final.pointer}`;
+  if (sight.ending === "open")
+    return `${found}: check that a worker runs, and \`pending.final.values\` and \`pending.withinMs\``;
+  if (sight.ending === "unknown")
+    return `${found}: check \`pending.final.pointer\`, and that the caller may read the job`;
+  return `${found}: check \`pending.follow\` and \`pending.path\`. The harness asks only the target, whichever host a URL names`;
+}

@@ -1,0 +1,78 @@
+/** The tokens that callers get during a run. None is forgotten, because a stored answer or a log may repeat an old one. */
+
+/** Tokens are looked up by so many of their first characters. */
+const BEGINNING_CHARACTERS = 4;
+
+const tokens = new Set<string>();
+/** With it, the search takes the same time for thousands of tokens as for one. The longest comes first. */
+const lengthsByBeginning = new Map<number, readonly number[]>();
+const logins = new Map<number, { readonly ended: Promise<void>; readonly end: () => void }>();
+const listeners = new Set<(news: TokenNews) => void>();
+let loginCount = 0;
+
+/** What the process that writes the logs has to know. */
+export type TokenNews = { readonly token: string } | { readonly login: number; readonly isOver: boolean };
+
+/** Returns the function that ends it. */
+export function listenForTokens(listener: (news: TokenNews) => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+export function noteTokenNews(news: TokenNews): void {
+  if ("token" in news) addToken(news.token);
+  else if (news.isOver) {
+    logins.get(news.login)?.end();
+    logins.delete(news.login);
+  } else {
+    let end = (): void => undefined;
+    const ended = new Promise<void>((resolve) => {
+      end = resolve;
+    });
+    logins.set(news.login, { ended, end });
+  }
+  for (const listener of listeners) listener(news);
+}
+
+function addToken(token: string): void {
+  const beginning = beginningAt(token, 0);
+  const lengths = new Set(lengthsByBeginning.get(beginning)).add(token.length);
+  lengthsByBeginning.set(
+    beginning,
+    [...lengths].sort((one, other) => other - one),
+  );
+  tokens.add(token);
+}
+
+export function withoutTokens(text: string, standIn: string): string {
+  if (tokens.size === 0) return text;
+  let clean = "";
+  let from = 0;
+  for (let at = 0; at + BEGINNING_CHARACTERS <= text.length; at += 1) {
+    const length = lengthsByBeginning.get(beginningAt(text, at))?.find((one) => tokens.has(text.slice(at, at + one)));
+    if (length === undefined) continue;
+    clean += text.slice(from, at) + standIn;
+    from = at + length;
+    at = from - 1;
+  }
+  return clean + text.slice(from);
+}
+
+/** A target may log a token before the harness has read it. So logs wait for the logins that are on their way. */
+export function asLogin<Value>(logIn: () => Promise<Value>): Promise<Value> {
+  loginCount += 1;
+  const login = loginCount;
+  noteTokenNews({ login, isOver: false });
+  return logIn().finally(() => noteTokenNews({ login, isOver: true }));
+}
+
+/** Resolves when those logins have ended. */
+export function openLogins(): Promise<unknown> {
+  return Promise.all([...logins.values()].map(({ ended }) => ended));
+}
+
+function beginningAt(text: string, at: number): number {
+  let hash = 0;
+  for (let index = 0; index < BEGINNING_CHARACTERS; index += 1) hash = hash * 127 + text.charCodeAt(at + index);
+  return hash;
+}
