@@ -27,7 +27,8 @@ const scenario: Scenario = {
       const racing = attemptsOf(`s${sample}-race`);
       return [
         { do: "send", attempts: [...attemptsOf(`s${sample}`), ...attemptsOf(`s${sample}`)] },
-        { do: "burst", gate: gateOf(context, sample), attempts: racing },
+        // Where a new token ends the old one, the two cannot race.
+        { do: "burst", gate: gateOf(context, sample), mayMiss: true, attempts: racing },
         { do: "send", attempts: racing },
       ];
     }).flat();

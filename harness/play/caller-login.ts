@@ -40,7 +40,7 @@ export class CallerLogin {
   /** Throws a `Failure` that says what the login got. */
   async open(): Promise<void> {
     await asLogin(() => this.#logIn(this.#options.url));
-    await this.change();
+    this.isConstant = !(await this.change());
   }
 
   /** Do these headers have the present token? */
@@ -62,15 +62,15 @@ export class CallerLogin {
     return renewal;
   }
 
-  /** Gets a token that differs from the present one, if the target gives one. */
-  async change(): Promise<void> {
+  /** Gets a token that differs from the present one. Resolves to whether the target gave one. */
+  async change(): Promise<boolean> {
     const before = this.headers;
-    for (let tries = 1; !this.isConstant; tries += 1) {
+    for (let tries = 1; !this.isConstant && tries <= CHANGE_TRIES; tries += 1) {
       await this.renew();
-      if (!this.isIn(before)) return;
-      if (tries === CHANGE_TRIES) this.isConstant = true;
-      else await sleep(BETWEEN_TRIES_MS, undefined, { signal: this.#options.signal });
+      if (!this.isIn(before)) return true;
+      await sleep(BETWEEN_TRIES_MS, undefined, { signal: this.#options.signal });
     }
+    return false;
   }
 
   async #logIn(url: URL | undefined): Promise<void> {

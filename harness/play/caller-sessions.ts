@@ -81,6 +81,10 @@ export class CallerSessions {
     );
   }
 
+  async renew(caller: string): Promise<void> {
+    await this.loginOf(caller)?.renew();
+  }
+
   loginOf(caller: string): CallerLogin | undefined {
     return this.#logins.get(caller);
   }

@@ -224,15 +224,16 @@ async function checkAnswer(stage: Stage, { what, endpoint, place, attempt }: Ask
       : lossInWords(outcome, stage.timeoutMs);
   throw new Failure(
     "not-ready",
-    `${file.name}: ${what} at ${place} got ${got}, expected ${expected.join(" or ")}; ${await advice(stage, outcome)}\n  the request was: ${attempt.request.method} ${attempt.request.path} ${excerpt(attempt.request.body) || "without a body"}`,
+    `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}; ${await advice(stage, outcome)}\n  the request was: ${attempt.request.method} ${attempt.request.path} ${excerpt(attempt.request.body) || "without a body"}`,
   );
 }
 
 async function advice(stage: Stage, outcome: Outcome): Promise<string> {
   if (outcome.kind === "responded") {
-    const isSigned = stage.target.file.deliveries !== undefined && [401, 403].includes(outcome.status);
-    if (isSigned) return "check `sign` in the target file: its scheme and its secret must be those of the receiver";
-    return "check request, success and callers in the target file";
+    if (stage.target.file.deliveries === undefined) return "check request, success and callers in the target file";
+    if (![400, 401, 403].includes(outcome.status)) return "check `deliveries` in the target file";
+    const keys = outcome.status === 400 ? "`body` and `sign`" : "`sign`";
+    return `check ${keys} in the target file: its scheme and its secret must be those of the receiver`;
   }
   if (outcome.kind === "refused" && /certificate|SELF_SIGNED|ISSUER|LEAF_SIGNATURE/i.test(outcome.reason)) {
     return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed";

@@ -46,7 +46,7 @@ export function copiedSpaces(value: unknown, path: Path = []): readonly Mistake[
 export function otherKindOf(value: unknown): string | null {
   if (!isMap(value)) return null;
   if ("openapi" in value || "swagger" in value) {
-    return "found an OpenAPI document, expected a target file, which says how to start and judge the API: copy the one in the README";
+    return "found an OpenAPI document, expected a target file, which says how to start and judge the API: `idemproof init` writes one from this document";
   }
   if ("services" in value && !("operations" in value))
     return "found a Compose file, expected a target file: copy the one in the README";

@@ -69,7 +69,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "an outcome without its slash",
     { more: "    outcome: { amount: 2 }" },
-    '7:16: operations.create.outcome.amount: found the name "amount", expected a JSON pointer such as /amount',
+    '7:16: operations.create.outcome.amount: found the name "amount", expected a JSON pointer such as /amount, or a pattern with one group such as <amount>(.*?)</amount>',
   ],
   [
     "one status instead of a list",

@@ -48,8 +48,6 @@ function mistakesOf(issue: Issue, place: Place): readonly Mistake[] {
     }
     case "invalid_union":
       return mistakesOfUnion(issue.errors, { ...place, forms, base: path }, value);
-    case "custom":
-      return [{ path, problem: issue.message }];
     default:
       return [{ path, problem: `found ${found(value)}, expected ${expectation(issue, forms, value)}` }];
   }

@@ -97,7 +97,7 @@ test.each<[string, ChangedLines, string]>([
       operations: "operations:\n  create:\n    request: { method: POST, path: /orders, body: 'id=${operation}' }",
       more: "    outcome: [/id]",
     },
-    "7:15: operations.create.outcome.0: found /id, expected a field of request.body, which is not a JSON object",
+    "7:15: operations.create.outcome.0: found /id, expected a field of request.body, which is not a JSON object: name a field of other text by a pattern such as <amount>(.*?)</amount>",
   ],
   [
     "a number that a double cannot hold",
