@@ -9,7 +9,8 @@ import { oncePerHistory } from "./once.ts";
 
 /** May this server error be of a connection to the database that a fault had cut before? */
 export function mayBeOfDeadConnection(history: History, { attempt, invokedAt, completedAt }: Recorded): boolean {
-  const { cutAt, workedAt } = connections(history);
+  const { cutAt, workedAt, unaffected } = connections(history);
+  if (unaffected.has(attempt.id)) return false;
   return cutAt < invokedAt && (workedAt.get(attempt.replica) ?? 0) > completedAt;
 }
 
@@ -18,6 +19,8 @@ interface Connections {
   readonly cutAt: Micros;
   /** By replica the last request that was answered without a server error. */
   readonly workedAt: ReadonlyMap<number, Micros>;
+  /** Attempts of orders that are known to have met no dead connection. */
+  readonly unaffected: ReadonlySet<string>;
 }
 
 const connections = oncePerHistory((history): Connections => {
@@ -27,8 +30,16 @@ const connections = oncePerHistory((history): Connections => {
     const { attempt, invokedAt, outcome } = one;
     if (outcome.kind === "responded" && outcome.status < 500) workedAt.set(attempt.replica, invokedAt);
   }
-  return { cutAt: Math.min(...cut.map(({ struckAt }) => struckAt)), workedAt };
+  return { cutAt: Math.min(...cut.map(({ struckAt }) => struckAt)), workedAt, unaffected: unaffectedBy(cut, history) };
 });
+
+/** The database itself refused one of their statements, or only another replica has lost requests. */
+function unaffectedBy(cut: History["faults"], { orders }: History): ReadonlySet<string> {
+  const isCut = (replica: number): boolean => cut.some((one) => one.fault !== "lost-holder" || one.replica === replica);
+  const steps = orders.flatMap((order) => order.steps);
+  const proofs = steps.filter(({ result, replica }) => result.startsWith("error") || !isCut(replica));
+  return new Set(proofs.map(({ attemptId }) => attemptId));
+}
 
 function cutsConnections({ fault, link }: History["faults"][number]): boolean {
   return link === "database" || (link === null && natureOf(fault)?.cutsConnections === true);

@@ -19,6 +19,8 @@ export class GatedSession implements HeldSession {
   /** The step that the store works on. `isLeft`: the gate was opened meanwhile, so no `deliver` will come. */
   #working: { readonly resolve: (result: StepResult) => void; isLeft: boolean } | null = null;
   #isBackground = false;
+  /** The open transaction is that of a worker, which has looked for a job as it does while the replica is idle. */
+  #isWorker = false;
   #isEnded = false;
 
   constructor(client: Socket, upstream: Upstream, StoreDialect: DialectClass, events: SessionEvents) {
@@ -100,7 +102,10 @@ export class GatedSession implements HeldSession {
 
   #storeSent(bytes: Buffer): void {
     this.#dialect.storeSent(bytes);
-    if (this.#dialect.isQuiet && !this.isInTransaction) this.#locked.clear();
+    if (this.#dialect.isQuiet && !this.isInTransaction) {
+      this.#locked.clear();
+      this.#isWorker = false;
+    }
     this.#advance();
   }
 
@@ -122,10 +127,11 @@ export class GatedSession implements HeldSession {
 
   /** `begin` decides nothing, and neither does the end of a transaction in which no request has changed anything. */
   #isDecision({ statement, identity }: Command): boolean {
-    if (statement.kind === "none" || statement.kind === "begin") return false;
+    if (this.#isWorker || statement.kind === "none" || statement.kind === "begin") return false;
     if (isEnd(statement) && this.#locked.size > 0) return true;
     if (isEnd(statement) && !statement.locks && statement.reads.length === 0) return false;
     this.#isBackground = this.#events.isBackground(statement, identity);
+    this.#isWorker = this.#isBackground && this.#locked.size === 0 && /\bskip locked\b/.test(statement.text);
     return !this.#isBackground;
   }
 

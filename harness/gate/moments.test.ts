@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type Moments, momentsOfFirstUse, momentsOfReplay, momentsOfTakeover, type SeenStatement } from "./moments.ts";
+import { readCommand } from "./redis-command.ts";
 import { readStatement } from "./statement.ts";
 
 const CLAIM = "insert into keys (key) values ($1)";
@@ -71,4 +72,11 @@ test("a takeover begins with the first write that no first use makes", () => {
   });
   // One statement can claim a key and take it over.
   expect(words(momentsOfTakeover(firstUse, firstUse))).toEqual({ "taking-over": "before `insert into keys`" });
+});
+
+test("a claim in Redis is held at the effect, so that other requests can use the connection to Redis", () => {
+  const statement = readCommand(["set", "key", "claimed", "nx"]);
+  const claim = { name: "set key", statement, hasKey: true, isPublished: true, isSplitCommit: false };
+  const moments = momentsOfFirstUse([claim, ...seen(EFFECT, "commit")], ["ledger"]);
+  expect(moments.get("claimed")?.words).toBe("before `insert into ledger`");
 });

@@ -45,11 +45,14 @@ export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: 
   const isClaimedHere = writes.some((index) => seen[index]?.hasKey);
   const claimed = published.find((index) => index < (effect ?? seen.length - 1)) ?? first;
   const isAlone = seen[claimed + 1]?.isSplitCommit ?? false;
+  // All requests of a replica may share one connection to Redis. To hold the answer to a claim there would hold them all.
+  const isPublishedAtOnce = writes.includes(claimed) && published.includes(claimed);
+  const isHeldAtNext = isAlone || (isPublishedAtOnce && effect === claimed + 1);
   const commit = seen.findLastIndex(({ statement }) => statement.kind === "commit");
   return new Map(
     Object.entries({
       "before-claim": isClaimedHere ? at("before", first) : null,
-      claimed: !isClaimedHere ? at("before", first) : isAlone ? at("before", claimed + 1) : at("after", claimed),
+      claimed: !isClaimedHere ? at("before", first) : isHeldAtNext ? at("before", claimed + 1) : at("after", claimed),
       "before-effect": effect !== first ? at("before", effect) : null,
       "before-completion": last !== first && last !== effect ? at("before", last) : null,
       "before-commit": at("before", commit),

@@ -12,7 +12,7 @@ const LACKS: Readonly<Record<string, string>> = {
   "taking-over": "no request was seen to take a key over",
   claimed: "no request writes to a store of the lab",
   "before-effect": "no request writes anything before its effect",
-  "before-completion": "no request writes anything after its effect",
+  "before-completion": "no request writes anything between its effect and its answer",
   "before-commit": "no request commits a transaction in the lab's database",
   committed: "no request writes to a store of the lab",
   replaying: "no replay reads a store of the lab",

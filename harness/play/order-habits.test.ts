@@ -101,6 +101,13 @@ test("a timer's transaction passes, and the commit of a request is still a step"
   expect(steps.map(({ result }) => result)).toEqual(["INSERT 0 1", "COMMIT"]);
 });
 
+test("what a worker does with a job that it has found is no step of a request", async () => {
+  const look = "select * from beats for update skip locked";
+  await learn(sending("begin", look, "commit"));
+  const { steps } = await play(sending("begin", look, "delete from beats", "commit", "select * from keys"));
+  expect(steps.map(({ statement }) => statement.text)).toEqual(["select * from keys"]);
+});
+
 test("a statement with the request's key is a step, even if a timer sends the same text", async () => {
   await learn(sending("select * from keys where key = 'health'"));
   expect((await play(sending(`select * from keys where key = '${KEY}'`))).steps).toHaveLength(1);

@@ -28,7 +28,6 @@ export async function playOrders(
   const lateUntil = limits.isWhole ? until : until + LATE_SHARE * limits.ms;
   const caseTools: OrderTools = { ...tools, blockersOf, until: Math.max(lateUntil, performance.now()) + LAST_MS };
   const players = cases.map((one: OrderCase) => new OrderCasePlayer(one, limits, caseTools));
-  const firstOrphaned = players[cases.findIndex(({ start }) => start === "orphaned")];
   for (let isFirst = true; isFirst || performance.now() < lateUntil; isFirst = false) {
     signal.throwIfAborted();
     const isLate = performance.now() >= until;
@@ -44,9 +43,7 @@ export async function playOrders(
     const [next] = ready.sort(
       (one, other) => rankOf(one.cost) - rankOf(other.cost) || (limits.isWhole ? turnOf(one) - turnOf(other) : 0),
     );
-    // The first lost requests are made early, so that the wait for their leases costs no time.
-    const isEarly = limits.isWhole && !isFirst && firstOrphaned?.played === 0 && ready.includes(firstOrphaned);
-    await (isEarly ? firstOrphaned : next)?.playNext();
+    await next?.playNext();
   }
   await Promise.all(players.map((player) => player.finish()));
 }
