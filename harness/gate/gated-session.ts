@@ -53,6 +53,10 @@ export class GatedSession implements HeldSession {
     return this.#held !== null || (this.#working === null && !this.#isBackground);
   }
 
+  get keepsOthersWaiting(): boolean {
+    return !this.isInTransaction && this.#waiting.length > (this.#held === null ? 0 : 1);
+  }
+
   release(): Promise<StepResult> {
     return this.#await(this.#takeHeld().execute());
   }

@@ -27,6 +27,8 @@ export interface HeldSession {
   readonly held: Step | null;
   /** Does it keep its locks until the player releases a step? A timer's session goes on by itself. */
   readonly standsStill: boolean;
+  /** Do commands wait behind its step that other requests may have sent? Most clients of Redis share one connection. */
+  readonly keepsOthersWaiting: boolean;
   readonly isEnded: boolean;
   /** Does the next statement belong to the same transaction as the last one? */
   readonly isInTransaction: boolean;

@@ -6,6 +6,13 @@ import { readStatement } from "./statement.ts";
 const CLAIM = "insert into keys (key) values ($1)";
 const EFFECT = "insert into ledger (reference) values ($1)";
 const COMPLETION = "update keys set answer = $1 where key = $2";
+const SET: SeenStatement = {
+  name: "set key",
+  statement: readCommand(["set", "key", "value"]),
+  hasKey: true,
+  isPublished: true,
+  isSplitCommit: false,
+};
 
 function seen(...texts: readonly string[]): readonly SeenStatement[] {
   let lastWrite = "";
@@ -75,8 +82,11 @@ test("a takeover begins with the first write that no first use makes", () => {
 });
 
 test("a claim in Redis is held at the effect, so that other requests can use the connection to Redis", () => {
-  const statement = readCommand(["set", "key", "claimed", "nx"]);
-  const claim = { name: "set key", statement, hasKey: true, isPublished: true, isSplitCommit: false };
-  const moments = momentsOfFirstUse([claim, ...seen(EFFECT, "commit")], ["ledger"]);
+  const moments = momentsOfFirstUse([SET, ...seen(EFFECT, "commit")], ["ledger"]);
   expect(moments.get("claimed")?.words).toBe("before `insert into ledger`");
+});
+
+test("a key in Redis is completed after the commit of the effect, and the phases say so", () => {
+  const moments = momentsOfFirstUse([SET, ...seen(EFFECT, "commit"), SET], ["ledger"]);
+  expect([...moments.keys()].slice(-3)).toEqual(["before-commit", "before-completion", "committed"]);
 });

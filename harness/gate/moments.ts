@@ -49,13 +49,17 @@ export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: 
   const isPublishedAtOnce = writes.includes(claimed) && published.includes(claimed);
   const isHeldAtNext = isAlone || (isPublishedAtOnce && effect === claimed + 1);
   const commit = seen.findLastIndex(({ statement }) => statement.kind === "commit");
+  const completion = { "before-completion": last !== first && last !== effect ? at("before", last) : null };
+  // The phases are in the order in which they come. A key in Redis is completed after the commit of the effect.
+  const isCompletedLater = (last ?? 0) > commit;
   return new Map(
     Object.entries({
       "before-claim": isClaimedHere ? at("before", first) : null,
       claimed: !isClaimedHere ? at("before", first) : isHeldAtNext ? at("before", claimed + 1) : at("after", claimed),
       "before-effect": effect !== first ? at("before", effect) : null,
-      "before-completion": last !== first && last !== effect ? at("before", last) : null,
+      ...(isCompletedLater ? {} : completion),
       "before-commit": at("before", commit),
+      ...(isCompletedLater ? completion : {}),
       committed: at("after", published.at(-1)),
     }).flatMap(([phase, moment]) => (moment === null ? [] : [[phase, moment]])),
   );

@@ -4,8 +4,10 @@ import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { Gate } from "../gate/gate.ts";
+import { message } from "../gate/messages.ts";
 import { momentsOfFirstUse } from "../gate/moments.ts";
 import type { Directive } from "../injection.ts";
+import { READY, ScriptedPostgres } from "../testing/scripted-postgres.ts";
 import { Keeper } from "./keeper.ts";
 import { startPostgres } from "./postgres/postgres.ts";
 import { type Sender, StatementFailpoints } from "./statement-failpoints.ts";
@@ -178,4 +180,20 @@ test("a connection can be used again after one of its commits was refused", asyn
   await client.query("insert into ledger values ('alone')");
   client.release();
   expect(await rowsIn("ledger")).toBe(1);
+});
+
+test("a request that hangs does not hold up others that share its connection", async () => {
+  await using postgres = await ScriptedPostgres.start(() => [READY]);
+  const shared = new StatementFailpoints([postgres.gate]);
+  const name = "select from keys where key = ?";
+  const moment = { position: "before", name, pass: 1, isPublished: true, isLast: true, words: "" } as const;
+  shared.learn(ENDPOINT, new Map([["replaying", moment]]));
+  const hanging = requestOf();
+  shared.expect(hanging);
+  const heal = shared.arm({ key: hanging.key, phase: "replaying", pass: 1 }, async () => ({ do: "hang" }));
+  const client = (await postgres.client()).resume();
+  const before = client.bytesRead;
+  for (const key of [hanging.key, "other"]) client.write(message("Q", name.replace("?", `'${key}'`)));
+  await expect.poll(() => client.bytesRead - before, { timeout: 10_000 }).toBe(2 * READY.length);
+  heal();
 });

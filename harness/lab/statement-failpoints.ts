@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Gate } from "../gate/gate.ts";
-import { mentions } from "../gate/held-session.ts";
+import { type HeldSession, mentions } from "../gate/held-session.ts";
 import type { Moment, Moments, SeenStatement } from "../gate/moments.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../gate/statement-watch.ts";
 import type { Directive } from "../injection.ts";
@@ -23,6 +23,8 @@ const NEXT_MS = 1_000;
 
 /** Each of them has a connection, and others need some too. */
 const SLOW_MAX = 4;
+
+const LOOK_EVERY_MS = 20;
 
 interface Armed extends Placed {
   readonly strike: Strike;
@@ -233,13 +235,13 @@ export class StatementFailpoints {
     // Outside of a transaction the database commits by itself, even if the process stands still.
     const isCommitting = moment.position === "before" && passing.step.isSplitCommit;
     if (isCommitting && (directive.do === "delay" || directive.do === "hang")) {
-      this.#afterCommit.set(passing, () => this.#follow(directive, armed, { ...moment, position: "after" }));
+      this.#afterCommit.set(passing, () => this.#follow(directive, armed, { ...moment, position: "after" }, passing));
       return "go";
     }
-    return this.#follow(directive, armed, moment);
+    return this.#follow(directive, armed, moment, passing);
   }
 
-  async #follow(directive: Directive, { healed, key }: Armed, moment: Moment): Promise<Decision> {
+  async #follow(directive: Directive, { healed, key }: Armed, moment: Moment, { step }: Passing): Promise<Decision> {
     const isBefore = moment.position === "before";
     switch (directive.do) {
       case "go":
@@ -254,12 +256,21 @@ export class StatementFailpoints {
         this.#failing.set(key, { until: performance.now() + NEXT_MS, isOnce: true });
         return "go";
       case "hang":
-        await healed;
+        await hang(step.session, healed);
         // A process that hangs does not give its key back either.
         this.#failing.set(key, { until: performance.now() + UNDOING_MS, isOnce: false });
         return isBefore ? "refuse" : "go";
     }
   }
+}
+
+/** One request is to hang, and not all that share its connection. It fails early if others wait behind it. */
+async function hang(session: HeldSession, healed: Promise<void>): Promise<void> {
+  let isHealed = false;
+  const over = healed.then(() => {
+    isHealed = true;
+  });
+  while (!isHealed && !session.keepsOthersWaiting) await Promise.race([over, sleep(LOOK_EVERY_MS)]);
 }
 
 function isDue(armed: Armed, { name, pass, ...moment }: Moment, passing: Passing, position: Position): boolean {

@@ -15,7 +15,7 @@ export interface Cell {
   readonly needsLease?: boolean;
   /** It strikes only at these phases, where that shows enough. Default: at all phases that a scenario names. */
   readonly phases?: readonly string[];
-  isPossible(context: PlanContext, endpoint: Endpoint): boolean;
+  isPossible(context: PlanContext, endpoint: Endpoint, phase: string): boolean;
   step(at: Placement, leaseMs: number): FaultStep;
 }
 
@@ -63,6 +63,19 @@ function databaseCell(fault: DatabaseFault, name: string): Cell {
   return { name, kind: "alone", isPossible: ({ hasDatabase }) => hasDatabase, step: (at) => ({ fault, at }) };
 }
 
+function statementErrorCell(fault: DatabaseFault, name: string): Cell {
+  return {
+    ...databaseCell(fault, name),
+    isPossible: (context, endpoint, phase) => context.hasDatabase && !isAfterDatabase(context, endpoint, phase),
+  };
+}
+
+/** After its last commit a request sends nothing to the database that a fault could strike. It may still write to Redis. */
+function isAfterDatabase({ seesStatements }: PlanContext, { phases }: Endpoint, phase: string): boolean {
+  const commit = phases.indexOf("before-commit");
+  return seesStatements && commit >= 0 && phases.indexOf(phase) > commit;
+}
+
 const sessionsEnded = databaseCell("sessions-ended", "the database ends its sessions");
 const databaseCrashed: Cell = {
   ...databaseCell("database-crash", "the database crashes and recovers"),
@@ -76,10 +89,13 @@ export const databaseErrorCells: readonly Cell[] = [
     phases: ["before-commit", "intent-recorded"],
   },
   {
-    ...databaseCell("deadlock", "the database ends the transaction because of a deadlock"),
+    ...statementErrorCell("deadlock", "the database ends the transaction because of a deadlock"),
     phases: ["before-completion", "claimed"],
   },
-  { ...databaseCell("statement-timeout", "the statement takes too long"), phases: ["claimed", "before-completion"] },
+  {
+    ...statementErrorCell("statement-timeout", "the statement takes too long"),
+    phases: ["claimed", "before-completion"],
+  },
 ];
 
 /** Faults that need no network between the parts of the lab. */

@@ -119,7 +119,7 @@ function noPlace(context: PlanContext, phases: PhaseFaults["phases"]): { readonl
 function strikesAt({ endpoint, phase }: Place, cells: readonly Cell[], context: PlanContext): readonly Strike[] {
   return cells
     .filter((cell) => cell.phases?.includes(phase) ?? true)
-    .filter((cell) => cell.isPossible(context, endpoint))
+    .filter((cell) => cell.isPossible(context, endpoint, phase))
     .map((cell) => {
       const operation = `${endpoint.name} ${phase}: ${cell.name}`;
       return { cell, phase, attempt: { operation, endpoint: endpoint.name, caller: context.callers[0] } };
