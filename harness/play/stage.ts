@@ -51,6 +51,6 @@ export function openStage(parts: Omit<Stage, "books" | "keys" | "background" | "
     isOurs: (reference) => reference.startsWith(runId),
     isOurKey: (key) => keys.has(key),
   });
-  const sessions = new CallerSessions({ target, url: running.urls[0], secrets, timeoutMs, signal });
+  const sessions = new CallerSessions({ target, running, url: running.urls[0], secrets, timeoutMs, signal });
   return { ...parts, books, keys, sessions, background: new BackgroundClients() };
 }

@@ -2,6 +2,7 @@
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { changedFields, wasInterrupted } from "./clues.ts";
+import { jobDefectOf } from "./job-defects.ts";
 
 const PAID = /charge|payment|refund|transfer|payout|deposit/;
 
@@ -52,7 +53,12 @@ const HEADLINES: Readonly<Record<string, (order: string) => string>> = {
 
 export function headlineOf(violation: ReportedViolation, story: Story | null): string {
   const thing = story?.thing ?? "operation";
-  return special(violation, story, thing) ?? HEADLINES[violation.invariant]?.(thing) ?? violation.message;
+  return (
+    jobDefectOf(violation)?.headline ??
+    special(violation, story, thing) ??
+    HEADLINES[violation.invariant]?.(thing) ??
+    violation.message
+  );
 }
 
 /** Null: the promise alone says what went wrong. */

@@ -3,11 +3,14 @@ import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { addedHeaders, changedFields, isRounded, wasInterrupted } from "./clues.ts";
 import { isCut } from "./headline.ts";
+import { jobDefectOf } from "./job-defects.ts";
 import * as repairs from "./repairs.ts";
 import { REPAIRS, type Repair } from "./repairs.ts";
 
 /** Null for an invariant that this release does not know. */
 export function repairOf(violation: ReportedViolation, story: Story | null): Repair | null {
+  const ofJob = jobDefectOf(violation);
+  if (ofJob !== undefined) return ofJob.repair;
   const byDefault = REPAIRS[violation.invariant] ?? null;
   if (story === null) return byDefault;
   return forDifference(violation, story) ?? forPromise(violation, story) ?? byDefault;

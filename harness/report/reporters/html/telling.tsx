@@ -4,6 +4,7 @@ import type { ReportedViolation } from "../../report.ts";
 import type { Story, StoryRequest } from "../../story.ts";
 import { changedFields, wasInterrupted } from "./clues.ts";
 import { isCut, madeOf } from "./headline.ts";
+import { jobDefectOf } from "./job-defects.ts";
 import { nameOf, senderOf } from "./sender.tsx";
 import { twice } from "./telling-twice.tsx";
 import { answerText, capitalized, durationText } from "./words.ts";
@@ -13,7 +14,7 @@ export function tellingOf(violation: ReportedViolation, story: Story): Component
   const { thing, requests, likeness } = story;
   const [first] = requests;
   const last = requests.at(-1);
-  if (first === undefined || last === undefined) return null;
+  if (first === undefined || last === undefined || jobDefectOf(violation) !== undefined) return null;
   if (likeness !== null) return ofOtherKey(story, last);
   switch (violation.invariant) {
     case "at-most-one-effect":
