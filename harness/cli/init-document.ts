@@ -173,7 +173,7 @@ function callerOf({ caller, variables }: Credentials, headers: Headers, isTried:
   if (asked.some((name) => name in headers)) return { headers };
   const missing = variables.filter((name) => !process.env[name]);
   if (missing.length > 0)
-    process.stderr.write(`the document asks for credentials: set ${missing.join(" and ")}, or give --header\n`);
+    process.stderr.write(`the document asks for credentials: set ${missing.join(", ")}, or give --header\n`);
   return isTried && missing.length > 0
     ? { headers }
     : { ...caller, headers: { ...mapOf(caller["headers"]), ...headers } };

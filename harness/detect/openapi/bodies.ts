@@ -13,6 +13,9 @@ const LIKELY_TEXTS: readonly (readonly [name: RegExp, values: readonly string[]]
   [/amount|price|^value$/i, ["19.99", "1999"]],
   [/mail/i, ["user@example.com"]],
 ];
+/** The sampler ignores `pattern`. One of these may fit it. */
+const USUAL_FORMS = ["ABC", "ABC-123", "1", "1234", "12345", "12345678", "123456789", "+15555550100"];
+const MATCHED_CHARACTERS_MAX = 16;
 
 /** At least one. */
 export function bodiesOf({ type, media }: Write): readonly string[] {
@@ -49,7 +52,20 @@ function likelyValue({ pointer, value }: Leaf, field: Field, turn: number): unkn
   if (typeof value === "number") return value > 0 ? undefined : Math.min(1, Number(keyword(field, "maximum") ?? 1));
   if (typeof value !== "string" || !"string".startsWith(value.slice(0, 6))) return undefined;
   const [, texts = []] = LIKELY_TEXTS.find(([name]) => name.test(nameAt(pointer))) ?? [];
-  return texts[turn] ?? texts[0];
+  const pattern = keyword(field, "pattern");
+  const fitting = typeof pattern === "string" ? matching(pattern, [...texts, value, ...USUAL_FORMS]) : texts;
+  return fitting[turn] ?? fitting[0];
+}
+
+/** Only short texts are tried, so that no pattern takes long. */
+function matching(pattern: string, texts: readonly string[]): readonly string[] {
+  try {
+    const expression = new RegExp(pattern);
+    return texts.filter((text) => text.length <= MATCHED_CHARACTERS_MAX && expression.test(text));
+  } catch {
+    // The pattern is in the dialect of another language.
+    return texts;
+  }
 }
 
 /** The values of each field that takes only certain ones. */

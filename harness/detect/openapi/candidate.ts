@@ -28,7 +28,7 @@ export function candidateOf(write: Write, place: KeyPlace, writes: readonly Writ
   const key = inExample(place, bodies[0] ?? "");
   const plain = bodies.map((body) => withoutKey(sampleFor(write, body, {}), key));
   const needs = needsOf(write, plain[0]?.body ?? "", writes);
-  const prepared = needs.length === 0 ? [] : plain.map(({ body }) => withSetup(write, body, needs));
+  const prepared = needs.length === 0 ? [] : plain.map(({ body }, turn) => withSetup(write, body, needs, turn));
   const [first = sampleFor(write, "", {}), ...others] = [...prepared, ...plain];
   const fields = fieldsOf(write.media["schema"]);
   const texts = fieldsOf(write.media["schema"], 1).filter(
@@ -118,17 +118,22 @@ function thingOf({ path }: Write): string {
   return operationName(path).replaceAll("-", "_").replace(/ies$/, "y").replace(/s$/, "");
 }
 
-function withSetup(write: Write, body: string, needs: readonly Need[]): Sample {
+/** `turn` chooses among the bodies of each request of `setup`. */
+function withSetup(write: Write, body: string, needs: readonly Need[], turn: number): Sample {
   const made = Object.fromEntries(needs.map(({ place, name }) => [place, name]));
   const filled = needs
     .filter(({ place }) => place.startsWith("/") && valueAt(parseJson(body), place) !== undefined)
     .reduce((text, { place, name }) => withValue(text, place, `\${${name}}`), body);
   const setup = needs.map(({ name, maker, place }) => {
+    const bodies = bodiesOf(maker);
     const answered = successOf(maker, 2).fields.map(({ pointer }) => pointer);
     const value = answered.find((pointer) => ["id", "sid", name, place].includes(nameAt(pointer))) ?? "/id";
     return [
       name,
-      { request: writtenRequest(withOwnKey(sampleFor(maker, bodiesOf(maker)[0] ?? "", made), maker.key)), value },
+      {
+        request: writtenRequest(withOwnKey(sampleFor(maker, bodies[turn % bodies.length] ?? "", made), maker.key)),
+        value,
+      },
     ];
   });
   return { ...sampleFor(write, filled, made), setup: Object.fromEntries(setup) };

@@ -91,6 +91,16 @@ test("an example comes first, loses its key, and cannot read the environment", a
   expect(candidates[0]?.samples[1]?.body).toContain('"amount":1');
 });
 
+test("a made value fits the pattern of its field", async () => {
+  const schema = map({
+    currency: { ...text, pattern: "^[A-Z]{3}$" },
+    zip: { ...text, pattern: "^[0-9]{5}$" },
+    odd: { ...text, pattern: "(?P<" },
+  });
+  const { candidates } = await read({ paths: { "/a": { post: json(schema) } } });
+  expect(candidates[0]?.samples[0].body).toBe('{"currency":"USD","zip":"12345","odd":"string"}');
+});
+
 test("required parameters get their examples", async () => {
   const parameters = ["path", "query", "header"].map((place) => ({
     name: "id",

@@ -22,7 +22,7 @@ export interface ComparedPromise {
 export function compared(contract: Contract, observations: readonly Observation[]): readonly ComparedPromise[] {
   return byPromise(observations).map((all) => {
     const claimed = valueAt(contract, `/${all[0].promise.replace(".", "/")}`);
-    const against = all.find((one) => !agrees(claimed, one));
+    const against = all.find((one) => !agrees(claimed, one) && !takesMoreKeys(contract, one));
     const { promise, value, actual, isOpen, seen } = against ?? all.find((one) => !one.isOpen) ?? all[0];
     return {
       promise,
@@ -63,6 +63,11 @@ function agrees(claimed: unknown, { promise, value, actual, isOpen, fits }: Obse
   const observed = actual ?? value;
   if (Array.isArray(claimed) && Array.isArray(observed)) return observed.every((one) => claimed.includes(one));
   return isDeepStrictEqual(claimed, observed);
+}
+
+/** A service may accept more than UUIDs, unless its contract says that it refuses other keys. */
+function takesMoreKeys({ key }: Contract, { promise, value }: Observation): boolean {
+  return promise === "key.format" && value === "visible-ascii" && key.malformed === "undocumented";
 }
 
 /** `[{ status: 409 }]` is `[409]`. */

@@ -93,6 +93,13 @@ test.concurrent("an answer agrees with a contract by its body too", async () => 
   expect([agrees("code-422"), agrees("other")]).toEqual([true, false]);
 });
 
+test("keys that are no UUIDs contradict only a contract that refuses them", () => {
+  const seen = [{ promise: "key.format", value: "visible-ascii", seen: "" } as const];
+  const agrees = (malformed: typeof strict.key.malformed) =>
+    compared({ ...strict, key: { ...strict.key, format: "uuid", malformed } }, seen).every((line) => line.agrees);
+  expect([agrees("undocumented"), agrees(strict.key.malformed)]).toEqual([true, false]);
+});
+
 test.concurrent("a file promises only what all its operations keep", async () => {
   const seen = await Promise.all([
     observed(USUAL),

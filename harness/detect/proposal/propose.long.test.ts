@@ -172,5 +172,6 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
     });
     expect(operations.map(({ line }) => line)).toEqual(["POST /add"]);
     expect(notes[0]).toContain("POST /set needs no key: its effect is idempotent");
+    expect(notes[1]).toContain("POST /add was not seen to read a key");
   });
 });

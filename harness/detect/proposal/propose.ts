@@ -1,6 +1,7 @@
 /** Proposes a target file: from what a service does, or from a document alone. */
 import { Failure } from "../../fail.ts";
 import { oneLine } from "../client.ts";
+import { placeInWords } from "../key-place.ts";
 import { contractFrom } from "../promises/observe.ts";
 import type { Candidate } from "../sample.ts";
 import { booksOf, withoutBooks } from "./books.ts";
@@ -25,7 +26,12 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       const found = await tryOperation(explored, candidate, tried[0]);
       const needless = typeof found === "string" ? found : found.needless;
       if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
-      if (typeof found !== "string") tried.push(found);
+      if (typeof found === "string") continue;
+      if (!found.isKeyRead)
+        notes.push(
+          `${candidate.line} was not seen to read a key in the ${placeInWords(candidate.key)}: is --key-header or --key-field missing?`,
+        );
+      tried.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
       problems.push(`${candidate.line}: ${error.message}`);

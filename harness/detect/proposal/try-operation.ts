@@ -32,6 +32,7 @@ export interface TriedOperation extends ProposedOperation, Referenced {
   readonly tables: readonly string[];
   /** Why it needs no key although it takes one. */
   readonly needless: string | null;
+  readonly isKeyRead: boolean;
 }
 
 /** A request of `setup` is tried this often. */
@@ -113,6 +114,7 @@ export async function tryOperation(
     observations,
     tables,
     needless,
+    isKeyRead,
   };
 }
 
