@@ -24,13 +24,23 @@ create table if not exists idempotency_keys (
   expires_at timestamptz not null default now() + interval '24 hours', primary key (caller, key))
 """
 
+
+def check(connection) -> None:
+    """After one dead connection, looks at all. The pool would wait twice as long after each of them."""
+    try:
+        ConnectionPool.check_connection(connection)
+    except Exception:
+        pool.check()
+        raise
+
+
 pool = ConnectionPool(
     os.environ["DATABASE_URL"],
     min_size=2,
     max_size=20,
     # If this process stands still, the database ends its transaction, and a retry can go on.
     kwargs={"options": "-c idle_in_transaction_session_timeout=1000"},
-    check=ConnectionPool.check_connection,
+    check=check,
     open=True,
 )
 # Replicas start at the same time, and only one of them may create the tables.
