@@ -31,7 +31,8 @@ export class Publisher implements AsyncDisposable {
   }
 
   static async open(url: string): Promise<Publisher> {
-    const connection = await connect(url);
+    // Otherwise TCP holds a message back until the one before it is confirmed, and a burst falls apart.
+    const connection = await connect(url, { noDelay: true });
     return new Publisher(connection, await connection.createConfirmChannel());
   }
 

@@ -13,6 +13,7 @@ import { outputOf } from "../program.ts";
 import type { RunningServer, ServerOptions } from "../server.ts";
 import { startOnFreePort } from "../start-on-free-port.ts";
 import { definitionsOf } from "./definitions.ts";
+import { FAST_START } from "./erlang-start.ts";
 
 /** It needs some seconds of processor time, which a busy machine may not have at once. */
 const READY_MS = 90_000;
@@ -89,6 +90,7 @@ async function installed(
   const namesPort = String(await freePort());
   const env = {
     ...ownEnvironment(),
+    ...FAST_START,
     HOME: directory,
     ERL_EPMD_ADDRESS: "127.0.0.1",
     ERL_EPMD_PORT: namesPort,

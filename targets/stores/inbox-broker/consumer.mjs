@@ -29,7 +29,7 @@ export async function openPool() {
 
 export async function consume(receive) {
   const pool = await openPool();
-  const connection = await connect(process.env.AMQP_URL);
+  const connection = await connect(process.env.AMQP_URL, { noDelay: true });
   const channel = await connection.createChannel();
   await channel.assertQueue(QUEUE);
   await channel.prefetch(PREFETCH);
