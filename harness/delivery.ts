@@ -4,10 +4,15 @@
  */
 import { createHmac } from "node:crypto";
 import { z } from "zod";
-import type { Headers } from "./operation.ts";
+import type { Attempt, Headers } from "./operation.ts";
 
 /** Any 2xx acknowledges a webhook. */
 export const ACKNOWLEDGED: readonly number[] = [200, 201, 202, 203, 204, 205, 206, 207, 208, 226];
+
+/** Is it a message that no receiver can ever process? */
+export function isPoison({ attempt: { payload, condition } }: { readonly attempt: Attempt }): boolean {
+  return payload.kind === "invalid" && condition === "fails";
+}
 
 export const signSchema = z.strictObject({
   scheme: z

@@ -1,4 +1,5 @@
 /** A receiver that stops at a message which it cannot process loses all later ones, although nothing is wrong with them. */
+import { isPoison } from "../delivery.ts";
 import { isSuccess, name } from "../evidence/answers.ts";
 import { type Explanation, explanationOf } from "../evidence/explanation.ts";
 import type { History, Recorded } from "../history.ts";
@@ -6,6 +7,8 @@ import { type Invariant, unnamed, type Violation, verdictOf, violation } from ".
 import { describe } from "../operation.ts";
 
 const ACCEPTED: readonly Explanation[] = ["fault", "cut-connection", "slow-machine", "throttled", "credentials"];
+const NO_POISON = "no message was sent that always fails";
+const NO_OTHER = "no message after the one that always fails was acknowledged, and something else can explain that";
 
 export const poisonDoesNotBlock = {
   id: "poison-does-not-block",
@@ -21,16 +24,20 @@ export const poisonDoesNotBlock = {
       const [first] = attempts;
       if (poison === undefined || first === undefined || isPoison(first) || first.invokedAt < poison.invokedAt)
         continue;
-      if (attempts.some((one) => explanationOf(history, one, ACCEPTED) !== null)) continue;
+      const isProcessed = attempts.some((one) => isSuccess(history, one));
+      if (!isProcessed && attempts.some((one) => isExcused(history, one))) continue;
       checked += 1;
-      if (!attempts.some((one) => isSuccess(history, one))) violations.push(accuse(poison, attempts));
+      if (!isProcessed) violations.push(accuse(poison, attempts));
     }
-    return verdictOf(checked, violations, "no message was sent that always fails");
+    return verdictOf(checked, violations, poison === undefined ? NO_POISON : NO_OTHER);
   },
 } as const satisfies Invariant;
 
-function isPoison({ attempt: { payload, condition } }: Recorded): boolean {
-  return payload.kind === "invalid" && condition === "fails";
+function isExcused(history: History, recorded: Recorded): boolean {
+  if (explanationOf(history, recorded, ACCEPTED) !== null) return true;
+  // The run ended while a consumer had the message. If it was done with those that fail, it may only be late.
+  const isDone = ({ outcome }: Recorded): boolean => outcome.kind === "responded" && outcome.status < 500;
+  return !Number.isFinite(recorded.completedAt) && history.attempts.filter(isPoison).every(isDone);
 }
 
 function accuse(poison: Recorded, attempts: readonly Recorded[]): Violation {

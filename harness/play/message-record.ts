@@ -3,6 +3,7 @@
  * replica gets the message, and ends when the replica has acknowledged it, has rejected it, or is gone.
  */
 import type { BurstRequest, Completion } from "../burst/burst.ts";
+import { isPoison } from "../delivery.ts";
 import type { OnSeen, SeenDelivery } from "../lab/broker/published-message.ts";
 import type { Attempt, Micros, Outcome } from "../operation.ts";
 import { isFinal } from "../patience.ts";
@@ -37,9 +38,9 @@ export class MessageRecord {
   /** How the message is sent. */
   get way(): Pick<BurstRequest, "open"> {
     const broker = brokerOf(this.#stage.running);
-    return {
-      open: (options) => broker.exchange(this.#built.request, this.#built.attempt.replica, options, this.#onSeen),
-    };
+    // While a message is passed on to its replica, later ones overtake it. One that always fails must come first.
+    const replica = isPoison(this.#built) ? null : this.#built.attempt.replica;
+    return { open: (options) => broker.exchange(this.#built.request, replica, options, this.#onSeen) };
   }
 
   readonly #onSeen: OnSeen = (delivery) => {

@@ -53,9 +53,10 @@ export class Broker implements AsyncDisposable {
 
   /**
    * Publishes the message when it is released. Its outcome is what a replica finally makes of it; until then the broker
-   * delivers it again. `onSeen` is called for every delivery, also for those after the outcome.
+   * delivers it again. `onSeen` is called for every delivery, also for those after the outcome. Without a `replica`,
+   * the broker chooses one.
    */
-  exchange(request: HttpRequest, replica: number, { timeoutMs }: ExchangeOptions, onSeen: OnSeen): Exchange {
+  exchange(request: HttpRequest, replica: number | null, { timeoutMs }: ExchangeOptions, onSeen: OnSeen): Exchange {
     const { path: queue, body, headers } = request;
     const settlement = new Settlement(() => undefined);
     const sendRest = (): void => {

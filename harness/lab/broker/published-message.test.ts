@@ -3,7 +3,7 @@ import { Settlement } from "../../burst/settlement.ts";
 import type { Ending } from "./delivery-watch.ts";
 import { Copy, PublishedMessage } from "./published-message.ts";
 
-function published(replica: number) {
+function published(replica: number | null) {
   const copy = new Copy(new Settlement(() => undefined), () => () => undefined, replica);
   return copy;
 }
@@ -38,4 +38,10 @@ test("each acknowledgement finishes one copy, whichever it is", async () => {
     { status: 200 },
     { status: 200 },
   ]);
+});
+
+test("a message for any replica keeps its place in the queue", () => {
+  const atReplicaOne = (copy: Copy) => new PublishedMessage(copy).deliver(1, true, () => undefined);
+  expect(atReplicaOne(published(0))).toBe("other-consumer");
+  expect(atReplicaOne(published(null))).toMatchObject({ isRedelivered: false });
 });

@@ -23,8 +23,8 @@ const RETURNS_MAX = 5;
 export class Copy {
   readonly settlement: Settlement;
   readonly onSeen: OnSeen;
-  /** The replica that is to get it first. */
-  readonly replica: number;
+  /** The replica that is to get it first. Null: any. */
+  readonly replica: number | null;
   returns = 0;
   deliveries = 0;
   /** The replica that has it now, or null while it is in the queue. */
@@ -32,7 +32,7 @@ export class Copy {
   /** The sender no longer waits for it. Without this, a message that always fails would come for ever. */
   isWithdrawn = false;
 
-  constructor(settlement: Settlement, onSeen: OnSeen, replica: number) {
+  constructor(settlement: Settlement, onSeen: OnSeen, replica: number | null) {
     this.settlement = settlement;
     this.onSeen = onSeen;
     this.replica = replica;
@@ -56,7 +56,7 @@ export class PublishedMessage {
   /** `canBeKept`: the replica need not learn of the delivery. */
   deliver(replica: number, canBeKept: boolean, onFinished: () => void): ReturnType<OnDelivery> {
     const copy = this.#copyFor(replica);
-    if (canBeKept && copy.deliveries === 0 && copy.replica !== replica && copy.returns < RETURNS_MAX) {
+    if (canBeKept && copy.deliveries === 0 && (copy.replica ?? replica) !== replica && copy.returns < RETURNS_MAX) {
       copy.returns += 1;
       return "other-consumer";
     }
