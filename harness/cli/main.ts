@@ -15,6 +15,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   report: async () => (await import("./report.ts")).reportCommand(),
   again: async () => (await import("./again.ts")).againCommand(),
   check: async () => (await import("./check.ts")).checkCommand(),
+  matrix: async () => (await import("./matrix.ts")).matrixCommand(),
   zoo: async () => (await import("./zoo.ts")).zooCommand(),
   bench: async () => (await import("./bench.ts")).benchCommand(),
   client: async () => (await import("./client.ts")).clientCommand(),

@@ -49,6 +49,8 @@ export interface ScenarioVerdict {
   readonly excuse: string | null;
   /** Facts for the reader that do not change the verdict. */
   readonly notes: readonly string[];
+  /** The notes about keys that were still in progress when their clients stopped. */
+  readonly abandoned: readonly string[];
   readonly findings: readonly Finding[];
   /** Null: it was skipped. */
   readonly reconciliation: Reconciliation | null;
@@ -112,6 +114,7 @@ function judgeScenario(history: History, invariants: readonly Invariant[], lostA
       reasons: [scenario.skipped],
       excuse: null,
       notes: [],
+      abandoned: [],
       findings: [],
       reconciliation: null,
       tellsReplays: null,
@@ -125,6 +128,7 @@ function judgeScenario(history: History, invariants: readonly Invariant[], lostA
     return { invariant, history, level, ...withoutLimits(history, found) };
   });
   const findings = withoutConsequences(checked);
+  const abandoned = abandonedNotes(history);
   const reconciled = reconcileSafely(history);
   const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
   const reasons = [
@@ -140,7 +144,8 @@ function judgeScenario(history: History, invariants: readonly Invariant[], lostA
     result,
     reasons,
     excuse: excuseOf(history, findings),
-    notes: [...refusalNotes(history), ...abandonedNotes(history), ...forestalledNotes(history), ...endedNotes(history)],
+    notes: [...refusalNotes(history), ...abandoned, ...forestalledNotes(history), ...endedNotes(history)],
+    abandoned,
     findings,
     reconciliation,
     tellsReplays: tellsReplays(history),
@@ -159,7 +164,7 @@ function forestalledNotes({ scenario, forestalledFaults: [first, ...others] }: H
  * Only a broken `must` fails a run; a deviation from a `should` is reported and passes. Harm is a `must`, unless the
  * contract gives the invariant another level itself.
  */
-function weight({ verdict, level, invariant, history }: Finding): Result {
+export function weight({ verdict, level, invariant, history }: Finding): Result {
   if (verdict.result !== "fail" || level === "must") return verdict.result;
   const isLowered = history.contract.levels[invariant.id] !== undefined;
   return !isLowered && verdict.violations.some(({ harm }) => harm !== undefined) ? "fail" : "pass";

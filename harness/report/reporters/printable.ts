@@ -1,8 +1,7 @@
 /** Answers can contain control characters. In a report they must not break XML or move the cursor of a terminal. */
-import type { Report } from "../report.ts";
 
 /** Replaces every control character, except line ends, with U+FFFD. */
-export function printable(report: Report): Report {
+export function printable<Report extends object>(report: Report): Report {
   return cleaned(report) as Report;
 }
 
