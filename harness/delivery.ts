@@ -41,3 +41,9 @@ export function signatureOf({ scheme, secret }: Sign, id: string, body: string, 
     }
   }
 }
+
+/** When a webhook was signed, in seconds since 1970. Null: its headers name no time. */
+export function signingTimeOf(headers: Headers): number | null {
+  const text = headers["webhook-timestamp"] ?? /^t=(\d+)/.exec(headers["stripe-signature"] ?? "")?.[1];
+  return text === undefined ? null : Number(text);
+}

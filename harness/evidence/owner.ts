@@ -3,6 +3,7 @@
 import type { History, KeyGroup, Recorded } from "../history.ts";
 import { otherAnswer } from "./answer-difference.ts";
 import { type Answered, isSuccess, withinRetention } from "./answers.ts";
+import { refusesExpiredSignature } from "./expired-signature.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "./explanation.ts";
 import { ownerOf } from "./key-group.ts";
 import { requestOf } from "./key-scope.ts";
@@ -52,7 +53,10 @@ function workedOut(history: History, group: KeyGroup): OwnedKey | null {
 export function isAboutItsKey(history: History, recorded: Recorded): recorded is Answered {
   const { outcome } = recorded;
   return (
-    outcome.kind === "responded" && outcome.status < 500 && explanationOf(history, recorded, ABOUT_THE_CALLER) === null
+    outcome.kind === "responded" &&
+    outcome.status < 500 &&
+    explanationOf(history, recorded, ABOUT_THE_CALLER) === null &&
+    !refusesExpiredSignature(history, recorded)
   );
 }
 
