@@ -52,3 +52,13 @@ test.each<[Explanation, HistorySketch]>([
 test("an unknown fault, and a server error by itself, are not explained", () => {
   expect(explained(new HistorySketch().fault("of-tomorrow", {}, 0, 100).attempt({}, 0, 20, answer(500)))).toBeNull();
 });
+
+test.each([
+  { leaseMs: 1_000, otherMs: 1_500, expected: "slow-machine" },
+  { leaseMs: 1_000, otherMs: 50, expected: null },
+  { leaseMs: 5_000, otherMs: 1_500, expected: null },
+])("a slow machine explains a server error only after the lease, and if others were slow: %j", (row) => {
+  const sketch = new HistorySketch().contract({ leaseMs: row.leaseMs }).attempt({}, 0, 2_000, answer(500));
+  const history = sketch.attempt({ key: "other" }, 0, row.otherMs).build();
+  expect(history.attempts.map((one) => explanationOf(history, one, ["slow-machine"]))).toEqual([row.expected, null]);
+});

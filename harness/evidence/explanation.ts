@@ -3,6 +3,7 @@
  * explanations that it accepts, so a new one excuses nothing until an invariant names it.
  */
 import type { History, Recorded } from "../history.ts";
+import { hasOutlivedLease } from "../patience.ts";
 import { isConflict, isMismatch, isServerError } from "./answers.ts";
 import { mayBeOfDeadConnection } from "./dead-connections.ts";
 import { wasDeclined } from "./declines.ts";
@@ -20,8 +21,8 @@ const EXPLAINS = {
   /** On a slow machine its lease ended, or the target stopped waiting for the processor. */
   "missed-deadline": (history, recorded) =>
     hasLeftItsKey(history.contract, recorded) || mayHaveMissedProcessor(history, recorded),
-  /** It got no answer, and other requests waited for long too. */
-  "slow-machine": (history, recorded) => recorded.outcome.kind === "indeterminate" && mayBeSlowness(history, recorded),
+  /** It got no answer, or a server error after its lease, and other requests waited for long too. */
+  "slow-machine": (history, recorded) => hasRunOutOfTime(history, recorded) && mayBeSlowness(history, recorded),
   /** The client sent too much. */
   throttled: (history, recorded) => hasUnpromised(history, recorded, [429]),
   /** The service limits its load, and says when to come back. */
@@ -44,6 +45,11 @@ export function explanationOf(
   accepted: readonly Explanation[],
 ): Explanation | null {
   return accepted.find((one) => EXPLAINS[one](history, recorded)) ?? null;
+}
+
+/** Where the lease is a time limit of the database, its end is an error in the middle of the request. */
+function hasRunOutOfTime({ contract }: History, recorded: Recorded): boolean {
+  return recorded.outcome.kind === "indeterminate" || (isServerError(recorded) && hasOutlivedLease(contract, recorded));
 }
 
 /** One of these statuses, in an answer that the contract gives no other meaning. */

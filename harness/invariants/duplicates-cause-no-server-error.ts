@@ -61,7 +61,7 @@ export const duplicatesCauseNoServerError = {
     if (failed.size === 0 && slow.length > 0) {
       return {
         result: "inconclusive",
-        reason: `${counted(slow.length, "attempt")} waited in vain where others waited for long: either the target hangs, or the machine is too slow to tell; ask for a longer --timeout`,
+        reason: `${counted(slow.length, "attempt")} waited in vain where others waited for long: either the target hangs, or the machine is too slow to tell; ${slow.some(isHang) ? "ask for a longer --timeout" : "start the target with a longer lease"}`,
       };
     }
     return verdictOf(checked, [...failed.values()].map(accuse), "no attempt was answered that no fault reached");

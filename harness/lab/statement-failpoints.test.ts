@@ -13,7 +13,7 @@ import { startPostgres } from "./postgres/postgres.ts";
 import { type Sender, StatementFailpoints } from "./statement-failpoints.ts";
 
 const ENDPOINT = "create-order";
-const LONG_MS = 120;
+const LONG_MS = 500;
 
 let folder = "";
 let keeper: Keeper;
