@@ -62,3 +62,12 @@ test.each([
   const history = sketch.attempt({ key: "other" }, 0, row.otherMs).build();
   expect(history.attempts.map((one) => explanationOf(history, one, ["slow-machine"]))).toEqual([row.expected, null]);
 });
+
+test.each([
+  [250, "slow-machine"],
+  [1_400, null],
+])("a request that was asked to take %i ms shows a slow machine only by the time beyond that", (slowMs, expected) => {
+  const sketch = new HistorySketch().slow(slowMs).attempt({}, 0, 2_000, hung);
+  const history = sketch.attempt({ key: "other", condition: "slow" }, 0, 1_500).build();
+  expect(history.attempts.map((one) => explanationOf(history, one, ["slow-machine"]))).toEqual([expected, null]);
+});

@@ -67,9 +67,8 @@ const slowest = oncePerHistory((history): readonly Slowest[] => {
   const faults = faultReach(history);
   let found: readonly Slowest[] = [];
   for (const recorded of history.attempts) {
-    const micros = tookMicros(recorded);
-    const isPlain = recorded.attempt.condition === null && recorded.outcome.kind === "responded";
-    if (!isPlain || isServerError(recorded) || micros <= (found[1]?.micros ?? 0)) continue;
+    const micros = unaskedMicros(history, recorded);
+    if (recorded.outcome.kind !== "responded" || isServerError(recorded) || micros <= (found[1]?.micros ?? 0)) continue;
     if (faults.lastTouching(recorded) !== null) continue;
     const identity = operationIdentity(history.contract, recorded.attempt);
     const same = found.find((one) => one.identity === identity);
@@ -80,6 +79,14 @@ const slowest = oncePerHistory((history): readonly Slowest[] => {
   }
   return found;
 });
+
+/** How long it took beyond the time that it was asked to take. Zero: that is not known. */
+function unaskedMicros(history: History, recorded: Recorded): Micros {
+  const { condition } = recorded.attempt;
+  if (condition === null) return tookMicros(recorded);
+  const { slowMs } = endpointOf(history, recorded);
+  return condition === "slow" && slowMs !== null ? tookMicros(recorded) - slowMs * 1000 : 0;
+}
 
 function tookMicros({ invokedAt, completedAt }: Times): Micros {
   return completedAt - invokedAt;
