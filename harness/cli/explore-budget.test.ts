@@ -10,7 +10,7 @@ function readyAfter(startMs: number, budgetMs: number, isChosen: boolean) {
 }
 
 test("a target that starts quickly has time for orders and for repeats", () => {
-  expect(readyAfter(3_000, 20_000, false)).toEqual({ ordersMs: 10_500, notes: [], hasTimeForRepeats: true });
+  expect(readyAfter(3_000, 20_000, false)).toEqual({ ordersMs: 9_500, notes: [], hasTimeForRepeats: true });
 });
 
 test("without --budget, a target that starts slowly still gets orders", () => {

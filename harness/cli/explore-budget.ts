@@ -3,8 +3,8 @@ import type { Scenario } from "../scenario.ts";
 
 /** Ending the lab and judging take this time, and longer on a machine that took long to load this program. */
 const END_MS = 2_000;
-/** The repeats take this time, after another start of the target. */
-const REPEATS_MS = 1_500;
+/** The repeats take this time, beside as much as the first start took. */
+const REPEATS_MS = 2_000;
 /** Time is kept for repeats only if so much is left for the orders, and more than the repeats take. */
 const BESIDE_REPEATS_MS = 8_000;
 /** With less time than this no scenario begins. */
@@ -52,7 +52,7 @@ export class ExploreBudget {
   }
 
   get hasTimeForRepeats(): boolean {
-    return this.#now() + this.#repeatsMs < this.#ms - END_MS / 2;
+    return this.#now() + this.#repeatsMs < this.#ms;
   }
 
   /** What the user should know about a slow start. */
@@ -74,7 +74,7 @@ export class ExploreBudget {
   }
 
   get #repeatsMs(): number {
-    return (this.#readyAt ?? Infinity) - this.#loadedAt + REPEATS_MS;
+    return (this.#readyAt ?? Infinity) + REPEATS_MS;
   }
 }
 

@@ -40,14 +40,7 @@ test("explore finds a race in an early order, repeats it, and replay plays exact
 }, 120_000);
 
 test("explore passes a correct service, and says what is left when its time is over", async () => {
-  const args = [
-    "explore",
-    "targets/claims/insert-and-catch",
-    "--budget",
-    "20s",
-    "--report-dir",
-    join(directory, "right"),
-  ];
+  const args = ["explore", "targets/claims/insert-and-catch", "--report-dir", join(directory, "right")];
   const { code, stdout, stderr } = await idemproof(args);
   expect(code, `${stderr}${stdout}`).toBe(0);
   expect(stdout).toMatch(
