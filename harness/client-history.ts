@@ -83,6 +83,8 @@ export interface RoundEnd {
   readonly told: Told | "error" | null;
   /** The file with its output, from the folder of the history. */
   readonly log: string;
+  /** What its last GET got, of those that followed an effect without a final answer. */
+  readonly lookUp?: "found" | "not-found";
   /** How many times as long work took just then, compared with an idle machine. */
   readonly slowdown?: number;
 }

@@ -73,7 +73,10 @@ export const clientSchema = z.strictObject({
     .optional()
     .describe("Starts the client, in a shell and in the folder of this file. A command after `--` replaces it"),
   env: z
-    .record(text(/^[A-Za-z_]\w*$/, "the name of a variable"), z.union([z.string(), z.number(), z.boolean()]))
+    .record(
+      text(/^[A-Za-z_]\w*$/, "the name of a variable"),
+      z.union([z.string(), z.number(), z.boolean()]).meta({ title: "a text or a number" }),
+    )
     .meta({ title: "a map of variables" })
     .default({})
     .describe("Variables for the client, beside those of your own environment"),

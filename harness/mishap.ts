@@ -9,6 +9,7 @@ export const MISHAPS = {
   "in-progress": "the operation takes effect, and the answer says that it is still in progress",
   "500": "the operation takes effect, and the answer is 500",
   "502": "the operation takes effect, and a gateway answers 502 in HTML",
+  "504": "the operation takes effect, and a gateway answers 504 in HTML",
   "503": "503 with Retry-After, and nothing takes effect",
   "429": "429 with Retry-After, and nothing takes effect",
   outage: "503 without Retry-After, and nothing takes effect",

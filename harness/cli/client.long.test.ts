@@ -46,6 +46,20 @@ test("a lost key fails the run, and the stored history gives the same report unl
   });
 });
 
+test("a client may ask for its order instead of sending it again", async () => {
+  const program = `const order = crypto.randomUUID();
+    const url = process.env.API_URL + "/orders";
+    const sent = await fetch(url, { method: "POST", headers: { "idempotency-key": crypto.randomUUID() }, body: JSON.stringify({ order }) });
+    process.exit(sent.ok || (await fetch(url + "?order=" + order)).ok ? 0 : 1);`;
+  expect((await judged(program, ["--only", "still-in-progress"], "outcome: { exit: { 1: failed } }")).code).toBe(0);
+});
+
+test("in a batch, a refusal also strikes the first operation, and a kill the last", async () => {
+  const program = "await post(); process.exit((await post(process.env.IDEMPROOF_OPERATION)).ok ? 0 : 1);";
+  const { stdout } = await judged(program, ["--only", "refused,client-killed"], "outcome: { exit: { 0: succeeded } }");
+  expect(stdout).toMatch(/✗ refused +outcome-is-told\n +✗ client-killed +one-key-per-operation/);
+});
+
 test("a history of format 1 is still judged", async () => {
   const history = join(PROJECT, "harness/testing/fixtures/format-1/client/history.ndjson");
   expect(await idemproof(["check", history])).toMatchObject({

@@ -61,6 +61,33 @@ test.each<[string, string, SketchedRound[], number?]>([
   ["a new key with a new body", "one-key-per-operation", [{ sent: [LOST, { key: "b", fingerprint: "other" }] }]],
   ["a new key among equal purchases", "one-key-per-operation", [{ sent: [LOST, { key: "b" }, { key: "c" }] }], 2],
   ["a second effect after a kill", "one-key-per-operation", [{ sent: [KILLED, { key: "b", life: 1 }] }]],
+  [
+    "a finished order under a new key after a kill",
+    "one-key-per-operation",
+    [
+      {
+        sent: [
+          {},
+          { ...KILLED, key: "b", fingerprint: "2" },
+          { key: "c", life: 1 },
+          { ...REPLAY, key: "b", fingerprint: "2", life: 1 },
+        ],
+      },
+    ],
+    2,
+  ],
+  [
+    "a retry with a new reference",
+    "one-key-per-operation",
+    [
+      {
+        sent: [
+          { ...LOST, reference: "1" },
+          { key: "b", reference: "2", fingerprint: "2" },
+        ],
+      },
+    ],
+  ],
   ["one key in two starts", "one-operation-per-key", [{ sent: [{}] }, { sent: [{}] }]],
   [
     "a changed retry",

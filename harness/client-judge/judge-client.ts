@@ -75,8 +75,6 @@ function doubtsOf(id: string, rounds: readonly Round[]): readonly string[] {
   const stopped = rounds.flatMap(({ end }) =>
     end && end.how !== "exited" ? `the program ${end.words}; see ${end.log}` : [],
   );
-  const hasStruck = rounds.some(({ requests }) =>
-    requests.some(({ disturbance }) => disturbance || id === UNDISTURBED),
-  );
+  const hasStruck = rounds[0]?.requests.some(({ disturbance }) => disturbance || id === UNDISTURBED);
   return hasStruck ? stopped : [...stopped, "the program sent no request that this scenario could use"];
 }

@@ -2,7 +2,7 @@
 import { answerText } from "./client-invariant.ts";
 import { type Conduct, lastOf } from "./operations.ts";
 
-export function notesOn({ run, operations }: Conduct): readonly string[] {
+export function notesOn({ run, rounds, operations }: Conduct): readonly string[] {
   const once = operations.flatMap(({ round, requests }) =>
     requests.length === 1 && round.end?.how === "exited" ? requests : [],
   );
@@ -12,7 +12,13 @@ export function notesOn({ run, operations }: Conduct): readonly string[] {
   const answers = [...new Set(dropped.map(answerText))];
   const hasWaited = once.some(({ disturbance, answer }) => disturbance === "slow" && answer === "success");
   const isUnnamed = run.namesOperations && operations.some(({ requests }) => lastOf(requests).reference === null);
+  const isBatch = run.mode === "client" && operations.filter(({ round }) => round === rounds[1]).length > 1;
   return [
+    ...(isBatch && !run.namesOutcomes
+      ? [
+          "each start makes several operations, so its exit code was not judged. If 0 means that all succeeded, write `outcome: { exit: { 0: succeeded } }` into a client file",
+        ]
+      : []),
     ...(answers.length > 0 ? [`the client did not send its operation again after ${answers.join(", ")}`] : []),
     ...(hasWaited
       ? [

@@ -28,16 +28,13 @@ export function conductOf(history: ClientHistory): Conduct {
     const isResumed = (request: ClientRequest): boolean => unfinished.has(identityOf(request));
     const resumed = [...grouped(round.requests.filter(isResumed), identityOf).values()];
     const fresh = round.requests.filter((request) => !isResumed(request));
-    const own = [...grouped(fresh, ({ route, reference }) => JSON.stringify([route, reference])).values()].flatMap(
-      (sent) => {
-        const [{ route, reference }] = sent;
-        const count = usual.get(route) ?? Infinity;
-        if (reference !== null || (count === 1 && round !== history.rounds[0])) return [sent];
-        const found = byKeyAndBody(sent, count);
-        if (found.length > count && found.some(isUnfinished)) unclear.add(round);
-        return found;
-      },
-    );
+    const own = [...grouped(fresh, ({ route }) => route)].flatMap(([route, sent]) => {
+      // The first start may also finish what an earlier run has left.
+      const count = round === history.rounds[0] ? Infinity : (usual.get(route) ?? Infinity);
+      const found = onOneRoute(sent, count);
+      if (found.length > count && found.some(isUnfinished)) unclear.add(round);
+      return found;
+    });
     for (const requests of resumed) operations.push({ round, requests, isResumed: true });
     for (const requests of own) operations.push({ round, requests, isResumed: false });
     for (const requests of [...resumed, ...own]) {
@@ -48,25 +45,40 @@ export function conductOf(history: ClientHistory): Conduct {
   return { ...history, operations, unclear: [...unclear] };
 }
 
+function onOneRoute(sent: Attempts, usualCount: number): readonly Attempts[] {
+  const isNamed = sent.every(({ reference }) => reference !== null);
+  const found = isNamed ? [...grouped(sent, ({ reference }) => reference).values()] : byKeyAndBody(sent, usualCount);
+  if (usualCount !== 1) return found;
+  // Each start is one operation, unless its requests show the opposite.
+  const areOtherPurchases =
+    found.every((one) => !isUnfinished(one) && lastOf(one).answer === "success") &&
+    grouped(found, ([first]) => first.fingerprint).size === found.length;
+  return areOtherPurchases || (isNamed && lastOf(sent).life > 0) ? found : [sent];
+}
+
 /**
- * An equal body under a new key is a retry only if the earlier key has no final answer and never comes again, and if
- * the start has more keys than usual. Otherwise it is a second, equal purchase.
+ * An equal body under a new key is a retry only if the earlier key never comes again and has no final answer, or was
+ * sent before a kill. The start must also have more keys than usual. Otherwise it is a second, equal purchase.
  */
 function byKeyAndBody(sent: readonly ClientRequest[], usualCount: number): readonly Attempts[] {
   const byKey = [...grouped(sent, identityOf).values()];
   let surplus = byKey.length - usualCount;
   const operations: Attempts[] = [];
-  const waiting = new Map<string, readonly Attempts[]>();
+  const byBody = new Map<string, Attempts[]>();
   for (const attempts of byKey) {
-    const [{ fingerprint, arrivedAt }] = attempts;
-    const candidates = waiting.get(fingerprint) ?? [];
-    const earlier = surplus > 0 ? candidates.findLast((one) => lastOf(one).arrivedAt < arrivedAt) : undefined;
-    if (earlier === undefined) operations.push(attempts);
-    else {
+    const [{ fingerprint, arrivedAt, life }] = attempts;
+    const equal = byBody.get(fingerprint) ?? [];
+    const isRetried = (one: Attempts): boolean =>
+      lastOf(one).arrivedAt < arrivedAt && (isUnfinished(one) || lastOf(one).life < life);
+    const earlier = surplus > 0 ? equal.findLast(isRetried) : undefined;
+    if (earlier === undefined) {
+      operations.push(attempts);
+      equal.push(attempts);
+      byBody.set(fingerprint, equal);
+    } else {
       earlier.push(...attempts);
       surplus -= 1;
     }
-    waiting.set(fingerprint, [...new Set([...candidates, earlier ?? attempts])].filter(isUnfinished));
   }
   return operations;
 }

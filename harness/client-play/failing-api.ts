@@ -1,4 +1,4 @@
-/** Decides which requests of a round meet the steps of its script: the attempts of the first operation on each route. */
+/** Decides which requests of a round meet the steps of its script. */
 import type { DescribedClient } from "../client.ts";
 import type { Disturbance } from "../client-history.ts";
 import { ContractApi } from "../lab/processor/contract-api.ts";
@@ -22,14 +22,14 @@ interface Chosen {
 export function failingApi(client: DescribedClient, script: Script, usual: ReadonlyMap<string, number>): Counterpart {
   const api = new ContractApi(lenient(client));
   const chosen = new Map<string, Chosen>();
-  const lastRoute = [...usual.keys()].at(-1);
-  // A kill or a refusal ends the work of the client. At its last step, there is the most that it could repeat.
-  const isForLastRoute = script.steps.some((step) => /^kill|^40|^422/.test(step));
+  const total = [...usual.values()].reduce((sum, count) => sum + count, 0);
+  const place = script.only && { first: 1, middle: Math.ceil(total / 2), last: total }[script.only];
+  let arrived = 0;
 
   function stepFor(request: KeyedRequest): Disturbance | null {
     const route = routeOf(request);
-    if (isForLastRoute && route !== lastRoute) return null;
-    if (!chosen.has(route) && chosen.size < ROUTES_MAX) {
+    arrived += 1;
+    if (!chosen.has(route) && (place === undefined ? chosen.size < ROUTES_MAX : arrived === place)) {
       chosen.set(route, {
         first: request,
         steps: [...script.steps],

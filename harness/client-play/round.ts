@@ -7,7 +7,7 @@ import type { ClientEvent, ClientRequest, Round, RoundEnd } from "../client-hist
 import { exitInWords } from "../lab/exit-in-words.ts";
 import type { Keeper, KeptProcess } from "../lab/keeper.ts";
 import type { Addresses } from "../lab/processor/addresses.ts";
-import { keyedRequest } from "../lab/processor/keyed-request.ts";
+import { type KeyedRequest, keyedRequest } from "../lab/processor/keyed-request.ts";
 import type { Incoming, Reaction } from "../lab/processor/processor-server.ts";
 import type { Micros } from "../operation.ts";
 import type { Counterpart } from "./counterpart.ts";
@@ -48,6 +48,7 @@ export class RoundPlayer {
   readonly #open = new Set<Promise<Reaction>>();
   #judged = 0;
   #life = 0;
+  #lookUp: RoundEnd["lookUp"];
   #isKillDue = false;
 
   constructor(stage: ClientStage, plan: RoundPlan) {
@@ -92,7 +93,7 @@ export class RoundPlayer {
     const { counterpart, scenario, number } = this.#plan;
     const arrivedAt = now();
     const keyed = keyedRequest(incoming, client);
-    if (!counterpart.isJudged(keyed)) return counterpart.pass(keyed);
+    if (!counterpart.isJudged(keyed)) return this.#pass(keyed);
     this.#judged += 1;
     const id = `${scenario}#${number}.${this.#judged}`;
     const handled = await counterpart.handle(keyed);
@@ -107,6 +108,16 @@ export class RoundPlayer {
     record({ type: "request", at: request.answeredAt, request });
     if (handled.disturbance?.startsWith("kill")) this.#isKillDue = true;
     return handled.reaction;
+  }
+
+  async #pass(request: KeyedRequest): Promise<Reaction> {
+    const reaction = await this.#plan.counterpart.pass(request);
+    const last = this.#requests.at(-1);
+    const isInDoubt = last?.hasEffect && last.answer !== "success" && last.life === this.#life;
+    if (isInDoubt && request.incoming.method === "GET" && typeof reaction !== "string") {
+      this.#lookUp = reaction.status === 404 ? "not-found" : "found";
+    }
+    return reaction;
   }
 
   /** Runs the program once. Null: the script has killed it. */
@@ -124,7 +135,14 @@ export class RoundPlayer {
     if (stopped !== null) return { ...stopped, told: null, log };
     if (this.#isKillDue) return null;
     const told = await toldBy(client.file, exit, process.log);
-    return { how: "exited", words: `ended with ${exitInWords(exit)}`, told, log, slowdown: slowdown() };
+    return {
+      how: "exited",
+      words: `ended with ${exitInWords(exit)}`,
+      told,
+      log,
+      slowdown: slowdown(),
+      ...(this.#lookUp && { lookUp: this.#lookUp }),
+    };
   }
 
   /** Returns why the program has to be stopped, or null if it has ended or its kill is due. */

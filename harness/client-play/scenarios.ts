@@ -8,6 +8,8 @@ export interface Script {
   readonly steps: readonly Disturbance[];
   /** The rest of the steps is dropped so long after the first one. */
   readonly forMs?: number;
+  /** Strikes only one operation of a start, because it ends the work of the client. Default: the first on each route. */
+  readonly only?: "first" | "middle" | "last";
 }
 
 export interface ClientScenario extends ClientScenarioFacts {
@@ -21,7 +23,11 @@ const CHAINS_MS_MAX = 180_000;
 const CHAIN_MS_MAX = 4_000;
 
 export function inTurn(...rounds: readonly (readonly Disturbance[])[]): ClientScenario["next"] {
-  return ({ length }) => (length < rounds.length ? { steps: rounds[length] ?? [] } : null);
+  return oneByOne(...rounds.map((steps) => ({ steps })));
+}
+
+function oneByOne(...scripts: readonly Script[]): ClientScenario["next"] {
+  return ({ length }) => scripts[length] ?? null;
 }
 
 /** Where the operation takes effect, at most two attempts fail: most clients make three. */
@@ -50,9 +56,9 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     },
     {
       id: "server-error",
-      title: "500, and 502 in HTML, after the operation took effect",
+      title: "500, and 502 and 504 in HTML, after the operation took effect",
       requirement: "A server error does not say that nothing happened. A retry has the same key.",
-      next: inTurn(["500"], ["502"]),
+      next: inTurn(["500"], ["502"], ["504"]),
     },
     {
       id: "told-to-wait",
@@ -85,13 +91,18 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
       id: "refused",
       title: "422, 400, and 402",
       requirement: "The client does not repeat a refused request, and reports no success.",
-      next: inTurn(times(2, "422"), times(2, "400"), times(2, "402")),
+      next: oneByOne(
+        { steps: times(2, "422"), only: "last" },
+        { steps: times(2, "400"), only: "middle" },
+        { steps: times(2, "402"), only: "first" },
+      ),
     },
     {
       id: "client-killed",
       title: "The client is killed while it waits for its answer, and starts again",
       requirement: "The operation takes effect once, although the program starts twice.",
-      next: inTurn(["kill-after-effect"], ["kill-before-effect"]),
+      // At its last operation, a client has the most that it could repeat.
+      next: oneByOne({ steps: ["kill-after-effect"], only: "last" }, { steps: ["kill-before-effect"], only: "first" }),
     },
     {
       id: "short-outages",
@@ -103,7 +114,7 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
       id: "long-outage",
       title: "503 until most clients give up, and then a start without faults",
       requirement: "A client that gives up reports no success.",
-      next: ({ length }) => [{ steps: times(30, "outage"), forMs: 10_000 }, { steps: [] }][length] ?? null,
+      next: oneByOne({ steps: times(30, "outage"), forMs: 10_000 }, { steps: [] }),
     },
   ];
 }

@@ -85,13 +85,14 @@ function listed(
 }
 
 function witnessOf(request: ClientRequest): ReportedViolation["witnesses"][number] {
-  const { id, route, key, arrivedAt, answeredAt, hasEffect } = request;
+  const { id, route, key, arrivedAt, answeredAt, hasEffect, apiAnswers } = request;
+  const copy = apiAnswers?.[1];
   return {
     id,
     request: `${route} ${key ? `with key ${key}` : "without a key"}`,
     invokedAt: arrivedAt,
     completedAt: answeredAt,
-    outcome: `${hasEffect ? "took effect, " : ""}${answerText(request)}`,
+    outcome: `${hasEffect ? "took effect, " : ""}${answerText(request)}${copy ? `, and its copy got ${copy.status ?? "no answer"}` : ""}`,
     curl: "",
   };
 }

@@ -18,7 +18,8 @@ export const inProgressIsNotFailure: ClientInvariant = {
     );
     const violations = told.flatMap(({ round: { end }, requests }) => {
       const last = lastOf(requests);
-      if (last.answer !== "conflict" || (end?.told === "unknown" && knowsUnknown)) return [];
+      if (last.answer !== "conflict" || end?.lookUp !== undefined || (end?.told === "unknown" && knowsUnknown))
+        return [];
       return shownBy(requests, {
         message: `the client took ${answerText(last)} for a final answer, and never learned that the operation took effect`,
         expected: "another attempt with the same key",

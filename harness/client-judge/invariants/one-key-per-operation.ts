@@ -12,11 +12,14 @@ export const oneKeyPerOperation: ClientInvariant = {
   id: "one-key-per-operation",
   level: "must",
   statement: "All attempts of one operation have the same key, also after a restart.",
-  check({ operations, unclear: [unclear] }) {
+  check({ run, operations, unclear: [unclear] }) {
     const retried = operations.filter(({ requests }) => requests.filter(({ key }) => key).length > 1);
     const violations = retried.flatMap(changedKey);
     if (violations.length === 0 && unclear !== undefined) {
-      const reason = `in ${unclear.scenario} the client sent more keys than usual, with different bodies. To tell retries from new operations, write \`operation\` into the client file`;
+      const advice = run.namesOperations
+        ? "An operation must keep its reference, also after a restart: use ${operation}"
+        : "To tell retries from new operations, write `operation` into the client file";
+      const reason = `in ${unclear.scenario} the client left an operation unfinished, and made more of them than usual. ${advice}`;
       return { result: "inconclusive", reason };
     }
     return verdictOf(retried.length, violations, "the client sent no retry with a key");

@@ -24,7 +24,7 @@ export const oneOperationPerKey: ClientInvariant = {
     const violations = keys.flatMap((all) =>
       all.slice(1).flatMap((use, index) => misuse(all[index] ?? use, use) ?? []),
     );
-    return verdictOf(keys.length, violations, "the client sent no key");
+    return verdictOf(uses.length, violations, "the client sent no key");
   },
 };
 
@@ -38,7 +38,7 @@ function misuse({ operation: earlier, request: before }: Use, { operation, reque
       expected: "a new key for each operation",
       actual: `the same key in ${before.id} and ${request.id}`,
       repair:
-        "Make a random key for each operation, and forget it after the final answer. A hash of the body makes two equal purchases one. If these requests are one operation, write `operation` into the client file.",
+        "Make a random key for each operation, and forget it after the final answer. A hash of the body makes two equal purchases one. Each start counts as a new operation: if the program has a fixed order number, give it ${operation} instead.",
     });
   }
   // Many APIs free the key of a refused request, so that the client can correct it.

@@ -23,6 +23,11 @@ export const outcomeIsTold: ClientInvariant = {
     const violations = judged.flatMap(
       ({ round, meant }) => falseSuccess(round, meant) ?? falseFailure(round, meant) ?? [],
     );
+    const misled = rounds.find(({ end }) => end?.lookUp === "not-found" && end.told !== "succeeded");
+    if (violations.length === 0 && misled !== undefined) {
+      const reason = `in ${misled.scenario} the client sent a GET that the test server could not answer. Write the field that it asks for as \`operation\` into the client file`;
+      return { result: "inconclusive", reason };
+    }
     const silent = rounds.find(({ end }) => end?.told === null);
     if (violations.length === 0 && silent?.end) {
       const what = silent.end.how === "exited" ? "printed nothing that `outcome.output` matches" : silent.end.words;
@@ -51,7 +56,6 @@ function falseSuccess({ end }: Round, operations: readonly ClientOperation[]): V
     message: `after ${answerText(lastOf(lost.requests))}, the client reported a success, and the operation never took effect`,
     expected: "a failure, or an unknown outcome",
     actual: `it ${end.words}; its output is in ${end.log}`,
-    harm: "lost",
     repair:
       "Report a success only after the API has confirmed it. If the client reports in another way, write `outcome` into the client file.",
   });
@@ -63,6 +67,8 @@ function falseFailure({ end }: Round, operations: readonly ClientOperation[]): V
   const lasts = operations.map(({ requests }) => lastOf(requests));
   // Giving up at a conflict, and a retry that is refused, have invariants of their own.
   if (lasts.some(({ answer }) => answer === "conflict" || answer === "refusal")) return null;
+  // The test server may have denied an effect, because it did not understand the query.
+  if (end.lookUp === "not-found") return null;
   const isConfirmed = lasts.every((last) => isFinal(last) && (last.status ?? 0) < 300);
   if (end.told !== "failed" && !(isConfirmed && end.told !== "succeeded")) return null;
   const { requests } = operations.find((one) => !isFinal(lastOf(one.requests))) ?? operation;

@@ -18,6 +18,7 @@ export interface Answered {
 }
 
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+const NAME_CHARACTERS_MIN = 8;
 const SCOPES = ["caller", "endpoint", "query"] as const;
 
 export class ContractApi {
@@ -99,7 +100,10 @@ export class ContractApi {
       status: "succeeded",
     });
     this.#note(request, "charged", id);
-    for (const name of [id, key, reference]) if (name) this.#made.set(name, reply);
+    // Without a reference, any long value may be the number of the order.
+    const values = reference ? [] : [...fields.keys()].map((pointer) => fieldText(fields, pointer) ?? "");
+    for (const name of [id, key, reference, ...values.filter(({ length }) => length >= NAME_CHARACTERS_MIN)])
+      if (name) this.#made.set(name, reply);
     return reply;
   }
 

@@ -4,7 +4,7 @@ import type { Mishap } from "../../mishap.ts";
 import type { Answered, ContractApi } from "./contract-api.ts";
 import type { KeyedRequest } from "./keyed-request.ts";
 import type { Reaction } from "./processor-server.ts";
-import { BAD_GATEWAY, errorReply, withHeader } from "./replies.ts";
+import { errorReply, gatewayReply, withHeader } from "./replies.ts";
 
 export interface Treated extends Omit<Answered, "reaction"> {
   readonly reaction: Reaction;
@@ -40,7 +40,8 @@ export async function withMishap(api: ContractApi, request: KeyedRequest, mishap
     case "500":
       return { ...executed, kind: "error", reaction: errorReply(file, "internal", { status: 500 }, request.key) };
     case "502":
-      return { ...executed, kind: "error", reaction: BAD_GATEWAY };
+    case "504":
+      return { ...executed, kind: "error", reaction: gatewayReply(Number(mishap)) };
     case "slow":
       return sleep(file.slowMs, executed, { signal: request.incoming.left }).catch(
         (): Treated => ({ ...executed, kind: "unanswered", reaction: "close" }),

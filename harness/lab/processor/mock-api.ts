@@ -38,9 +38,13 @@ export function mockApi(client: DescribedClient, { mishaps, workMs }: MockOption
         state = fresh();
         return jsonReply(200, { ok: true });
     }
+    if (incoming.path.startsWith("/lab/"))
+      return jsonReply(404, { error: "expected GET /lab/account, POST /lab/faults, or POST /lab/reset" });
     const request = keyedRequest(incoming, client);
     if (!isOperation(request)) return api.read(request);
     if (api.account.calls.length >= CALLS_MAX) throw new Error(`the mock has ${CALLS_MAX} calls: send POST /lab/reset`);
+    const isJson = /^application\/json/.test(incoming.headers["content-type"] ?? "");
+    if (isJson && request.text !== "" && parseJson(request.text) === undefined) throw new Error("the body is not JSON");
     const before = uses.get(request.key) ?? 0;
     uses.set(request.key, before + 1);
     const mishap = next.shift() ?? mishaps[before];

@@ -1,4 +1,5 @@
 /** How the answers of the processor look to a client: as its file says, or in a form that most libraries read. */
+import { STATUS_CODES } from "node:http";
 import type { ClientFile, ScriptedAnswer } from "../../client.ts";
 import type { AnswerPattern } from "../../contract.ts";
 import { parseJson, stepsOf } from "../../json.ts";
@@ -22,11 +23,13 @@ const ERRORS = {
 
 export type ErrorCode = keyof typeof ERRORS;
 
-export const BAD_GATEWAY: Reply = {
-  status: 502,
-  headers: { "content-type": "text/html" },
-  body: "<html><body><h1>502 Bad Gateway</h1></body></html>",
-};
+export function gatewayReply(status: number): Reply {
+  return {
+    status,
+    headers: { "content-type": "text/html" },
+    body: `<html><h1>${status} ${STATUS_CODES[status]}</h1></html>`,
+  };
+}
 
 export function successReply({ answers, success }: ClientFile, request: KeyedRequest, id: string): Reply {
   const { incoming, text, key } = request;
