@@ -11,7 +11,8 @@ operations:
   create-payout:
     request: { method: POST, path: /payouts, body: { amount: 1999, reference: "${operation}" } }
     success: [202]
-    pending: { status: 202, follow: header:location, final: { pointer: /state, values: [done, failed] }, withinMs: 3000 }
+    pending:
+      { status: 202, follow: header:location, final: { pointer: /state, values: [done, failed] }, withinMs: 3000 }
     outcome: { /amount: 200000 } # its job fails
     invalid: { amount: -1 }
     answer: { job: /id, amount: /amount }
