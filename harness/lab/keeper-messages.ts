@@ -1,4 +1,5 @@
 /** What the harness and its keeper send each other. */
+import type { TokenNews } from "../tokens.ts";
 import type { CleanupCommand } from "./cleanup-command.ts";
 
 /** The user that a process runs as, or that a directory belongs to. */
@@ -33,6 +34,7 @@ export type ToKeeper =
     }
   | { readonly do: "remove-at-end"; readonly id: number; readonly directory: string }
   | { readonly do: "run-at-end"; readonly id: number; readonly command: CleanupCommand }
+  | { readonly do: "note-token"; readonly news: TokenNews }
   | { readonly do: "end" };
 
 export type FromKeeper =

@@ -9,6 +9,7 @@ import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { noteTokenNews } from "../tokens.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import type { FromKeeper, StartCommand, ToKeeper } from "./keeper-messages.ts";
 import { endLeftovers, MARKER } from "./leftover-processes.ts";
@@ -50,6 +51,7 @@ if (!process.connected) void end();
 
 async function receive(message: ToKeeper): Promise<void> {
   if (message.do === "end") return end();
+  if (message.do === "note-token") return noteTokenNews(message.news);
   try {
     carryOut(message);
   } catch (error) {
@@ -57,7 +59,7 @@ async function receive(message: ToKeeper): Promise<void> {
   }
 }
 
-function carryOut(message: Exclude<ToKeeper, { do: "end" }>): void {
+function carryOut(message: Exclude<ToKeeper, { do: "end" | "note-token" }>): void {
   switch (message.do) {
     case "start":
       start(message.id, message.command);

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { leftAfter, livingOf, TEST_RUN } from "../testing/processes.ts";
+import { noteTokenNews } from "../tokens.ts";
 import { Keeper, type KeptProcess, lastLines, ownEnvironment } from "./keeper.ts";
 import { LINE_CHARACTERS_MAX, LOG_BYTES_MAX } from "./process-log.ts";
 
@@ -203,4 +204,13 @@ test("a keeper that is killed while it ends leaves its work to the harness", asy
   await ended;
   expect(await leftAfter(0, { mark, directory: await emptyFolder() })).toEqual([]);
   await expect(stat(directory)).rejects.toThrow("ENOENT");
+});
+
+test("a token that a caller gets during the run stays out of the log", async () => {
+  await using keeper = new Keeper();
+  const token = randomUUID();
+  noteTokenNews({ token });
+  const { process, log } = await shell(keeper, `echo got ${token}`);
+  await process.exited;
+  expect(await readFile(log, "utf8")).toBe("got [redacted]\n");
 });

@@ -7,6 +7,7 @@ import { randomBytes } from "node:crypto";
 import { readFile, rm } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { Failure } from "../fail.ts";
+import { listenForTokens } from "../tokens.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import type { FromKeeper, Owner, StartCommand, ToKeeper } from "./keeper-messages.ts";
 import { endLeftovers } from "./leftover-processes.ts";
@@ -57,6 +58,11 @@ export class Keeper implements AsyncDisposable {
       });
       this.#process.once("error", () => resolve());
     }).then(() => this.#lost());
+    // The keeper writes the logs, which must not show tokens.
+    const stop = listenForTokens((news) =>
+      this.#process.send({ do: "note-token", news } satisfies ToKeeper, () => undefined),
+    );
+    void this.#gone.then(stop);
   }
 
   async start(command: StartCommand): Promise<KeptProcess> {
