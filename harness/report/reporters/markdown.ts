@@ -2,6 +2,7 @@
 import type { Report, ReportedViolation } from "../report.ts";
 import { counted } from "./counted.ts";
 import { knownLines } from "./known-text.ts";
+import { cell } from "./markdown-cell.ts";
 import { printable } from "./printable.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { limitText, permitText, toldCauses } from "./told-causes.ts";
@@ -133,12 +134,4 @@ function commands({ repeat, replay }: ReportedViolation): string[] {
     repeat,
     ...(replay === "" ? [] : ["# play it several times and count how often it fails", replay]),
   ];
-}
-
-/** Escapes Markdown, and keeps the text inside its table cell. */
-function cell(value: string): string {
-  return value
-    .replace(/[\\|`*[]/g, "\\$&")
-    .replaceAll("<", "&lt;")
-    .replace(/\s+/g, " ");
 }
