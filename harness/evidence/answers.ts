@@ -100,6 +100,9 @@ export function firstSuccess(history: History, attempts: readonly Recorded[]): A
   return first;
 }
 
+/** A target may still work on a request for so long after its client has stopped waiting. */
+const UNANSWERED_WORK_MS = 1_000;
+
 /**
  * The attempts of a group that certainly fall within the retention of its first one: received and answered
  * before the earliest moment at which its record may be forgotten. All of them where retention is undocumented.
@@ -111,10 +114,11 @@ export function withinRetention(
   const first = group.attempts[0];
   if (first === undefined || contract.retentionMs === "undocumented") return group.attempts;
   const end = first.invokedAt + contract.retentionMs * 1000;
-  const isWithin = ({ completedAt, invokedAt }: Recorded): boolean =>
-    (completedAt === Infinity ? invokedAt : completedAt) < end;
+  const earlyEnd = end - Math.min(UNANSWERED_WORK_MS, contract.retentionMs / 4) * 1000;
+  const isWithin = ({ completedAt, invokedAt, outcome }: Recorded): boolean =>
+    (completedAt === Infinity ? invokedAt : completedAt) < (outcome.kind === "indeterminate" ? earlyEnd : end);
   // Mostly all of them are, and then nothing is looked at.
-  return (group.lastAt ?? Infinity) < end ? group.attempts : group.attempts.filter(isWithin);
+  return (group.lastAt ?? Infinity) < earlyEnd ? group.attempts : group.attempts.filter(isWithin);
 }
 
 /** The target's clock is another one, and its cleaner comes round at times. */

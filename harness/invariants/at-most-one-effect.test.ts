@@ -127,6 +127,19 @@ test("a second effect whose retry came after the retention is inconclusive, and 
   });
 });
 
+test.each([
+  [50, "fail"],
+  [95, "inconclusive"],
+])("a second effect after a retry that was left at %d of 100 ms of retention is: %s", (leftAt, result) => {
+  const history = new HistorySketch()
+    .contract({ retentionMs: 100 })
+    .attempt({}, 0, 20)
+    .attempt({}, 40, leftAt, { kind: "indeterminate", reason: "aborted" })
+    .books([effect("op"), effect("op")])
+    .build();
+  expect(atMostOneEffect.check(history).result).toBe(result);
+});
+
 test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20);
   expect(atMostOneEffect.check(sketch().withoutBooks().build()).result).toBe("skip");

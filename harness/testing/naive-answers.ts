@@ -132,9 +132,10 @@ export function certainKeys({ contract, attempts }: History): readonly (readonly
 export function remembered({ retentionMs }: Contract, ofOneKey: readonly Recorded[]): readonly Recorded[] {
   if (retentionMs === "undocumented") return ofOneKey;
   const start = Math.min(...ofOneKey.map(({ invokedAt }) => invokedAt));
-  return ofOneKey.filter(({ invokedAt, completedAt }) => {
+  return ofOneKey.filter(({ invokedAt, completedAt, outcome }) => {
+    const margin = outcome.kind === "indeterminate" ? Math.min(1000, retentionMs / 4) : 0;
     const end = Number.isFinite(completedAt) ? completedAt : invokedAt;
-    return end < start + retentionMs * 1000;
+    return end < start + (retentionMs - margin) * 1000;
   });
 }
 

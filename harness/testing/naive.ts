@@ -2,7 +2,7 @@
  * What brute-force checkers need to know about a history, computed in the simplest way. It shares no code with the
  * judge, so that the two can disagree. It is only for sketches, whose answers are known by their status.
  */
-import type { History, OperationRecord, Recorded } from "../history.ts";
+import type { History, Recorded } from "../history.ts";
 
 type Scope = "caller" | "endpoint" | "query";
 export const scopes: readonly Scope[] = ["caller", "endpoint", "query"];
@@ -53,7 +53,8 @@ export function groupOf({ attempts }: History, { attempt: one }: Recorded): read
 export function inTime({ contract: { retentionMs } }: History, first: Recorded, recorded: Recorded): boolean {
   if (retentionMs === "undocumented") return true;
   const end = recorded.completedAt === Infinity ? recorded.invokedAt : recorded.completedAt;
-  return end < first.invokedAt + retentionMs * 1000;
+  const margin = recorded.outcome.kind === "indeterminate" ? Math.min(1000, retentionMs / 4) : 0;
+  return end < first.invokedAt + (retentionMs - margin) * 1000;
 }
 
 /** The first success of a group within the retention. Null if a key in the group is malformed. */
@@ -167,13 +168,6 @@ export function resultOf(violated: number, checked: number): "fail" | "pass" | "
 }
 
 /** Was there an attempt when the target may already have forgotten the key? */
-export function outlives(
-  { contract: { retentionMs } }: History,
-  { attempts }: Pick<OperationRecord, "attempts">,
-): boolean {
-  const start = Math.min(...attempts.map(({ invokedAt }) => invokedAt));
-  return attempts.some(({ invokedAt, completedAt }) => {
-    const end = Number.isFinite(completedAt) ? completedAt : invokedAt;
-    return retentionMs !== "undocumented" && end >= start + retentionMs * 1000;
-  });
+export function outlives(history: History, { attempts }: { readonly attempts: readonly Recorded[] }): boolean {
+  return attempts.some((first) => attempts.some((one) => !inTime(history, first, one)));
 }
