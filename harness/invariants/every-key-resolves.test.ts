@@ -23,6 +23,21 @@ const client = { persistent: true };
 const check = (sketch: HistorySketch) => everyKeyResolves.check(sketch.build());
 const sketch = () => new HistorySketch().contract({ leaseMs: LEASE_MS });
 
+test.each([
+  ["stored", "pass"],
+  ["released", "fail"],
+] as const)("where a failure is %s, its 500 for every retry is a %s", (policy, result) => {
+  const failed = sketch()
+    .contract({
+      leaseMs: LEASE_MS,
+      stored: { validation: ["stored"], declined: ["stored"], failedBeforeEffect: [policy] },
+    })
+    .attempt({ condition: "fails" }, 0, 5, answer(500))
+    .attempt(client, 10, 20, answer(500))
+    .attempt(client, LIMIT_MS + 20, LIMIT_MS + 30, answer(500));
+  expect(check(failed).result).toBe(result);
+});
+
 test("a client that is told to wait beyond lease and margin is a violation", () => {
   const stuck = sketch().attempt({}, 0, 5, lost).attempt(client, 10, 20, conflict).attempt(client, 900, 910, conflict);
   expect(check(stuck.attempt(client, LIMIT_MS + 20, LIMIT_MS + 30, conflict))).toEqual({

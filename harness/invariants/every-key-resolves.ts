@@ -9,7 +9,7 @@ import { throttledForGood } from "../evidence/throttled.ts";
 import { natureOf } from "../fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../history.ts";
 import { type Invariant, undocumented, type Verdict, type Violation, verdictOf, violation } from "../invariant.ts";
-import { describe, type Micros } from "../operation.ts";
+import { describe, type Micros, sameBody } from "../operation.ts";
 import {
   isFinal,
   isThrottled,
@@ -36,7 +36,7 @@ export const everyKeyResolves = {
       const tries = triesOf(history, operation);
       const last = tries.at(-1);
       if (last === undefined) continue;
-      if (isFinal(contract, last.outcome)) {
+      if (isFinal(contract, last.outcome) || isStoredFailure(history, operation, last)) {
         checked += 1;
         continue;
       }
@@ -81,6 +81,16 @@ function endlessJobs(history: History): Violation[] {
       actual: job.got,
     });
   });
+}
+
+/** A contract may promise to store a 5xx. Then the replay of a failure that the run has caused is the final answer. */
+function isStoredFailure(history: History, { attempts: [first] }: OperationRecord, last: Recorded): boolean {
+  const { failedBeforeEffect } = history.contract.stored;
+  if (failedBeforeEffect === "undocumented" || !failedBeforeEffect.includes("stored")) return false;
+  if (first === undefined || first === last || !isServerError(first) || !isServerError(last)) return false;
+  const isCaused =
+    first.attempt.condition === "fails" || explanationOf(history, first, ["fault-while-waiting"]) !== null;
+  return isCaused && first.outcome.status === last.outcome.status && sameBody(first.outcome.body, last.outcome.body);
 }
 
 /** How long a key may stay in progress, in milliseconds. */
