@@ -27,7 +27,7 @@ const pattern = z.string().superRefine((source, context) => {
   try {
     new RegExp(source);
   } catch {
-    context.addIssue({ code: "custom", message: `found ${JSON.stringify(source)}, expected a regular expression` });
+    context.addIssue({ code: "custom", params: { expected: "a regular expression" } });
   }
 });
 
@@ -52,8 +52,7 @@ const place = z
   .superRefine((given, context) => {
     const named = PLACES.filter((name) => given[name] !== undefined);
     if (named.length === 1 || (named.length === 0 && given.pattern !== undefined)) return;
-    const message = `found ${named.join(" and ") || "no place"}, expected one of header, body, graphql, query, path`;
-    context.addIssue({ code: "custom", message });
+    context.addIssue({ code: "custom", params: { expected: "exactly one of header, body, graphql, query, path" } });
   });
 
 /** Where a request carries a value. */

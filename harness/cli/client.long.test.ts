@@ -135,6 +135,6 @@ test("every mistake of a client file is named with its line", async () => {
   );
   expect(code).toBe(2);
   expect(stderr).toMatch(
-    /:1:1: .*command.*\n.*:2:6: .*header and body.*\n.*:3:\d+: .*stripe-v1.*\n.*:4:\d+: .*regular expression/,
+    /:1:1: .*command.*\n.*:2:6: .*exactly one of header.*\n.*:3:\d+: .*stripe-v1.*\n.*:4:\d+: .*regular expression/,
   );
 });

@@ -98,6 +98,7 @@ function formsWith(forms: readonly Form[], value: unknown, unknown: readonly str
 }
 
 function expectation(issue: Issue, forms: readonly Form[], value: unknown): string {
+  if (issue.code === "custom" && typeof issue.params?.["expected"] === "string") return issue.params["expected"];
   const [form] = forms;
   // The messages of patterns are ours: they say what the text is.
   if (issue.code === "invalid_format" && forms.every(({ title }) => title === undefined)) {
