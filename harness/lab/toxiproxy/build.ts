@@ -3,12 +3,13 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessAborted } from "../abort.ts";
 import { lastLines } from "../keeper.ts";
+import { giveLowestPriority } from "../lowest-priority.ts";
 import type { StartContext } from "./launch.ts";
 import { TOXIPROXY_VERSION } from "./server.ts";
 
 const PACKAGE = `github.com/Shopify/toxiproxy/v2/cmd/server@v${TOXIPROXY_VERSION}`;
-/** A build takes half a minute on two cores, and longer when the modules come over a slow line. */
-const BUILD_MS = 300_000;
+/** A build takes half a minute on two cores, and longer beside scenarios or over a slow line. */
+const BUILD_MS = 600_000;
 
 /** Returns the path of the server in the directory. */
 export async function build(directory: string, { keeper, logs, env, secrets, signal }: StartContext): Promise<string> {
@@ -23,6 +24,8 @@ export async function build(directory: string, { keeper, logs, env, secrets, sig
     secrets,
     stopSignal: "SIGTERM",
   });
+  // Scenarios run meanwhile. If the compiler slows them down, leases end early and the run is inconclusive.
+  await giveLowestPriority(go.pid);
   const limit = new AbortController();
   try {
     const late = sleep(BUILD_MS, null, { signal: limit.signal });

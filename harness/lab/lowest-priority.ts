@@ -1,0 +1,16 @@
+/** Lets a process of the lab use only the processor time that the scenarios leave. */
+import { readdir, writeFile } from "node:fs/promises";
+import { constants, setPriority } from "node:os";
+
+const LOWEST = constants.priority.PRIORITY_LOW;
+
+/** Never throws: the process may have ended, and only Linux has these files. */
+export async function giveLowestPriority(pid: number): Promise<void> {
+  // On Linux each thread has its own priority.
+  const threads = await readdir(`/proc/${pid}/task`).catch(() => [pid]);
+  await Promise.allSettled([
+    ...threads.map(async (thread) => setPriority(Number(thread), LOWEST)),
+    // Linux may first share the time among detached groups of processes (autogroup in sched(7)).
+    writeFile(`/proc/${pid}/autogroup`, String(LOWEST)),
+  ]);
+}
