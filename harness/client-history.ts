@@ -119,6 +119,11 @@ export interface ClientHistory {
   readonly hasGaps: boolean;
 }
 
+/** Equal for requests with one key and one body. A request without a key is equal to no other. */
+export function identityOf({ id, key, fingerprint }: ClientRequest): string {
+  return `${key || id} ${fingerprint}`;
+}
+
 /** How many operations an undisturbed start makes on each route, at most. */
 export function usualCounts(rounds: readonly Round[]): ReadonlyMap<string, number> {
   const calm = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
@@ -126,7 +131,7 @@ export function usualCounts(rounds: readonly Round[]): ReadonlyMap<string, numbe
   // The first start may also finish what an earlier run has left.
   for (const { requests } of calm.length > 1 ? calm.slice(1) : calm) {
     for (const [route, sent] of grouped(requests, (request) => request.route)) {
-      const different = new Set(sent.map(({ id, key, fingerprint }) => `${key || id} ${fingerprint}`));
+      const different = new Set(sent.map(identityOf));
       counts.set(route, Math.max(different.size, counts.get(route) ?? 0));
     }
   }

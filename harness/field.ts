@@ -24,7 +24,7 @@ export function fieldIn(body: string, field: string): unknown {
   return isPattern(field) ? new RegExp(field, "s").exec(body)?.[1] : valueAt(parseJson(body), field);
 }
 
-/** A single value as text. Null: there is none, or it is a list or a map. */
+/** A single value as text. Null: the field is missing, or it is a list or a map. */
 export function fieldText(body: string, field: string): string | null {
   const value = fieldIn(body, field);
   return value === undefined || typeof value === "object" ? null : String(value);

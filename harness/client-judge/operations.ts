@@ -1,5 +1,5 @@
 /** Finds out which requests of a client belong to one operation. Keys alone cannot say it: they are what is judged. */
-import { type ClientHistory, type ClientRequest, type Round, usualCounts } from "../client-history.ts";
+import { type ClientHistory, type ClientRequest, identityOf, type Round, usualCounts } from "../client-history.ts";
 import { grouped } from "../grouped.ts";
 
 export interface ClientOperation {
@@ -81,10 +81,6 @@ function byKeyAndBody(sent: readonly ClientRequest[], usualCount: number): reado
     }
   }
   return operations;
-}
-
-function identityOf({ id, key, fingerprint }: ClientRequest): string {
-  return `${key || id} ${fingerprint}`;
 }
 
 function isUnfinished(requests: ClientOperation["requests"]): boolean {
