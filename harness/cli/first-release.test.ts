@@ -7,10 +7,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { benchSchema } from "../report/bench-report.ts";
 import { type Report, reportSchema } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
-import { idemproof, PROJECT, runProcess } from "../testing/command.ts";
+import { idemproof, runProcess } from "../testing/command.ts";
+import { FIXTURES, verdictsIn } from "../testing/released-files.ts";
 import { recordedViolation } from "./recorded-violation.ts";
 
-const KEPT = join(PROJECT, "harness", "testing", "fixtures", "format-1");
+const KEPT = join(FIXTURES, "format-1");
 
 function jsonIn(...path: readonly string[]): unknown {
   return JSON.parse(readFileSync(join(KEPT, ...path), "utf8"));
@@ -21,19 +22,6 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), "idemproof-first-release-"));
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
-
-/** `checked` is left out: an invariant may learn to look at more. */
-function verdictsIn({ verdict, attempts, reconciliation, invariants }: Report, ids: ReadonlySet<string>): object {
-  const results = invariants
-    .filter(({ id }) => ids.has(id))
-    .map(({ id, verdict, violationCount, violations }) => ({
-      id,
-      verdict,
-      violationCount,
-      violations: violations.map((violation) => violation.id),
-    }));
-  return { verdict, attempts, counts: reconciliation.counts, results };
-}
 
 test.each([
   ["a passing run", "pass", "cat history.ndjson"],
@@ -77,17 +65,5 @@ describe("a target file of the first release means what it meant:", () => {
     // Keys that came later are allowed. How a contract is described promises nothing.
     const description = { title: expect.any(String), source: expect.any(String), asOf: expect.any(String) };
     expect({ file, contract }).toMatchObject({ ...before, contract: { ...before.contract, ...description } });
-  });
-});
-
-describe("every option of the first release is still there:", () => {
-  test.each(Object.entries(jsonIn("options.json") as Record<string, string[]>))("%s", async (command, options) => {
-    const { code, stdout } = await idemproof([...(command === "idemproof" ? [] : [command]), "--help"]);
-    expect(code).toBe(0);
-    for (const option of options) {
-      const [name = "", value] = option.split(" <");
-      // Two spaces end the column: the option takes no value.
-      expect(stdout).toContain(`  ${name}${value === undefined ? "  " : " <"}`);
-    }
   });
 });
