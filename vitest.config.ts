@@ -2,7 +2,7 @@ import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Where whole labs are brought up: begun last, one of these files would keep two cores waiting for it. */
-const LONGEST = /\/harness\/(cli|bench|lab|yardsticks)\/|misbehaving|simulated-server/;
+const LONGEST = /\/harness\/(cli|bench|lab|dev\/benchmarks)\/|misbehaving|simulated-server/;
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -81,7 +81,7 @@ start_engine() {
   skip "the Docker engine does not start: $(tail -n 1 "$work/dockerd.log")"
 }
 
-# The project does not depend on it: see harness/decisions/0008-testcontainers-is-an-optional-peer.md.
+# The project does not depend on it: see docs/decisions/0008-testcontainers-is-an-optional-peer.md.
 install_testcontainers() {
   npm install --prefix "$work/packages" --no-save --ignore-scripts --no-audit --no-fund testcontainers@11.14
 }

@@ -3,11 +3,12 @@
  * does. An operation without a failpoint there is struck by the database, which refuses each write and each commit in
  * turn: one of them is the end of the transaction.
  */
+
+import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
-import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/scenario.ts";
 
 const PHASE = "before-commit";
 /** Each sample is one client that asks again, or one that does not. */

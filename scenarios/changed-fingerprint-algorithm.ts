@@ -3,12 +3,13 @@
  * of one client can meet different algorithms. Some of the keys are answered by then. Others are in flight, left by a
  * frozen holder, or held because the processor fell silent. The target must still see that the requests are the same.
  */
+
+import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered, onReplica, slowly, started } from "../harness/plan/attempts.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { takeoverLease } from "../harness/plan/lease.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/scenario.ts";
 
 /** The replica that is deployed first, and the one that is deployed later. */
 const FIRST = 1;

@@ -4,11 +4,12 @@
  * request with that key would charge again. Some clients ask again when the processor answers. Others have given up,
  * and the target has to finish their operations without them.
  */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 /** A run does not wait for a longer retention. */
 const RETENTION_MS_MAX = 10_000;

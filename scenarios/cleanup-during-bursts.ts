@@ -1,8 +1,9 @@
 /** The target deletes expired records while new claims stand next to them. */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, numbered, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 /** A run does not wait for a longer retention. */
 const RETENTION_MS_MAX = 30_000;

@@ -1,8 +1,9 @@
 /** The client hangs up while the handler is at work and asks again later, as a client behind a timeout does. */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "client-disconnects",

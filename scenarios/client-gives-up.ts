@@ -4,11 +4,12 @@
  * finish it, as a retry would have done. Only the declined operations are requested again, to see that they stay
  * declined.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, times } from "../harness/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { waitableLease } from "../harness/plan/lease.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 /** From the processor's decision to the commit that records it. */
 const PHASES = ["downstream-called", "outcome-recorded", "before-completion", "before-commit"];

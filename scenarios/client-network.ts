@@ -2,9 +2,9 @@
  * The client's own network fails during a request: it is late, slow, sent in pieces, reset before or after the request
  * was executed, cut short, or silent. The client cannot know what happened, so it asks again over a working connection.
  */
-import { NETWORK_FAULTS, type NetworkFault } from "../harness/fault.ts";
+import { NETWORK_FAULTS, type NetworkFault } from "../harness/model/run/fault.ts";
+import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
-import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/scenario.ts";
 
 /** A client does not wait longer for an answer that may never come. */
 const PATIENCE_MS = 500;

@@ -1,8 +1,9 @@
 /** The database crashes and recovers. Some operations were answered before, and one was still at work. */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, slowly, started } from "../harness/plan/attempts.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const PHASE = "claimed";
 /** Longer than a recovery takes, so that the operation at this phase goes on with a database that is back. */

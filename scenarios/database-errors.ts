@@ -3,10 +3,11 @@
  * Or it does not answer for a while, so that every connection of the pool is busy. The errors strike the first
  * statement that writes, and also the phases of a target that has failpoints.
  */
+
+import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { atAllEndpoints } from "../harness/plan/attempts.ts";
 import { databaseErrorCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
-import type { PlanContext, Scenario, Step } from "../harness/scenario.ts";
 
 const ERRORS = ["serialization-failure", "deadlock", "statement-timeout"] as const;
 /** For each replica: more than an ordinary pool has connections. */

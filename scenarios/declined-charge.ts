@@ -1,7 +1,8 @@
 /** The processor declines a charge, and the client asks again. */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const REPLICA = 0;
 

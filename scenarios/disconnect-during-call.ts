@@ -1,7 +1,8 @@
 /** The client hangs up while the processor handles its charge, and retries at once. */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 /** The processor takes this long. Most callers of a processor wait longer. */
 const CALL_MS = 250;

@@ -1,7 +1,8 @@
 /** The control group: many different operations at once that have nothing to do with each other. */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 /** The target executes every operation of such a burst, so there are fewer of these bursts. */
 const ROUNDS_PER_BURST = 10;

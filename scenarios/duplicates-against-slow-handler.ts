@@ -1,8 +1,9 @@
 /** Duplicates that arrive while the first request is still at work. No other moment of a key lasts as long. */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const KEYS_AT_ONCE = 5;
 

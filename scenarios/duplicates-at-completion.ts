@@ -3,9 +3,10 @@
  * layer may have a gap: it finds no stored answer, then gets the lock that was released meanwhile, and does not look
  * again. Many keys finish together, so that some duplicate hits the gap.
  */
+
+import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, slowly, times } from "../harness/plan/attempts.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { Scenario, Step } from "../harness/scenario.ts";
 
 /** With more keys the target would be too busy to finish any of them in time. */
 const KEYS = 16;

@@ -1,7 +1,8 @@
 /** The most important scenario: many copies of one request at the same moment, on all replicas. */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 /**
  * A round of the largest burst takes as long as one of all others together, and finds more. So it gets half of the

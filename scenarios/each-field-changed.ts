@@ -3,9 +3,10 @@
  * does one that rounds numbers, ignores case, or reads only the beginning of a text. For that, a few values are sent
  * that look like the plain one. The target may refuse them as invalid.
  */
+
+import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
-import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/scenario.ts";
 
 /** A target may rightly take these for the plain value. How it treats them under a key of their own tells. */
 const MAY_BE_EQUAL = ["fraction", "case", "accent", "space-after", "space-inside", "longer"];

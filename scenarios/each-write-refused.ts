@@ -2,9 +2,10 @@
  * The database refuses each write and each commit of an operation in turn, with an error that the target does not retry
  * by itself. The target file does not have to say where transactions begin and end.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "each-write-refused",

@@ -1,6 +1,7 @@
 /** The same request written in other ways, as another version of the client's library might write it. */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "equal-spellings",

@@ -3,11 +3,12 @@
  * expired: one of them takes the key over. Then the old holder wakes up as a zombie that still believes that it has the
  * key.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { takeoverLease } from "../harness/plan/lease.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const PAUSED_REPLICA = 0;
 const OTHER_REPLICA = 1;

@@ -2,9 +2,10 @@
  * Late in the retention the answer must still be there, and after it the key is new. It must be new to the processor
  * too: a processor that remembers keys for longer would answer the new charge with the old one.
  */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 /** A run does not wait for a longer retention. */
 const RETENTION_MS_MAX = 30_000;

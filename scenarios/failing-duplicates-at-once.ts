@@ -2,9 +2,10 @@
  * Copies of a request that cannot succeed arrive at the same moment. Each of them claims the key, fails, and frees it or
  * stores its failure, while the others do the same. Then they all come again.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const COPIES = 10;
 /** A round is short, because nothing is executed. */

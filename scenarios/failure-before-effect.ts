@@ -2,9 +2,10 @@
  * The service fails before anything has happened. A retry should find a free key, and not get the same failure for
  * ever.
  */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { noFailure } from "../harness/plan/failpoints.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "failure-before-effect",

@@ -2,8 +2,9 @@
  * A client sends the headers with which the key layer marks its own answers or gives itself orders: with its first
  * request, and with a retry when the answer is there.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 /** The target file may name a value, such as `x-replay: force`. Without one, a retry tries those that key layers use. */
 const USUAL_VALUES = ["true", "false", "1", "0", "force", "bypass", "skip", "refresh", "new"];

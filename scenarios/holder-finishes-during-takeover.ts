@@ -2,11 +2,12 @@
  * A holder has outlived its lease, and another attempt has seen that it may take the key over. Before it does, the old
  * holder finishes after all. So the key that is about to be taken over has changed since the attempt looked at it.
  */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { noPlaceAt, placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { takeoverLease } from "../harness/plan/lease.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const HOLDING = "claimed";
 const TAKING_OVER = "taking-over";

@@ -2,11 +2,12 @@
  * The process that holds a key is killed at work. No one is left to finish the operation or to release the key. So the
  * key must be free when the lease has expired, and half of the work must not count.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const KILLED_REPLICA = 0;
 const KEYS_PER_KILL = 6;

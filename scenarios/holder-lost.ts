@@ -3,12 +3,13 @@
  * garbage collection or when its virtual machine is moved. The claim must end with the lease. If the process that stands
  * still holds a transaction open, the database has to end that, and other keys must not wait for it.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const PHASE = "claimed";
 const STRUCK_REPLICA = 0;

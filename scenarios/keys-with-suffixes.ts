@@ -2,9 +2,10 @@
  * A target may store a lock, the answer, or a hash under the client's key with something added to it. Then a client
  * whose own key ends like that gets hold of them. The keys come in both orders, and all at once.
  */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { UNIQUE } from "../harness/plan/keys.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const SUFFIXES = [
   ...["lock", "response", "result", "status", "body", "headers", "fingerprint", "hash", "meta", "data", "request"].map(

@@ -3,11 +3,12 @@
  * operation calls the processor, the old holder fails while the other attempt is still calling: a key that is freed at
  * that moment lets the next attempt call again without asking.
  */
+
+import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { noFailure, noPlaceAt } from "../harness/plan/failpoints.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { takeoverLease } from "../harness/plan/lease.ts";
-import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/scenario.ts";
 
 const PHASE = "claimed";
 const HOLDER_REPLICA = 0;

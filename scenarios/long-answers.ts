@@ -2,8 +2,9 @@
  * The answer is long. A target that stores answers in a column or a cache entry of limited size may cut them, and the
  * client gets a part of its answer when it asks again.
  */
+
+import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
 import { copies } from "../harness/plan/attempts.ts";
-import type { AttemptPlan, PlanContext, Scenario } from "../harness/scenario.ts";
 
 const RETRIES = 2;
 

@@ -1,6 +1,7 @@
 /** Keys that a careless store confuses, because it ignores case, cuts long keys, or compares only their beginning. */
+
+import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
 import { keyOf, UNIQUE } from "../harness/plan/keys.ts";
-import type { AttemptPlan, PlanContext, Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "look-alike-keys",

@@ -1,6 +1,7 @@
 /** Keys that the target has to refuse: empty, too long, or with characters that the contract does not allow. */
+
+import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
 import { UNIQUE } from "../harness/plan/keys.ts";
-import type { AttemptPlan, PlanContext, Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "malformed-keys",

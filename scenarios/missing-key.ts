@@ -1,6 +1,7 @@
 /** A request that should have had a key. */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "missing-key",

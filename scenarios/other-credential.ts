@@ -2,9 +2,10 @@
  * A client renews its access token between two attempts, or has several. It is the same account, so its retry is the
  * same operation.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "other-credential",

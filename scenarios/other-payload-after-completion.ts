@@ -1,7 +1,8 @@
 /** A client uses the key of a finished operation for another payload. Its mistake must not get it a wrong answer. */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "other-payload-after-completion",

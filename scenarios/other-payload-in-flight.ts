@@ -1,9 +1,10 @@
 /** Two payloads race for one key. One of them may win, and the other must not get its answer. */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const KEYS_AT_ONCE = 5;
 

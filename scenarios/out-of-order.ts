@@ -2,8 +2,9 @@
  * Nothing keeps messages in their order: a message that failed comes after later ones, and several senders overtake each other. A
  * receiver that remembers only the newest message takes an older one for a duplicate.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const MESSAGES = 4;
 /** Between the times at which two messages were signed. */

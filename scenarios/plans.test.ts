@@ -1,11 +1,17 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { loadScenarios } from "../harness/cli/scenarios.ts";
-import { PROJECT } from "../harness/testing/command.ts";
-import { contextFor, poorerTargets, poorTarget, richTarget, smallTarget } from "../harness/testing/plan-contexts.ts";
-import { mistakesIn } from "../harness/testing/plan-mistakes.ts";
-import { planText } from "../harness/testing/plan-text.ts";
+import { loadScenarios } from "../harness/api/scenarios.ts";
+import { PROJECT } from "../harness/dev/testing/command.ts";
+import {
+  contextFor,
+  poorerTargets,
+  poorTarget,
+  richTarget,
+  smallTarget,
+} from "../harness/dev/testing/plan-contexts.ts";
+import { mistakesIn } from "../harness/dev/testing/plan-mistakes.ts";
+import { planText } from "../harness/dev/testing/plan-text.ts";
 
 const PLANS = join(PROJECT, "scenarios", "plans");
 const targets = { rich: richTarget, small: smallTarget, poor: poorTarget };

@@ -2,8 +2,9 @@
  * A message that can never be processed, such as one that was cut off. A consumer that returns it to the head of its queue, and
  * takes one message at a time, processes nothing else.
  */
+
+import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
-import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/scenario.ts";
 
 /** The others must be processed before the broker gives up the message that fails. */
 const PATIENCE_MS = { others: 5_000, poison: 6_000 };

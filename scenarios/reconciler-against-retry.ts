@@ -7,13 +7,13 @@
  * be finished. At the third key, the processor has not decided yet when it is asked.
  */
 
-import type { FaultStep } from "../harness/fault.ts";
+import type { FaultStep } from "../harness/model/run/fault.ts";
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, copies, numbered, times } from "../harness/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { waitableLease } from "../harness/plan/lease.ts";
 import { RECONCILER_MS } from "../harness/plan/reconciler.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const KEYS = 6;
 const RECONCILING = "reconciling";

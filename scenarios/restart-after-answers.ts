@@ -1,6 +1,7 @@
 /** Every process of the target ends and starts again. Its earlier answers must not have existed only in its memory. */
+
+import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, times } from "../harness/plan/attempts.ts";
-import type { Scenario, Step } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "restart-after-answers",

@@ -2,12 +2,13 @@
  * The target called the processor and did not record the answer, and the client's own retry resumes the operation. A
  * target with a reconciler has it busy with another key for that time.
  */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { noPlaceAt } from "../harness/plan/failpoints.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { waitableLease } from "../harness/plan/lease.ts";
 import { whileReconcilerIsBusy } from "../harness/plan/reconciler.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const PHASE = "downstream-called";
 const AFTERMATH_MS = 400;

@@ -3,12 +3,13 @@
  * key that it may claim again, and only one may get it. Without a way to make the handler fail, the database refuses a
  * write: each write of an operation in turn, since nobody outside knows which one leaves the key behind.
  */
+
+import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
-import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/scenario.ts";
 
 const KEYS = 8;
 const ROUNDS = 4;

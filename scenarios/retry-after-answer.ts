@@ -2,9 +2,10 @@
  * The simplest retry: the answer came, and the client sends the request again, to each replica in turn and then many at
  * once. If the operation has a job, these come after its end: many queues forget a job that is done.
  */
+
+import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
-import type { Scenario, Step } from "../harness/scenario.ts";
 
 const RETRIES = 4;
 const RETRIES_AT_ONCE = 10;

@@ -1,7 +1,8 @@
 /** After each kind of rejection with its key, the original answer must still be there. */
+
+import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
-import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "retry-after-each-rejection",

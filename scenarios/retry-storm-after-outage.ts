@@ -2,13 +2,13 @@
  * Everything fails at once while requests are at work: all replicas, or their links to the database. The clients retry
  * without success, and when the outage is over they all retry at the same moment.
  */
-import type { FaultStep } from "../harness/fault.ts";
+import type { FaultStep } from "../harness/model/run/fault.ts";
+import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, atAllEndpoints, copies, numbered, slowly, times } from "../harness/plan/attempts.ts";
 import { underFaults } from "../harness/plan/fault-steps.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { PlanContext, Scenario, Step } from "../harness/scenario.ts";
 
 const KEYS_AT_WORK = 8;
 const KEYS_LATER = 16;

@@ -1,9 +1,10 @@
 /**
  * A client loses patience and retries while its first request is at work. Then it waits for as long as it is told to.
  */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "retry-while-in-flight",

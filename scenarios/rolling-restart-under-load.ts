@@ -2,10 +2,11 @@
  * A deployment restarts one replica after the other. Every other replica is asked to end, and the rest is killed.
  * Meanwhile clients with many different operations retry until they have their answers.
  */
+
+import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { atAllEndpoints, slowly, times } from "../harness/plan/attempts.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { Scenario, Step } from "../harness/scenario.ts";
 
 /** New operations for each replica that restarts. */
 const KEYS_PER_WAVE = 16;

@@ -1,8 +1,9 @@
 /** Two callers use the same key, by accident or on purpose. Neither may see or lose anything because of it. */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-caller",

@@ -1,7 +1,8 @@
 /** One key on one route, with and without a query that makes it another request. */
+
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
-import type { AttemptPlan, Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-query",

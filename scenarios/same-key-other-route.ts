@@ -1,7 +1,8 @@
 /** One key for two different operations of the same API. */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-route",

@@ -2,8 +2,9 @@
  * A sender retries long after its first attempt. The old signature has expired, so it signs the message anew, and the id stays
  * the same.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 /** Receivers accept signatures for five minutes. */
 const EXPIRED_MS = 600_000;

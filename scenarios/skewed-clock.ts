@@ -3,12 +3,13 @@
  * clock is not affected. A target that uses the replica's clock takes over keys that are held, forgets answers, or
  * holds a key for a day.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { takeoverLease } from "../harness/plan/lease.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const RIGHT_REPLICA = 0;
 const WRONG_REPLICA = 1;

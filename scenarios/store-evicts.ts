@@ -1,6 +1,7 @@
 /** The store removes its keys before their time. Answered operations must not be executed again. */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { storeFaultSteps } from "../harness/plan/store-fault.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "store-evicts",

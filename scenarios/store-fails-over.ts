@@ -1,6 +1,7 @@
 /** The store of the keys fails over to a replica that is behind. Answered operations must not be executed again. */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { failoverSteps } from "../harness/plan/store-fault.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "store-fails-over",

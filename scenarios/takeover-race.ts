@@ -2,13 +2,14 @@
  * The holders of many keys are gone. When their leases expire, requests for every key arrive at all replicas at the
  * same moment. For each key, one of them may take over.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { takeoverLease } from "../harness/plan/lease.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const HOLDING = "claimed";
 const KEYS = 8;

@@ -2,8 +2,9 @@
  * So many clients come at once that a rate limit may refuse some of them. They wait for as long as `Retry-After` says
  * and ask again. The refusal must not have become the answer to their keys.
  */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { atAllEndpoints, numbered } from "../harness/plan/attempts.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const CLIENTS = 100;
 /** New keys, which show whether the rate limit is over. */

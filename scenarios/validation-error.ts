@@ -2,8 +2,9 @@
  * An invalid request, its retry, and the corrected request with the same key. The clients at the end are patient: if the
  * target tells them to wait, they wait and ask again. Nothing is in flight, so they must get an answer.
  */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, times } from "../harness/plan/attempts.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/scenario.ts";
 
 const scenario: Scenario = {
   id: "validation-error",

@@ -3,11 +3,12 @@
  * over. Then the old holder wakes up and continues with its next step. The next step differs from phase to phase, and
  * none of them may do anything now. `expired-lease` does the same for targets without failpoints.
  */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { copies, onReplica } from "../harness/plan/attempts.ts";
 import { noPlaceAt, placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { takeoverLease } from "../harness/plan/lease.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 /** Before any work, before and after the call to the processor, and with everything done except the commit. */
 const PHASES = ["claimed", "intent-recorded", "downstream-called", "before-commit"];

@@ -2,13 +2,14 @@
  * A holder is delayed before its call to the processor and loses its key. When it goes on, the new holder has made the
  * call and is still at work. The key is in progress, as the old holder left it. Only its holder has changed.
  */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { noPlaceAt, placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { takeoverLease } from "../harness/plan/lease.ts";
 import { whileReconcilerIsBusy } from "../harness/plan/reconciler.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
-import type { Scenario } from "../harness/scenario.ts";
 
 const BEFORE_CALL = ["claimed", "intent-recorded"];
 const AFTER_CALL = "downstream-called";

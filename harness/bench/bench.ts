@@ -9,15 +9,15 @@
  * 6. judge the recorded histories, and make the report
  */
 import { join } from "node:path";
-import type { Ending } from "../event.ts";
-import { Failure, messageOf } from "../fail.ts";
-import type { Invariant } from "../invariant.ts";
+import { Failure, messageOf } from "../core/fail.ts";
 import { judge } from "../judge/judge.ts";
+import type { Ending } from "../model/run/event.ts";
+import type { Invariant } from "../model/run/invariant.ts";
+import { redacted } from "../model/target/secrets.ts";
+import type { Target } from "../model/target/target.ts";
 import { readBooks } from "../play/last-reading.ts";
 import { readHistory } from "../recording/read-history.ts";
 import type { BenchReport } from "../report/bench-report.ts";
-import { redacted } from "../secrets.ts";
-import type { Target } from "../target.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { finishedReport, type MeasuredTarget } from "./finished-report.ts";
 import { type Generated, generate } from "./generator.ts";

@@ -1,6 +1,6 @@
 /** The figures of one class: latencies with their intervals, compared with the baseline, and exact costs. */
 import { encodeIntoCompressedBase64 } from "hdr-histogram-js";
-import { randomOf } from "../random.ts";
+import { randomOf } from "../core/random.ts";
 import type { BenchClass } from "../report/bench-class.ts";
 import { type ClassReport, QUANTILES, type Quantile, SAMPLES_MIN, SHARES } from "../report/bench-report.ts";
 import type { ExactCosts } from "./exact-costs.ts";

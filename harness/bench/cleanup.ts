@@ -5,7 +5,7 @@
  * partitions, is up to each target.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Micros } from "../operation.ts";
+import type { Micros } from "../model/target/operation.ts";
 import { type Quantile, SAMPLES_MIN, SHARES } from "../report/bench-report.ts";
 import type { CleanupReport, Tail } from "../report/cleanup-report.ts";
 import { addExpiringRecords, fillError, newPrefix } from "./expired-records.ts";

@@ -2,8 +2,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../lab/keeper.ts";
 import { startPostgres } from "../lab/postgres/postgres.ts";
+import { Keeper } from "../lab/process/keeper.ts";
 import { PostgresSession } from "../probes/postgres-session.ts";
 import { DatabaseCostMeter, isDurable } from "./database-costs.ts";
 

@@ -3,7 +3,7 @@
  * another, so that other requests cannot disturb the counts. What a target does in the background falls into some of
  * the counts, and what a request costs is in all of them.
  */
-import { messageOf } from "../fail.ts";
+import { messageOf } from "../core/fail.ts";
 import { PostgresSession } from "../probes/postgres-session.ts";
 import type { Cost } from "../report/bench-report.ts";
 import { type Calls, callsBetween, callsOfOne } from "./calls.ts";

@@ -3,9 +3,9 @@
  * its target file.
  */
 import { randomBytes } from "node:crypto";
-import { Failure, messageOf } from "../fail.ts";
-import type { Micros } from "../operation.ts";
-import { filledIn } from "../placeholder.ts";
+import { Failure, messageOf } from "../core/fail.ts";
+import { filledIn } from "../core/placeholder.ts";
+import type { Micros } from "../model/target/operation.ts";
 import type { Stage } from "../play/stage.ts";
 import { DatabaseError } from "../probes/postgres-session.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";

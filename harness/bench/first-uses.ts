@@ -1,5 +1,5 @@
 /** Sends many first uses, several at once, to fill the tables of the key records. */
-import type { Micros } from "../operation.ts";
+import type { Micros } from "../model/target/operation.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { AnswerSize } from "./record-sizes.ts";
 import type { Sender } from "./sender/sender.ts";

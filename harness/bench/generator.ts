@@ -2,7 +2,7 @@
  * Sends the requests of a schedule, each at its time, and records them like any other attempt. A latency lasts from the
  * moment at which the request should have started to the end of its answer.
  */
-import type { Micros, Outcome } from "../operation.ts";
+import type { Micros, Outcome } from "../model/target/operation.ts";
 import type { Start } from "./key-holders.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { type ClassMeasurement, measure, newHistogram } from "./measurements.ts";

@@ -3,7 +3,7 @@
  * conflicts that start in the middle of its handler's time. At the beginning it may not hold the key yet, and at the
  * end it may have released it.
  */
-import type { Micros } from "../operation.ts";
+import type { Micros } from "../model/target/operation.ts";
 import type { ScheduledRequest } from "./schedule.ts";
 
 /** A request to start at its time. */

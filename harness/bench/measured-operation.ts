@@ -2,11 +2,11 @@
  * The operation of a target that a bench measures, and the classes in which it can be requested. For each of the others
  * the report says why it is not measured.
  */
-import { Failure } from "../fail.ts";
-import { changeableFields } from "../payload.ts";
+import { Failure } from "../core/fail.ts";
+import { changeableFields } from "../model/target/payload.ts";
+import { withRequest } from "../model/target/request-variant.ts";
+import type { Target, TargetOperation } from "../model/target/target.ts";
 import type { BenchClass } from "../report/bench-class.ts";
-import { withRequest } from "../request-variant.ts";
-import type { Target, TargetOperation } from "../target.ts";
 
 export interface MeasuredOperation {
   /** The operation's baseline and its large variant are further operations of this target. */

@@ -2,7 +2,7 @@
  * What one request costs in MySQL or MariaDB, exactly. Like in PostgreSQL, the server counts before and after single
  * requests, one after another.
  */
-import { messageOf } from "../fail.ts";
+import { messageOf } from "../core/fail.ts";
 import { MysqlSession } from "../probes/mysql-session.ts";
 import { type Calls, callsBetween, callsOfOne } from "./calls.ts";
 import type { Costs } from "./database-costs.ts";

@@ -3,7 +3,7 @@
  * charged for every request that it delays. If the generator itself is late, it starts the overdue requests at once.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Micros } from "../operation.ts";
+import type { Micros } from "../model/target/operation.ts";
 
 export interface LoopClock {
   now(): Micros;

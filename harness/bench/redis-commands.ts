@@ -5,8 +5,8 @@
 import { once } from "node:events";
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { Failure, messageOf } from "../fail.ts";
-import { hostOf } from "../host.ts";
+import { Failure, messageOf } from "../core/fail.ts";
+import { hostOf } from "../core/host.ts";
 import type { Calls } from "./calls.ts";
 
 const ANSWER_MS = 5_000;

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import type { Contract } from "../contract.ts";
 import { strict } from "../contracts/strict.ts";
-import type { Attempt } from "../operation.ts";
+import { sessionsFor } from "../dev/testing/sessions.ts";
+import type { AttemptPlan } from "../model/run/scenario.ts";
+import type { Contract } from "../model/target/contract.ts";
+import type { Attempt } from "../model/target/operation.ts";
+import { targetSchema } from "../model/target/target.ts";
 import { AttemptBuilder } from "../play/attempt-builder.ts";
 import { SentNames } from "../play/sent-names.ts";
-import type { AttemptPlan } from "../scenario.ts";
-import { targetSchema } from "../target.ts";
-import { sessionsFor } from "../testing/sessions.ts";
 import { RequestTemplate } from "./request-template.ts";
 
 const RUN_ID = "ip00000000";

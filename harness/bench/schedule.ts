@@ -3,9 +3,9 @@
  * class of every target equally often, in random order, so that a slow moment of the machine slows all classes alike.
  * The statistics resample these blocks. The same seed gives the same schedule.
  */
-import { Failure } from "../fail.ts";
-import type { Micros } from "../operation.ts";
-import { type Random, randomOf } from "../random.ts";
+import { Failure } from "../core/fail.ts";
+import { type Random, randomOf } from "../core/random.ts";
+import type { Micros } from "../model/target/operation.ts";
 import type { BenchClass } from "../report/bench-class.ts";
 import type { Pace } from "../report/bench-report.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Random, randomOf } from "../random.ts";
+import { type Random, randomOf } from "../core/random.ts";
 import { compare, type Estimate, quantile, type Sample } from "./statistics.ts";
 
 const BLOCKS = 40;

@@ -3,7 +3,7 @@
  * of one moment are fast or slow together. Both sides of a difference draw the same blocks, so that whatever slowed
  * both down cancels out.
  */
-import type { Random } from "../random.ts";
+import type { Random } from "../core/random.ts";
 
 /** Latencies of one class. `values[i]` was measured in block `blocks[i]`. */
 export interface Sample {

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { invariants } from "../invariants/list.ts";
+import { invariants } from "../judge/invariants/list.ts";
 import type { BenchReport } from "../report/bench-report.ts";
 import { benchMarkdown } from "../report/reporters/bench-markdown.ts";
 import { benchTerminal } from "../report/reporters/bench-terminal.ts";
@@ -10,7 +10,7 @@ import { storagePlot } from "../report/reporters/storage-plot.ts";
 import { parseTarget } from "../target-file/target-file.ts";
 import { bench } from "./bench.ts";
 
-const SERVER = join(import.meta.dirname, "..", "testing", "stored-keys-server.js");
+const SERVER = join(import.meta.dirname, "..", "dev", "testing", "stored-keys-server.js");
 const NOTE_BYTES = 10_000;
 const SELECT = "select key, state from keys";
 const FILL = `

@@ -4,11 +4,11 @@
  * cleanup leaves, and what the tables take when they are filled again. Every request is recorded and judged.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "../fail.ts";
-import type { Micros } from "../operation.ts";
+import { messageOf } from "../core/fail.ts";
+import type { Micros } from "../model/target/operation.ts";
+import { redacted } from "../model/target/secrets.ts";
 import { DatabaseError } from "../probes/postgres-session.ts";
 import type { Cycle, StorageReport } from "../report/storage-report.ts";
-import { redacted } from "../secrets.ts";
 import { sendFirstUses } from "./first-uses.ts";
 import type { LoadTarget } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";

@@ -1,19 +1,19 @@
 /** The bench of one target: its lab, its history, and everything that is measured of it. */
 import { join } from "node:path";
-import type { Ending } from "../event.ts";
-import { Failure } from "../fail.ts";
-import type { InvariantId } from "../invariant.ts";
+import { Failure } from "../core/fail.ts";
+import { settleAll } from "../core/settle-all.ts";
 import { urlOf } from "../lab/backend.ts";
 import { Lab } from "../lab/lab.ts";
 import { watchWallClock } from "../lab/wall-clock.ts";
+import type { Ending } from "../model/run/event.ts";
+import type { InvariantId } from "../model/run/invariant.ts";
+import { BENCH_SCENARIO } from "../model/run/scenario.ts";
+import { secretsOf } from "../model/target/secrets.ts";
 import { checkPlainRequest, checkSlowness } from "../play/readiness.ts";
 import { runFactsOf } from "../play/run-facts.ts";
 import { newRunId, openStage, type Stage } from "../play/stage.ts";
 import { Journal } from "../recording/journal.ts";
 import { emptyOf, makeLogs } from "../recording/report-directory.ts";
-import { BENCH_SCENARIO } from "../scenario.ts";
-import { secretsOf } from "../secrets.ts";
-import { settleAll } from "../settle-all.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { type MeasuredCleanup, measureCleanup } from "./cleanup.ts";
 import { isDurable } from "./database-costs.ts";

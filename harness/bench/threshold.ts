@@ -2,7 +2,7 @@
  * `--threshold 'first-use.p99.difference < 5ms'`: a limit that the key layer must keep. It is met if the whole interval
  * of the figure is within the limit, and missed if the whole interval is beyond it. Otherwise the result is unknown.
  */
-import { Failure } from "../fail.ts";
+import { Failure } from "../core/fail.ts";
 import { BENCH_CLASSES, type BenchClass } from "../report/bench-class.ts";
 import {
   type BenchTarget,

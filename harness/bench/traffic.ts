@@ -2,14 +2,15 @@
  * Makes the request for each class, and decides whether its outcome is the one that the class is about. A replay and a
  * mismatch need a key that was used before and is still remembered. A conflict needs the key of a request in flight.
  */
-import { matchesAny } from "../contract.ts";
-import type { Micros, Outcome } from "../operation.ts";
+
+import { type Random, randomOf } from "../core/random.ts";
+import { type AttemptPlan, BENCH_SCENARIO } from "../model/run/scenario.ts";
+import { matchesAny } from "../model/target/contract.ts";
+import type { Micros, Outcome } from "../model/target/operation.ts";
 import { AttemptBuilder } from "../play/attempt-builder.ts";
 import type { OperationNames } from "../play/operation-names.ts";
 import type { Stage } from "../play/stage.ts";
-import { type Random, randomOf } from "../random.ts";
 import type { BenchClass } from "../report/bench-class.ts";
-import { type AttemptPlan, BENCH_SCENARIO } from "../scenario.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { ReplicaNumbers } from "./replica-numbers.ts";
 import { type LoadAttempt, RequestTemplate } from "./request-template.ts";

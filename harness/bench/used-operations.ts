@@ -1,6 +1,7 @@
 /** The latest operations with an answer, by number. As objects they would lengthen every garbage collection. */
-import type { Micros } from "../operation.ts";
-import type { Random } from "../random.ts";
+
+import type { Random } from "../core/random.ts";
+import type { Micros } from "../model/target/operation.ts";
 
 /** Enough for replays to use many different keys. */
 const OPERATIONS_MAX = 5_000;

@@ -1,7 +1,7 @@
 /** Reads the body of an answer, up to a limit. */
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
-import type { Body, Headers } from "../operation.ts";
+import type { Body, Headers } from "../model/target/operation.ts";
 
 /** No order or payment API answers with more. */
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;

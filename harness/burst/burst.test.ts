@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { Gate } from "../event.ts";
-import type { HttpRequest } from "../operation.ts";
-import { startRawHttp2 } from "../testing/raw-http2-server.ts";
-import { countOf, isWhole, type RawConnection, RawServer, untilNothingIsOpen } from "../testing/raw-server.ts";
+import { startRawHttp2 } from "../dev/testing/raw-http2-server.ts";
+import { countOf, isWhole, type RawConnection, RawServer, untilNothingIsOpen } from "../dev/testing/raw-server.ts";
+import type { Gate } from "../model/run/event.ts";
+import type { HttpRequest } from "../model/target/operation.ts";
 import { type BurstOptions, type BurstRequest, burst, type Completion } from "./burst.ts";
 
 const CREATED = "HTTP/1.1 201 Created\r\ncontent-length: 2\r\n\r\n{}";

@@ -3,8 +3,8 @@
  * gate, all are released in one tick.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Gate } from "../event.ts";
-import type { HttpRequest, Micros, Outcome } from "../operation.ts";
+import type { Gate } from "../model/run/event.ts";
+import type { HttpRequest, Micros, Outcome } from "../model/target/operation.ts";
 import { type ClientAbort, ClientAborts } from "./client-aborts.ts";
 import { type Exchange, type ExchangeOptions, openExchange } from "./exchange.ts";
 import { WAKE_BYTES } from "./gated-socket.ts";

@@ -1,7 +1,7 @@
 /** Opens a connection to a target. */
 import { connect as connectPlain, isIP, type OnReadOpts, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { hostOf } from "../host.ts";
+import { hostOf } from "../core/host.ts";
 
 /** Limit for opening a connection. */
 export const CONNECT_MS = 5_000;

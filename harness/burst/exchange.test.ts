@@ -6,10 +6,10 @@ import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
-import type { Outcome } from "../operation.ts";
-import { selfSigned } from "../testing/certificate.ts";
-import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../testing/raw-answers.ts";
-import { countOf, isWhole, RawServer, untilNothingIsOpen } from "../testing/raw-server.ts";
+import { selfSigned } from "../dev/testing/certificate.ts";
+import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../dev/testing/raw-answers.ts";
+import { countOf, isWhole, RawServer, untilNothingIsOpen } from "../dev/testing/raw-server.ts";
+import type { Outcome } from "../model/target/operation.ts";
 import { type Exchange, openExchange } from "./exchange.ts";
 
 const LONG_MS = 60_000;

@@ -4,8 +4,8 @@
  */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
-import type { Gate } from "../event.ts";
-import type { HttpRequest, Outcome } from "../operation.ts";
+import type { Gate } from "../model/run/event.ts";
+import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { AnswerReader, answerHeaders } from "./answer-reader.ts";
 import { CONNECT_MS, connectTo, joinPath } from "./connection.ts";
 import { GatedSocket } from "./gated-socket.ts";

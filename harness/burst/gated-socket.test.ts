@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { Gate } from "../event.ts";
-import type { HttpRequest } from "../operation.ts";
-import { isWhole, type RawConnection, RawServer, until } from "../testing/raw-server.ts";
+import { isWhole, type RawConnection, RawServer, until } from "../dev/testing/raw-server.ts";
+import type { Gate } from "../model/run/event.ts";
+import type { HttpRequest } from "../model/target/operation.ts";
 import { openExchange } from "./exchange.ts";
 import { WAKE_BYTES } from "./gated-socket.ts";
 

@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import type { Gate } from "../event.ts";
+import type { Gate } from "../model/run/event.ts";
 
 /** The number of bytes before the gate that are kept to wake the target, one at a time. */
 export const WAKE_BYTES = 6;

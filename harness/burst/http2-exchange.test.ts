@@ -5,11 +5,11 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
-import type { HttpRequest, Outcome } from "../operation.ts";
-import { selfSigned } from "../testing/certificate.ts";
-import { frames, startRawHttp2 } from "../testing/raw-http2-server.ts";
-import { RawServer, until, untilNothingIsOpen } from "../testing/raw-server.ts";
-import { BurstTarget } from "../yardsticks/burst-target.ts";
+import { BurstTarget } from "../dev/benchmarks/burst-target.ts";
+import { selfSigned } from "../dev/testing/certificate.ts";
+import { frames, startRawHttp2 } from "../dev/testing/raw-http2-server.ts";
+import { RawServer, until, untilNothingIsOpen } from "../dev/testing/raw-server.ts";
+import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { type BurstRequest, burst } from "./burst.ts";
 import { Http2Connection } from "./http2-exchange.ts";
 

@@ -10,7 +10,7 @@ import {
   type IncomingHttpHeaders,
 } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { HttpRequest, Outcome } from "../operation.ts";
+import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { AnswerReader, answerHeaders } from "./answer-reader.ts";
 import { CONNECT_MS, joinPath } from "./connection.ts";
 import { type Exchange, type ExchangeOptions, exchangeOf } from "./exchange.ts";

@@ -1,5 +1,5 @@
 /** The outcome of a request that got no whole answer. */
-import type { IndeterminateReason, Outcome } from "../operation.ts";
+import type { IndeterminateReason, Outcome } from "../model/target/operation.ts";
 
 /** Before there is a connection, nothing can have been executed. */
 export function outcomeOfError(error: NodeJS.ErrnoException, isConnected: boolean): Outcome {

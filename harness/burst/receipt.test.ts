@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { answer } from "../testing/history-builder.ts";
+import { answer } from "../dev/testing/history-builder.ts";
 import { type ArrivalHeaders, type Flight, receiptOf } from "./receipt.ts";
 
 const NAMES: ArrivalHeaders = { header: "Arrived-Micros", answered: "Answered-Micros" };

@@ -1,6 +1,6 @@
 /** The race receipt: the proof that the attempts of a burst were in flight together. */
-import type { Gate, RaceReceipt } from "../event.ts";
-import type { Headers, Micros, Outcome } from "../operation.ts";
+import type { Gate, RaceReceipt } from "../model/run/event.ts";
+import type { Headers, Micros, Outcome } from "../model/target/operation.ts";
 
 /** One attempt of a burst. Its times are those of the harness's clock. */
 export interface Flight {

@@ -1,5 +1,5 @@
 /** Sends one request that belongs to no scenario: to see whether a target is ready, or to read its books. */
-import type { HttpRequest, Outcome } from "../operation.ts";
+import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { type Exchange, openExchange } from "./exchange.ts";
 
 export interface SendOptions {

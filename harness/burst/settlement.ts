@@ -1,5 +1,5 @@
 /** The outcome of an exchange. The first outcome counts, and without any the exchange times out. */
-import type { Outcome } from "../operation.ts";
+import type { Outcome } from "../model/target/operation.ts";
 
 export class Settlement {
   readonly outcome: Promise<Outcome>;

@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Gate } from "../event.ts";
+import type { Gate } from "../model/run/event.ts";
 import { burst } from "./burst.ts";
 
 let server: Server;

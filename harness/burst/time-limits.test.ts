@@ -1,9 +1,9 @@
 /** How long a burst waits for targets that do not respond. The tests run together, because each takes seconds. */
 import { expect, test } from "vitest";
-import type { Gate } from "../event.ts";
-import type { Outcome } from "../operation.ts";
-import { startRawHttp2 } from "../testing/raw-http2-server.ts";
-import { RawServer } from "../testing/raw-server.ts";
+import { startRawHttp2 } from "../dev/testing/raw-http2-server.ts";
+import { RawServer } from "../dev/testing/raw-server.ts";
+import type { Gate } from "../model/run/event.ts";
+import type { Outcome } from "../model/target/operation.ts";
 import { burst } from "./burst.ts";
 
 const GATES: readonly Gate[] = ["last-body-byte", "http2"];

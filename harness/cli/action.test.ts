@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { PROJECT, runProcess } from "../testing/command.ts";
+import { PROJECT, runProcess } from "../dev/testing/command.ts";
 
 test("the step of the GitHub Action runs a target, keeps quoted arguments together, and decides by its exit code", async () => {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-action-"));

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { idemproof, PROJECT } from "../testing/command.ts";
+import { idemproof, PROJECT } from "../dev/testing/command.ts";
 
 let directory = "";
 beforeAll(async () => {

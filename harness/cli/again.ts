@@ -1,18 +1,18 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
 import { join } from "node:path";
 import { Command } from "commander";
-import { Failure } from "../fail.ts";
+import { checkHosts } from "../api/hosts.ts";
+import { closeFailure, type OpenFailure, openFailures } from "../api/open-failures.ts";
+import { recordedViolation } from "../api/recorded-violation.ts";
+import type { GivenAgain } from "../api/target-source.ts";
+import { Failure } from "../core/fail.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
-import { checkHosts } from "./hosts.ts";
 import { interruption } from "./interruption.ts";
 import { addLabOptions, type LabChoices } from "./lab-options.ts";
-import { closeFailure, type OpenFailure, openFailures } from "./open-failures.ts";
 import { collect, several, upTo } from "./options.ts";
-import { recordedViolation } from "./recorded-violation.ts";
 import { repeatsOf } from "./replay.ts";
-import type { GivenAgain } from "./target-source.ts";
 
 /** As often as a race needs to show again on most machines. */
 const TIMES = 10;

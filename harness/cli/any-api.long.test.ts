@@ -2,9 +2,9 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { idemproof } from "../dev/testing/command.ts";
+import { PayoutService, TOKEN_BEGINNING, type Trait } from "../dev/testing/payout-service.ts";
 import type { Report } from "../report/report.ts";
-import { idemproof } from "../testing/command.ts";
-import { PayoutService, TOKEN_BEGINNING, type Trait } from "../testing/payout-service.ts";
 
 const root = await mkdtemp(join(tmpdir(), "idemproof-any-api-"));
 afterAll(() => rm(root, { recursive: true, force: true }));

@@ -1,10 +1,10 @@
 /** `idemproof check <history.ndjson>`: judges a stored history again, with the invariants of this version. */
 import { resolve } from "node:path";
 import { Command } from "commander";
+import { storedRun } from "../api/stored-run.ts";
 import { exitCodeOf } from "./exit.ts";
 import { folderPath } from "./options.ts";
 import { printReport, writeReports } from "./run-reports.ts";
-import { storedRun } from "./stored-run.ts";
 
 interface Options {
   readonly json?: boolean;

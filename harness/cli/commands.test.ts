@@ -2,9 +2,9 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { idemproof, PROJECT, type Ran, runProcess } from "../dev/testing/command.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { reportSchema } from "../report/report.ts";
-import { idemproof, PROJECT, type Ran, runProcess } from "../testing/command.ts";
 
 let directory = "";
 let ran: Ran = { code: null, stdout: "", stderr: "" };

@@ -2,14 +2,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { Failure } from "../fail.ts";
-import { isDescribedAsIn } from "../recipe.ts";
+import { chosenTarget } from "../api/chosen-target.ts";
+import { readReport } from "../api/report-file.ts";
+import { Failure } from "../core/fail.ts";
+import { isDescribedAsIn } from "../model/run/recipe.ts";
+import { withoutEnvironment } from "../model/target/secrets.ts";
+import type { DescribedTarget } from "../model/target/target.ts";
 import { clientGuide } from "../report/client-guide.ts";
 import type { Report } from "../report/report.ts";
-import { withoutEnvironment } from "../secrets.ts";
-import type { DescribedTarget } from "../target.ts";
-import { chosenTarget } from "./chosen-target.ts";
-import { readReport } from "./report-file.ts";
 
 interface Options {
   readonly report?: string;

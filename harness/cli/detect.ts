@@ -1,16 +1,16 @@
 /** `idemproof detect`: prints how a service treats keys, beside the contract that its target file claims. */
 import { Command } from "commander";
+import { chosenTarget } from "../api/chosen-target.ts";
+import { checkHosts } from "../api/hosts.ts";
 import { contracts } from "../contracts/list.ts";
+import { Failure } from "../core/fail.ts";
 import { Client, oneLine, type Traffic, trafficTo } from "../detect/client.ts";
 import { type ComparedPromise, compared, type Nearness, nearest } from "../detect/promises/compare.ts";
 import type { Observation } from "../detect/promises/observation.ts";
 import { observe } from "../detect/promises/observe.ts";
-import { Failure } from "../fail.ts";
-import type { Target } from "../target.ts";
-import { chosenTarget } from "./chosen-target.ts";
+import type { Target } from "../model/target/target.ts";
 import { exitCodes } from "./exit.ts";
 import { firstLook } from "./first-look.ts";
-import { checkHosts } from "./hosts.ts";
 import { addDatabaseOption, backendsOf, type LabChoices } from "./lab-options.ts";
 import { several } from "./options.ts";
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { idemproof } from "../testing/command.ts";
+import { idemproof } from "../dev/testing/command.ts";
 
 const EXAMPLES = {
   express: ["npm", "--version"],

@@ -1,7 +1,7 @@
 /** Exit codes, and the message for a command that ended without a verdict. */
-import { Failure, type FailureCode, messageOf } from "../fail.ts";
-import type { Result } from "../invariant.ts";
-import { withoutEnvironment } from "../secrets.ts";
+import { Failure, type FailureCode, messageOf } from "../core/fail.ts";
+import type { Result } from "../model/run/invariant.ts";
+import { withoutEnvironment } from "../model/target/secrets.ts";
 
 export const exitCodes = {
   pass: 0,

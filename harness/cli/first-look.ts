@@ -2,12 +2,12 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Failure, messageOf } from "../fail.ts";
+import { Failure, messageOf } from "../core/fail.ts";
 import { Lab } from "../lab/lab.ts";
 import type { LabOptions } from "../lab/lab-options.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
-import { secretsOf } from "../secrets.ts";
-import type { Target } from "../target.ts";
+import { secretsOf } from "../model/target/secrets.ts";
+import type { Target } from "../model/target/target.ts";
 import { interruption } from "./interruption.ts";
 import { progressOn } from "./progress.ts";
 

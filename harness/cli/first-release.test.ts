@@ -4,12 +4,12 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { recordedViolation } from "../api/recorded-violation.ts";
+import { idemproof, runProcess } from "../dev/testing/command.ts";
+import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 import { benchSchema } from "../report/bench-report.ts";
 import { type Report, reportSchema } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
-import { idemproof, runProcess } from "../testing/command.ts";
-import { FIXTURES, verdictsIn } from "../testing/released-files.ts";
-import { recordedViolation } from "./recorded-violation.ts";
 
 const KEPT = join(FIXTURES, "format-1");
 

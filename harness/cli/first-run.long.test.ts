@@ -6,11 +6,11 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Keeper, ownEnvironment } from "../lab/keeper.ts";
+import { idemproof, type Ran } from "../dev/testing/command.ts";
+import { Keeper, ownEnvironment } from "../lab/process/keeper.ts";
 import { cachedServer } from "../lab/toxiproxy/server.ts";
 import { startToxiproxy } from "../lab/toxiproxy/toxiproxy.ts";
 import type { Report } from "../report/report.ts";
-import { idemproof, type Ran } from "../testing/command.ts";
 
 let folder = "";
 let releases: Server;

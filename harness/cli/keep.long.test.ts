@@ -4,9 +4,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { idemproof, PROJECT } from "../dev/testing/command.ts";
 import { accepts } from "../lab/port.ts";
 import { PostgresSession } from "../probes/postgres-session.ts";
-import { idemproof, PROJECT } from "../testing/command.ts";
 
 let directory = "";
 const CHOSEN = ["--keep", "--quick", "--rounds", "1", "--seed", "7", "--only", "duplicates-at-once"];

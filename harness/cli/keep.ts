@@ -1,12 +1,12 @@
 /** `run --keep`: leaves a failed run's databases and replicas running, so that a person can look into them. */
 import { once } from "node:events";
 import { join, relative } from "node:path";
-import type { StageName } from "../event.ts";
+import type { Copies } from "../api/engine.ts";
+import { kindOf } from "../core/placeholder.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
-import { kindOf } from "../placeholder.ts";
-import type { Copies } from "../run.ts";
-import { withoutEnvironment } from "../secrets.ts";
+import type { StageName } from "../model/run/event.ts";
+import { withoutEnvironment } from "../model/target/secrets.ts";
 import { shellWord } from "./options.ts";
 
 /** Prints how to connect, and resolves when the user stops the command. The run then ends everything as always. */

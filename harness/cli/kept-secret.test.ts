@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { idemproof, type Ran } from "../testing/command.ts";
+import { idemproof, type Ran } from "../dev/testing/command.ts";
 
 const ENV = { SHOP_TOKEN: "tok-5e0a7c", SHOP_NOTE: "note of Ann Miller", SHOP_ID: "770077" };
 const CARD = "4242424242424242";

@@ -1,12 +1,12 @@
 /** `idemproof list`: the names that other commands and target files can use. */
 import { relative } from "node:path";
 import { Argument, Command } from "commander";
-import { clientInvariants } from "../client-judge/invariants/list.ts";
+import { loadScenarios } from "../api/scenarios.ts";
+import { shippedTargets } from "../api/targets.ts";
 import { contracts } from "../contracts/list.ts";
-import { invariants } from "../invariants/list.ts";
+import { clientInvariants } from "../judge/client/invariants/list.ts";
+import { invariants } from "../judge/invariants/list.ts";
 import { type Promises, promiseLines, promisesOf } from "./promises.ts";
-import { loadScenarios } from "./scenarios.ts";
-import { shippedTargets } from "./targets.ts";
 
 interface Entry {
   readonly id: string;
@@ -59,4 +59,4 @@ function asText([name, entries]: readonly [string, readonly Entry[]], isInFull: 
   return [name, ...lines, ...(isInFull ? [MEANINGS] : []), ""].join("\n");
 }
 
-const MEANINGS = "  targets/contract.md says what each field means";
+const MEANINGS = "  docs/contracts.md says what each field means";

@@ -1,13 +1,13 @@
 #!/usr/bin/env node
 /** The command line. Each command has its own file. This one lists them, and turns errors into exit codes. */
 import { Command, CommanderError } from "commander";
+import { version } from "../api/package.ts";
 import { exitCodes, reportFailure } from "./exit.ts";
-import { version } from "./package.ts";
 
 /** Loading code takes most of a short command's time, so only the command that was given is loaded. */
 const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   run: async () => (await import("./run.ts")).runCommand(),
-  init: async () => (await import("./init.ts")).initCommand(),
+  init: async () => (await import("./init/init.ts")).initCommand(),
   detect: async () => (await import("./detect.ts")).detectCommand(),
   contract: async () => (await import("./contract.ts")).contractCommand(),
   explore: async () => (await import("./explore.ts")).exploreCommand(),
@@ -15,12 +15,12 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   report: async () => (await import("./report.ts")).reportCommand(),
   again: async () => (await import("./again.ts")).againCommand(),
   check: async () => (await import("./check.ts")).checkCommand(),
-  matrix: async () => (await import("./matrix.ts")).matrixCommand(),
-  zoo: async () => (await import("./zoo.ts")).zooCommand(),
-  bench: async () => (await import("./bench.ts")).benchCommand(),
-  client: async () => (await import("./client.ts")).clientCommand(),
-  serve: async () => (await import("./serve.ts")).serveCommand(),
-  stutter: async () => (await import("./stutter.ts")).stutterCommand(),
+  matrix: async () => (await import("./matrix/matrix.ts")).matrixCommand(),
+  zoo: async () => (await import("./zoo/zoo.ts")).zooCommand(),
+  bench: async () => (await import("./bench/bench.ts")).benchCommand(),
+  client: async () => (await import("./client/client.ts")).clientCommand(),
+  serve: async () => (await import("./client/serve.ts")).serveCommand(),
+  stutter: async () => (await import("./client/stutter.ts")).stutterCommand(),
   list: async () => (await import("./list.ts")).listCommand(),
 };
 

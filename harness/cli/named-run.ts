@@ -1,13 +1,14 @@
 /** One run of a command that runs several target files. Its progress names the target. */
-import { invariants } from "../invariants/list.ts";
+
+import { type RunOptions, run } from "../api/engine.ts";
+import { version } from "../api/package.ts";
+import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
-import { type RunOptions, run } from "../run.ts";
-import type { Scenario } from "../scenario.ts";
-import type { DescribedTarget } from "../target.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import type { DescribedTarget } from "../model/target/target.ts";
 import { backendsOf, type LabChoices, labArguments } from "./lab-options.ts";
 import { type SizeOptions, shellWord, sizeArguments } from "./options.ts";
 import { ownCommand } from "./own-command.ts";
-import { version } from "./package.ts";
 import { progressOn } from "./progress.ts";
 import { recipeOf } from "./recipe.ts";
 

@@ -3,8 +3,8 @@ import { createServer, type Server, type ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { PROJECT, runProcess } from "../dev/testing/command.ts";
 import { readTarget } from "../target-file/target-file.ts";
-import { PROJECT, runProcess } from "../testing/command.ts";
 
 const readme = await readFile(join(PROJECT, "README.md"), "utf8");
 const commands = [...readme.matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, block = ""]) => block.trim().split("\n"));
@@ -80,7 +80,7 @@ describe("the commands of the README", () => {
   });
 });
 
-test.each(["README.md", "targets/README.md"])("the target file in %s has no mistakes", async (name) => {
+test.each(["README.md", "docs/targets.md"])("the target file in %s has no mistakes", async (name) => {
   const [, text = ""] = /^```yaml\n([\s\S]*?)^```/m.exec(await readFile(join(PROJECT, name), "utf8")) ?? [];
   const path = join(directory, "target.yaml");
   await writeFile(path, text);

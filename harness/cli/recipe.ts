@@ -1,11 +1,11 @@
 /** Makes the recipe of a run from its target and its options. */
 import { join, relative } from "node:path";
+import { headerArguments } from "../api/target-source.ts";
+import { digestOf, type Recipe, type Source } from "../model/run/recipe.ts";
+import type { DescribedTarget } from "../model/target/target.ts";
 import type { RunSize } from "../play/plan-context.ts";
-import { digestOf, type Recipe, type Source } from "../recipe.ts";
-import type { DescribedTarget } from "../target.ts";
 import { shellWord } from "./options.ts";
 import { ownCommand } from "./own-command.ts";
-import { headerArguments } from "./target-source.ts";
 
 export function recipeOf(
   target: DescribedTarget,

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { idemproof } from "../testing/command.ts";
-import { FIXTURES } from "../testing/released-files.ts";
+import { idemproof } from "../dev/testing/command.ts";
+import { FIXTURES } from "../dev/testing/released-files.ts";
 
 const releases: Record<string, string[]>[] = ["format-1", "9567da2"].map((release) =>
   JSON.parse(readFileSync(join(FIXTURES, release, "options.json"), "utf8")),

@@ -6,8 +6,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { idemproof, PROJECT, type Ran } from "../dev/testing/command.ts";
 import { type Report, reportSchema } from "../report/report.ts";
-import { idemproof, PROJECT, type Ran } from "../testing/command.ts";
 
 const ID = "at-most-one-effect.1";
 const TARGET = "targets/zoo/check-then-act";

@@ -1,7 +1,13 @@
 /** `idemproof replay <report.json> <violation id>`: plays one scenario several times, and counts how often it fails. */
 import { relative, resolve } from "node:path";
 import { Command } from "commander";
-import { invariants } from "../invariants/list.ts";
+import { type RunOptions, run } from "../api/engine.ts";
+import { checkHosts } from "../api/hosts.ts";
+import { hasOtherStatements, playOrderAgain, whyNotPlayed } from "../api/order-again.ts";
+import { version } from "../api/package.ts";
+import { type RecordedViolation, recordedViolation } from "../api/recorded-violation.ts";
+import type { GivenAgain } from "../api/target-source.ts";
+import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Progress } from "../play/progress.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
@@ -9,19 +15,13 @@ import { reportOf } from "../report/make-report.ts";
 import { countOf, type Repeat, repeatIn, replayVerdict } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { orderTitle } from "../report/reporters/order-text.ts";
-import { type RunOptions, run } from "../run.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
-import { checkHosts } from "./hosts.ts";
 import { interruption } from "./interruption.ts";
 import { addLabOptions, backendsOf, type LabChoices } from "./lab-options.ts";
 import { collect, folderPath, several, upTo } from "./options.ts";
-import { hasOtherStatements, playOrderAgain, whyNotPlayed } from "./order-again.ts";
-import { version } from "./package.ts";
 import { progressOn } from "./progress.ts";
 import { recipeOf } from "./recipe.ts";
-import { type RecordedViolation, recordedViolation } from "./recorded-violation.ts";
 import { writeReports } from "./run-reports.ts";
-import type { GivenAgain } from "./target-source.ts";
 
 /** Each repeat starts a database and a target. */
 const TIMES_MAX = 1_000;

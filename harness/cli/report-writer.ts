@@ -1,7 +1,7 @@
 /** Writes the files of a report into its folder, and the summary of a CI job. */
 import { appendFile, mkdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { Failure, messageOf } from "../fail.ts";
+import { Failure, messageOf } from "../core/fail.ts";
 
 /** `files` are texts by their names. */
 export async function writeReportFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {

@@ -2,12 +2,12 @@
 import { stat } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Command } from "commander";
+import { pageOf } from "../api/page.ts";
+import { storedRun } from "../api/stored-run.ts";
 import { openPage } from "./open-page.ts";
 import { folderPath } from "./options.ts";
-import { pageOf } from "./page.ts";
 import { writeReportFiles } from "./report-writer.ts";
 import { PAGE } from "./run-reports.ts";
-import { storedRun } from "./stored-run.ts";
 
 interface Options {
   readonly reportDir?: string;

@@ -2,8 +2,8 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { idemproof, type Ran } from "../dev/testing/command.ts";
 import type { Report } from "../report/report.ts";
-import { idemproof, type Ran } from "../testing/command.ts";
 
 let directory = "";
 let failing: Ran;

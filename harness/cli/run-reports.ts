@@ -38,7 +38,7 @@ export async function writeReports(
   const markdown = markdownReport(report);
   // Loading their libraries takes as long as a whole short command, and most commands write no report.
   const { junitReport } = await import("../report/reporters/junit.ts");
-  const { pageOf } = await import("./page.ts");
+  const { pageOf } = await import("../api/page.ts");
   await writeReportFiles(directory, {
     "report.json": jsonReport(report),
     "junit.xml": junitReport(report),

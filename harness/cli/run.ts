@@ -1,23 +1,26 @@
 /** `idemproof run [target.yaml]`: plays the scenarios, judges what happened, and writes the reports. */
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
-import { invariants } from "../invariants/list.ts";
+import { chosenTarget } from "../api/chosen-target.ts";
+import type { DirectOptions } from "../api/direct-target.ts";
+import { run } from "../api/engine.ts";
+import { checkHosts } from "../api/hosts.ts";
+import { knownReports } from "../api/known-reports.ts";
+import { keepFailures } from "../api/open-failures.ts";
+import { version } from "../api/package.ts";
+import { loadScenarios } from "../api/scenarios.ts";
+import { sourceArguments, sourceOf } from "../api/target-source.ts";
+import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
+import type { DescribedTarget } from "../model/target/target.ts";
 import { outlineOf } from "../play/outline.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { reportOf } from "../report/make-report.ts";
-import { run } from "../run.ts";
-import type { DescribedTarget } from "../target.ts";
 import { budgetOf } from "./budget.ts";
-import { chosenTarget } from "./chosen-target.ts";
-import type { DirectOptions } from "./direct-target.ts";
 import { exitCodeOf, exitCodes, worse } from "./exit.ts";
-import { checkHosts } from "./hosts.ts";
 import { interruption } from "./interruption.ts";
 import { keepUntilStopped } from "./keep.ts";
-import { knownReports } from "./known-reports.ts";
 import { addLabOptions, backendsOf, type LabChoices, labArguments } from "./lab-options.ts";
-import { keepFailures } from "./open-failures.ts";
 import { openPage } from "./open-page.ts";
 import {
   addSizeOptions,
@@ -32,12 +35,9 @@ import {
 } from "./options.ts";
 import { outlineText } from "./outline-text.ts";
 import { ownCommand } from "./own-command.ts";
-import { version } from "./package.ts";
 import { progressOn } from "./progress.ts";
 import { recipeOf } from "./recipe.ts";
 import { PAGE, printReport, writeReports } from "./run-reports.ts";
-import { loadScenarios } from "./scenarios.ts";
-import { sourceArguments, sourceOf } from "./target-source.ts";
 
 interface Options extends SizeOptions, LabChoices, DirectOptions {
   readonly only?: readonly string[];

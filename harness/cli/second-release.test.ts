@@ -3,9 +3,9 @@ import { cp, mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { idemproof, PROJECT } from "../testing/command.ts";
-import { FIXTURES, verdictsIn } from "../testing/released-files.ts";
-import { readReport } from "./report-file.ts";
+import { readReport } from "../api/report-file.ts";
+import { idemproof, PROJECT } from "../dev/testing/command.ts";
+import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 
 const KEPT = join(FIXTURES, "9567da2");
 

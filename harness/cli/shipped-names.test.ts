@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { idemproof } from "../testing/command.ts";
+import { idemproof } from "../dev/testing/command.ts";
 
 let directory = "";
 /** An unknown scenario ends the command after it has read the target. */

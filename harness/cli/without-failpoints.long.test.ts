@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import { idemproof, PROJECT } from "../testing/command.ts";
+import { idemproof, PROJECT } from "../dev/testing/command.ts";
 
 interface TargetFile {
   start: { command: string; env: Record<string, string>; beside: Record<string, string> };

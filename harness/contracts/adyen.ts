@@ -2,7 +2,7 @@
  * A duplicate in flight is 422 or 409 with the error code 704. Every answer repeats the header of the key, so it marks no
  * replay. Keys are kept for 7 to 14 days.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const adyen: Contract = {
   id: "adyen",

@@ -2,7 +2,7 @@
  * A replay is 200 and marked. Keys have at most 36 characters, so the harness sends nothing but UUIDs. They never expire, which
  * is a year here.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const alpacaBroker: Contract = {
   id: "alpaca-broker",

@@ -2,7 +2,7 @@
  * The key has at most 32 characters, so the harness sends UUIDs without their dashes. Answers are kept for good, which is a year
  * here.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const amazonPay: Contract = {
   id: "amazon-pay",

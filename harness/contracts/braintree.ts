@@ -2,7 +2,7 @@
  * GraphQL. A retry gets the transaction in its current state. Another payload, and a request while the first is at work,
  * get a list of errors with status 200, which counts as a refusal.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const braintree: Contract = {
   id: "braintree",

@@ -1,5 +1,5 @@
 /** Stores 2xx answers only; anything else is attempted again. */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const checkoutCom: Contract = {
   id: "checkout-com",

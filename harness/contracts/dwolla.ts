@@ -2,7 +2,7 @@
  * A retry gets 201 with the first answer, and 409 while the first request is in progress. Nothing is said of another
  * payload.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const dwolla: Contract = {
   id: "dwolla",

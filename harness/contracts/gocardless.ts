@@ -2,7 +2,7 @@
  * A replay is an error: 409 with the id of the first resource, which the client then fetches. Nothing says that payloads are
  * compared.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const gocardless: Contract = {
   id: "gocardless",

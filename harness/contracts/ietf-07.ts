@@ -3,7 +3,7 @@
  * 409 are a SHOULD (section 2.7), and a target may compare payloads or not (section 2.4). The draft leaves lease,
  * retention, scope, and stored errors to the resource.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const ietf07: Contract = {
   id: "ietf-07",

@@ -3,7 +3,7 @@
  * for a duplicate, whatever the payload. A retry gets an answer that is consistent with the completed operation, and no longer
  * the same bytes. As in version 07, the statuses 400, 409, and 422 are a SHOULD.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const ietf09: Contract = {
   id: "ietf-09",

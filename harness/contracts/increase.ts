@@ -1,7 +1,7 @@
 /**
  * A key creates at most one object. The same arguments get that object again, others a 409 that names it.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const increase: Contract = {
   id: "increase",

@@ -1,5 +1,5 @@
 /** Only the key counts: the input of a retry is disregarded. */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const klarnaOm: Contract = {
   id: "klarna-om",

@@ -4,7 +4,7 @@
  * Reports of the first release contain a hash of the whole contract, its texts included. Change a profile only where it is
  * wrong: a replay of such a report then warns that the target is read differently.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 import { adyen } from "./adyen.ts";
 import { alpacaBroker } from "./alpaca-broker.ts";
 import { amazonPay } from "./amazon-pay.ts";

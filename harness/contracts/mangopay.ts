@@ -2,7 +2,7 @@
  * Every further request with the key is blocked with 409 for a day, whatever its payload. A key has 16 to 36 characters, so
  * the harness sends nothing but UUIDs.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const mangopay: Contract = {
   id: "mangopay",

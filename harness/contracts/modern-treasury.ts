@@ -1,7 +1,7 @@
 /**
  * Keeps successes only. The key belongs to the API key of the caller and does not depend on the route.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const modernTreasury: Contract = {
   id: "modern-treasury",

@@ -1,5 +1,5 @@
 /** Keeps a key for one hour; another payload or another endpoint is 400. */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const mollie: Contract = {
   id: "mollie",

@@ -2,7 +2,7 @@
  * A replay is 201 with the current status of the resource. Another payload must not change the resource; its answer is left to
  * the bank.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const openBankingUk: Contract = {
   id: "open-banking-uk",

@@ -1,5 +1,5 @@
 /** A replay shows the current state, and its status is 200 where the first was 201. */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const paypalOrdersV2: Contract = {
   id: "paypal-orders-v2",

@@ -2,7 +2,7 @@
  * The key is a field of the body. Bank transfers keep it for at least seven days, and authorisations of a transfer for 48
  * hours: those need a `retentionMs` of their own.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const plaidTransfers: Contract = {
   id: "plaid-transfers",

@@ -9,13 +9,13 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { loadScenarios } from "../cli/scenarios.ts";
-import { Failure } from "../fail.ts";
-import { invariants } from "../invariants/list.ts";
+import { run } from "../api/engine.ts";
+import { loadScenarios } from "../api/scenarios.ts";
+import { Failure } from "../core/fail.ts";
+import { type Answer, isSuccess, type Page, publishedServer } from "../dev/testing/published-server.ts";
+import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
-import { run } from "../run.ts";
 import { parseTarget } from "../target-file/target-file.ts";
-import { type Answer, isSuccess, type Page, publishedServer } from "../testing/published-server.ts";
 import { contracts } from "./list.ts";
 
 const SCENARIOS = [

@@ -2,7 +2,7 @@
  * The key is mandatory and has 4 to 36 characters, so the harness sends nothing but UUIDs. A replay shows the current status of
  * the payout.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const razorpayPayouts: Contract = {
   id: "razorpay-payouts",

@@ -2,7 +2,7 @@
  * Unlike payouts, a transfer answers 409 while the first request is in process. A key has 4 to 36 characters, so the
  * harness sends nothing but UUIDs. The status for another payload is not published.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const razorpayTransfers: Contract = {
   id: "razorpay-transfers",

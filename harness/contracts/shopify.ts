@@ -2,7 +2,7 @@
  * GraphQL. The mutation takes its key as `@idempotent(key: $idempotencyKey)`. Errors stand in its `userErrors`, under the
  * name of the mutation: a target file names them in `refused`.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const shopify: Contract = {
   id: "shopify",

@@ -2,7 +2,7 @@
  * The key is a field of the body, unique to each endpoint. Neither retention nor concurrency is published. A used key with
  * other parameters gets the error IDEMPOTENCY_KEY_REUSED, whose status is not published either.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const squarePayments: Contract = {
   id: "square-payments",

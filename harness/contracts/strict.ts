@@ -1,5 +1,5 @@
 /** The project's own profile: the whole lifecycle of the reference target, every promise spelled out. */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const strict: Contract = {
   id: "strict",

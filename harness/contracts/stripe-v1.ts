@@ -2,7 +2,7 @@
  * Stores what an endpoint answered once it began to execute: usually a 500 too, and a 400 that the endpoint itself gave.
  * Parameters that fail before that leave the key free (https://docs.stripe.com/error-low-level).
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const stripeV1: Contract = {
   id: "stripe-v1",

@@ -2,7 +2,7 @@
  * The opposite of v1 after a failure: a retry runs failed work again and gets an updated answer. A success is not repeated.
  * Keys count for POST and DELETE.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const stripeV2: Contract = {
   id: "stripe-v2",

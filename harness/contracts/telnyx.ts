@@ -2,7 +2,7 @@
  * Keeps successes only, and compares the bytes of the body. A key has letters, digits, `_`, `:`, and `-` only, so the harness
  * sends nothing but UUIDs.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const telnyx: Contract = {
   id: "telnyx",

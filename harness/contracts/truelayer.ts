@@ -1,7 +1,7 @@
 /**
  * The page says that another payload gets an error, and not which one. It does not show what a retry gets.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const truelayer: Contract = {
   id: "truelayer",

@@ -2,8 +2,8 @@
  * What a sender of webhooks may expect of a receiver: any 2xx acknowledges the message, and nothing else is promised. Harm is
  * judged all the same, so a message must take effect once.
  */
-import type { Contract } from "../contract.ts";
-import { ACKNOWLEDGED } from "../delivery.ts";
+import type { Contract } from "../model/target/contract.ts";
+import { ACKNOWLEDGED } from "../model/target/delivery.ts";
 
 export const webhook: Contract = {
   id: "webhook",

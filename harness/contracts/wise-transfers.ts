@@ -1,7 +1,7 @@
 /**
  * The key is a field of the body. Balances, cards, and profiles take theirs in the header `X-idempotence-uuid` instead.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const wiseTransfers: Contract = {
   id: "wise-transfers",

@@ -1,7 +1,7 @@
 /**
  * Repeats the first answer whatever the payload, and refuses a duplicate in flight.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const worldlineDirect: Contract = {
   id: "worldline-direct",

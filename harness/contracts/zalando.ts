@@ -2,7 +2,7 @@
  * A guideline: the response is stored whether it succeeded or failed. Comparing requests is optional, and 400 for another
  * request is a recommendation. The header is declared with the format `uuid`.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const zalando: Contract = {
   id: "zalando",

@@ -1,7 +1,7 @@
 /**
  * Repeats status, headers, and body of every first answer, errors included. Keys count for POST and PATCH.
  */
-import type { Contract } from "../contract.ts";
+import type { Contract } from "../model/target/contract.ts";
 
 export const zuora: Contract = {
   id: "zuora",

@@ -1,7 +1,7 @@
 /** Reads a curl command, as browsers and documentation give it. */
 import { readFileSync } from "node:fs";
 import { unescape as percentDecoded } from "node:querystring";
-import { Failure, messageOf } from "../fail.ts";
+import { Failure, messageOf } from "../core/fail.ts";
 import type { Sample } from "./sample.ts";
 
 export interface CurlRequest {

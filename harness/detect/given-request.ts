@@ -1,8 +1,8 @@
 /** A request that the user gave: tells a form from JSON, finds the key, and keeps the caller's headers apart. */
-import { Failure } from "../fail.ts";
-import { parseJson, pointerTo, valueAt } from "../json.ts";
-import type { Headers } from "../operation.ts";
-import { withValue } from "../payload-text.ts";
+import { Failure } from "../core/fail.ts";
+import { parseJson, pointerTo, valueAt } from "../core/json.ts";
+import { withValue } from "../core/payload-text.ts";
+import type { Headers } from "../model/target/operation.ts";
 import { isKeyField, isKeyHeader, type KeyPlace, USUAL_PLACE } from "./key-place.ts";
 import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "./sample.ts";
 

@@ -1,6 +1,6 @@
 /** Tells whether two answers are about one operation, also where a replay is not the same text. */
 import { isDeepStrictEqual } from "node:util";
-import { parseJson, valueAt } from "../json.ts";
+import { parseJson, valueAt } from "../core/json.ts";
 import type { Exchange } from "./client.ts";
 import { leavesIn, nameAt, operationName } from "./sample.ts";
 

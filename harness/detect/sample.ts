@@ -1,6 +1,6 @@
 /** A request that may become an operation of the target file, and the fields of its body. */
-import { parseJson, pointerTo, stepsOf } from "../json.ts";
-import type { Headers } from "../operation.ts";
+import { parseJson, pointerTo, stepsOf } from "../core/json.ts";
+import type { Headers } from "../model/target/operation.ts";
 import type { KeyPlace } from "./key-place.ts";
 
 /** A part of a target file as it is written. */

@@ -1,6 +1,6 @@
 /** Every connection in the pool of the target waits for the database. Further requests wait for a connection. */
-import type { StepOf } from "../fault.ts";
-import type { Fault } from "../injection.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import type { Fault } from "../model/run/injection.ts";
 import { databasePowers } from "./database-powers.ts";
 
 export const connectionsExhausted: Fault<StepOf<"connections-exhausted">> = {

@@ -1,7 +1,7 @@
 /** The database crashes and recovers from its log. It keeps what it has committed, and nothing else. */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 import { databasePowers } from "./database-powers.ts";
 
 export const databaseCrash: Fault<StepOf<"database-crash">> = {

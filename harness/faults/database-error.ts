@@ -1,9 +1,9 @@
 /**
  * A fault that makes one statement of the target fail with an error of the database. Each error has a file of its own.
  */
-import type { DatabaseFault, StepOf } from "../fault.ts";
-import type { Fault } from "../injection.ts";
-import type { DatabaseError } from "../powers.ts";
+import type { DatabaseFault, StepOf } from "../model/run/fault.ts";
+import type { Fault } from "../model/run/injection.ts";
+import type { DatabaseError } from "../model/run/powers.ts";
 import { databasePowers } from "./database-powers.ts";
 
 export function databaseError<Name extends DatabaseFault>(id: Name, error: DatabaseError): Fault<StepOf<Name>> {

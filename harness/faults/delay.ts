@@ -2,8 +2,8 @@
  * The phase takes longer. Beyond its lease, the process that holds the key has lost it and does not know. Needs a
  * failpoint.
  */
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 
 export const delay: Fault<StepOf<"delay">> = {
   id: "delay",

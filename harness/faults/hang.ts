@@ -1,6 +1,6 @@
 /** The phase never ends. The process holds the key until its lease expires. Needs a failpoint. */
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 
 export const hang: Fault<StepOf<"hang">> = {
   id: "hang",

@@ -1,7 +1,7 @@
 /** Kills a replica (SIGKILL), as a crash of its host does. Healing starts it again. */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 
 export const killReplica: Fault<StepOf<"kill-replica">> = {
   id: "kill-replica",

@@ -1,6 +1,6 @@
 /** A link is down. Its connections are closed, and new ones are refused. */
-import type { StepOf } from "../fault.ts";
-import type { Fault } from "../injection.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import type { Fault } from "../model/run/injection.ts";
 import { faultyLink, healedOn } from "./network-fault.ts";
 
 export const linkDown: Fault<StepOf<"link-down">> = {

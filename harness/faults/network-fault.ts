@@ -1,9 +1,9 @@
 /** A fault of a link that Toxiproxy makes with one toxic. Each has a file of its own that says what the client sees. */
-import { Failure } from "../fail.ts";
-import type { LinkName, NetworkFault, StepOf } from "../fault.ts";
-import type { Fault, Injected, Surroundings } from "../injection.ts";
-import type { Cure, FaultyLink } from "../powers.ts";
-import type { Toxic } from "../toxic.ts";
+import { Failure } from "../core/fail.ts";
+import type { LinkName, NetworkFault, StepOf } from "../model/run/fault.ts";
+import type { Fault, Injected, Surroundings } from "../model/run/injection.ts";
+import type { Cure, FaultyLink } from "../model/run/powers.ts";
+import type { Toxic } from "../model/run/toxic.ts";
 
 /** Without a toxic the link works as usual. */
 export function networkFault<Name extends NetworkFault>(id: Name, toxic: Toxic | null): Fault<StepOf<Name>> {

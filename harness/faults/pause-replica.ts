@@ -1,9 +1,9 @@
 /**
  * Stops a replica in the middle of its work, as a long garbage collection or a frozen host does. Healing continues it.
  */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 
 export const pauseReplica: Fault<StepOf<"pause-replica">> = {
   id: "pause-replica",

@@ -1,7 +1,7 @@
 /** The processor declines, fails, stalls, or answers late in the next calls for one operation. */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import type { Fault } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import type { Fault } from "../model/run/injection.ts";
 
 export const processor: Fault<StepOf<"processor">> = {
   id: "processor",

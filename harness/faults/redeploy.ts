@@ -1,7 +1,7 @@
 /** Starts a replica again as another version of the target. Healing starts it as the first version. */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 import { restarting } from "./restarting.ts";
 
 export const redeploy: Fault<StepOf<"redeploy">> = {

@@ -1,6 +1,6 @@
 /** Ends a replica and starts it again. */
-import { Failure } from "../fail.ts";
-import type { Powers, Variables } from "../powers.ts";
+import { Failure } from "../core/fail.ts";
+import type { Powers, Variables } from "../model/run/powers.ts";
 
 export interface Restarting {
   readonly stop: (replica: number) => Promise<void>;

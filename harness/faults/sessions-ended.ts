@@ -1,8 +1,8 @@
 /**
  * The database ends every session of the target, as an administrator or a failover does. It accepts new ones at once.
  */
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 import { databasePowers } from "./database-powers.ts";
 
 export const sessionsEnded: Fault<StepOf<"sessions-ended">> = {

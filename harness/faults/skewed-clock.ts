@@ -2,9 +2,9 @@
  * The clock of one replica is more than a day ahead. Nothing may change when leases and retention use the clock of the
  * database. So this fault explains only what its two restarts explain.
  */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 import { restarting } from "./restarting.ts";
 
 const NOT_MOVED =

@@ -1,6 +1,6 @@
 /** Asks a replica to end (SIGTERM), as every deployment does. Healing starts it again. */
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 import { restarting } from "./restarting.ts";
 
 export const stopReplica: Fault<StepOf<"stop-replica">> = {

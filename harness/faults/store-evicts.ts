@@ -1,7 +1,7 @@
 /** The store removes keys before their expiry, because its memory is full. */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import type { Fault } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import type { Fault } from "../model/run/injection.ts";
 
 export const storeEvicts: Fault<StepOf<"store-evicts">> = {
   id: "store-evicts",

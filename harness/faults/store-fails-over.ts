@@ -1,7 +1,7 @@
 /** The store fails over to a replica that is behind. What the primary acknowledged last is lost. */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 
 export const storeFailsOver: Fault<StepOf<"store-fails-over">> = {
   id: "store-fails-over",

@@ -1,7 +1,7 @@
 /** The store is killed and started again. It has what it had written to its disk, which may be nothing. */
-import { Failure } from "../fail.ts";
-import type { StepOf } from "../fault.ts";
-import { type Fault, healedBy } from "../injection.ts";
+import { Failure } from "../core/fail.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 
 export const storeRestarts: Fault<StepOf<"store-restarts">> = {
   id: "store-restarts",

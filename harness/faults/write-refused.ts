@@ -2,9 +2,9 @@
  * The disk of the database is full (53100). One write or commit of the target fails, and its transaction has no effect.
  * Clients of a database do not repeat a transaction by themselves after this error.
  */
-import type { StepOf } from "../fault.ts";
-import type { Fault } from "../injection.ts";
-import type { DatabaseError } from "../powers.ts";
+import type { StepOf } from "../model/run/fault.ts";
+import type { Fault } from "../model/run/injection.ts";
+import type { DatabaseError } from "../model/run/powers.ts";
 import { databasePowers } from "./database-powers.ts";
 
 const DISK_FULL: DatabaseError = { sqlState: "53100", message: "could not extend file: No space left on device" };

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
-import { READY, ScriptedPostgres } from "../testing/scripted-postgres.ts";
+import { READY, ScriptedPostgres } from "../dev/testing/scripted-postgres.ts";
 import type { Gate } from "./gate.ts";
 import { message } from "./messages.ts";
 

@@ -3,7 +3,7 @@
  * felt the same others lead to the same results, so only one of them has to be continued.
  */
 import { createHash } from "node:crypto";
-import type { Side } from "../order.ts";
+import type { Side } from "../model/run/order.ts";
 import { rowsIn } from "./held-session.ts";
 import { depends, lockedBy, publishes, type Statement } from "./statement.ts";
 

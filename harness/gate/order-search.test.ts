@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Side } from "../order.ts";
+import type { Side } from "../model/run/order.ts";
 import { type Choice, OrderSearch } from "./order-search.ts";
 
 const placeOf = (made: Record<Side, number>): string => `${made[0]} ${made[1]}`;

@@ -3,7 +3,7 @@
  * could have gone on. An order is a list of choices: at each point at which both requests could make the next step, the
  * side that made it. Orders that differ only in steps that do not feel each other are played once.
  */
-import type { Side } from "../order.ts";
+import type { Side } from "../model/run/order.ts";
 
 /** A point at which the player could choose. */
 export interface Choice {

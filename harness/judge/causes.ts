@@ -2,8 +2,9 @@
  * One defect breaks several invariants, in several scenarios. This puts violations together that have one cause, so that a
  * reader sees one entry, led by the worst harm and proved by the simplest scenario that shows it.
  */
-import { HARM_IDS, type Harm } from "../harm.ts";
-import { INVARIANT_IDS } from "../invariant.ts";
+
+import { INVARIANT_IDS } from "../model/run/invariant.ts";
+import { HARM_IDS, type Harm } from "../model/target/harm.ts";
 
 /** A violation as the report lists it. */
 export interface Accusation {

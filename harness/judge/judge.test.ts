@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { combine, type Invariant, type Level, type Result, type Verdict, verdictOf } from "../invariant.ts";
-import { invariants } from "../invariants/list.ts";
+import { answer, effect, HistorySketch, lost, SCENARIO } from "../dev/testing/history-builder.ts";
+import { combine, type Invariant, type Level, type Result, type Verdict, verdictOf } from "../model/run/invariant.ts";
 import { historyOf } from "../recording/history-builder.ts";
-import { answer, effect, HistorySketch, lost, SCENARIO } from "../testing/history-builder.ts";
+import { invariants } from "./invariants/list.ts";
 import { judge } from "./judge.ts";
 
 const violated = { message: "it broke", expected: "whole", actual: "broken", key: null, attempts: ["a1"] };

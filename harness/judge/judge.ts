@@ -1,13 +1,7 @@
 /** Judging: every invariant over every scenario's history, combined by the fixed table. */
 
-import { counted } from "../counted.ts";
-import { abandonedNotes } from "../evidence/abandoned-keys.ts";
-import { endedNotes } from "../evidence/ended-replicas.ts";
-import { refusalNotes } from "../evidence/refusals.ts";
-import { situationOf } from "../evidence/situation.ts";
-import { tellsReplays } from "../evidence/telling.ts";
-import type { Limit } from "../harm.ts";
-import type { History, RunHistory } from "../history.ts";
+import { counted } from "../core/counted.ts";
+import type { History, RunHistory } from "../model/run/history.ts";
 import {
   checkSafely,
   combine,
@@ -17,8 +11,14 @@ import {
   type Verdict,
   type Violation,
   verdictOf,
-} from "../invariant.ts";
-import type { Micros } from "../operation.ts";
+} from "../model/run/invariant.ts";
+import type { Limit } from "../model/target/harm.ts";
+import type { Micros } from "../model/target/operation.ts";
+import { abandonedNotes } from "./evidence/abandoned-keys.ts";
+import { endedNotes } from "./evidence/ended-replicas.ts";
+import { refusalNotes } from "./evidence/refusals.ts";
+import { situationOf } from "./evidence/situation.ts";
+import { tellsReplays } from "./evidence/telling.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { CLOCK_SET_MS_MAX, clockReason, runReasons } from "./run-reasons.ts";

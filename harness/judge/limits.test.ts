@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { Limit } from "../harm.ts";
-import { invariants } from "../invariants/list.ts";
+import { answer, effect, HistorySketch } from "../dev/testing/history-builder.ts";
+import type { Limit } from "../model/target/harm.ts";
 import { historyOf } from "../recording/history-builder.ts";
-import { answer, effect, HistorySketch } from "../testing/history-builder.ts";
+import { invariants } from "./invariants/list.ts";
 import { judge } from "./judge.ts";
 
 const LIMIT: Limit = { harm: "twice", when: "after-eviction", says: "Keys may be evicted", source: "docs" };

@@ -1,9 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { History } from "../history.ts";
-import type { InvariantId } from "../invariant.ts";
-import { invariants } from "../invariants/list.ts";
-import { anyHistory, historiesWith, onOneKey } from "../testing/arbitrary-history.ts";
+import { anyHistory, historiesWith, onOneKey } from "../dev/testing/arbitrary-history.ts";
 import {
   type AttemptSketch,
   answer,
@@ -11,7 +8,10 @@ import {
   effect,
   HistorySketch,
   lost,
-} from "../testing/history-builder.ts";
+} from "../dev/testing/history-builder.ts";
+import type { History } from "../model/run/history.ts";
+import type { InvariantId } from "../model/run/invariant.ts";
+import { invariants } from "./invariants/list.ts";
 import { type KeyClass, reconcile, together } from "./reconciliation.ts";
 
 const completed = [{ key: "key", state: "completed" }];

@@ -4,17 +4,17 @@
  * was broken; this says of every key what became of it, so that none is passed over.
  */
 
-import { acceptanceByReference } from "../evidence/acceptance.ts";
-import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
-import { endpointOf, isConflict, isServerError, isSuccess } from "../evidence/answers.ts";
-import { keyAsTaken } from "../evidence/key-group.ts";
-import { lastReading, sightOf, subjectsOf } from "../evidence/record-and-effect.ts";
-import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
-import { severalPayloads } from "../evidence/several-payloads.ts";
-import { isVariation } from "../evidence/told-apart.ts";
-import { chargesOf, heldOf } from "../evidence/took-effect.ts";
-import type { History } from "../history.ts";
-import { describe } from "../operation.ts";
+import type { History } from "../model/run/history.ts";
+import { describe } from "../model/target/operation.ts";
+import { acceptanceByReference } from "./evidence/acceptance.ts";
+import { acknowledgementsByReference } from "./evidence/acknowledgement.ts";
+import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/answers.ts";
+import { keyAsTaken } from "./evidence/key-group.ts";
+import { lastReading, sightOf, subjectsOf } from "./evidence/record-and-effect.ts";
+import { type ReferenceUse, referenceUses, rememberedReferences } from "./evidence/reference-use.ts";
+import { severalPayloads } from "./evidence/several-payloads.ts";
+import { isVariation } from "./evidence/told-apart.ts";
+import { chargesOf, heldOf } from "./evidence/took-effect.ts";
 
 const CLASSES = [
   /** Acknowledged, and the books hold it once. */

@@ -1,6 +1,6 @@
 /** Why a run as a whole proves less than its scenarios. */
-import type { RunHistory } from "../history.ts";
-import type { Result } from "../invariant.ts";
+import type { RunHistory } from "../model/run/history.ts";
+import type { Result } from "../model/run/invariant.ts";
 
 interface Judged {
   readonly result: Result;

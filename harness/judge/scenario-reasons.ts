@@ -1,11 +1,11 @@
 /** Why a scenario proves less than it set out to, whatever its invariants found. */
 
-import { counted } from "../counted.ts";
-import { credentialsLostAt } from "../evidence/credentials.ts";
-import { explanationOf } from "../evidence/explanation.ts";
-import { unfollowedReasons } from "../evidence/jobs.ts";
-import type { History, Recorded } from "../history.ts";
-import { describe } from "../operation.ts";
+import { counted } from "../core/counted.ts";
+import type { History, Recorded } from "../model/run/history.ts";
+import { describe } from "../model/target/operation.ts";
+import { credentialsLostAt } from "./evidence/credentials.ts";
+import { explanationOf } from "./evidence/explanation.ts";
+import { unfollowedReasons } from "./evidence/jobs.ts";
 import type { Reconciliation } from "./reconciliation.ts";
 
 export function scenarioReasons(history: History): string[] {

@@ -2,8 +2,8 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Backend } from "./backend.ts";
-import type { Keeper } from "./keeper.ts";
 import { RoundTripCounter } from "./postgres/round-trip-counter.ts";
+import type { Keeper } from "./process/keeper.ts";
 import type { Replica, ReplicaOptions } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
 import type { TargetStart } from "./target-command.ts";

@@ -2,7 +2,7 @@
 import { mkdir, mkdtemp, open, rename, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
-import type { Keeper } from "./keeper.ts";
+import type { Keeper } from "./process/keeper.ts";
 
 /** The path of a file. `name` says what it is of, and of which version. */
 export function placeInCache(env: Readonly<Record<string, string>>, name: string, file: string): string {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { CleanupCommand } from "./cleanup-command.ts";
-import { Keeper, ownEnvironment } from "./keeper.ts";
+import { Keeper, ownEnvironment } from "./process/keeper.ts";
 
 let folder = "";
 let place = "";

@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { cache, placeInCache } from "./cache.ts";
-import { type Keeper, type KeptProcess, ownEnvironment } from "./keeper.ts";
+import { type Keeper, type KeptProcess, ownEnvironment } from "./process/keeper.ts";
 
 export interface ClusterMaker {
   readonly keeper: Keeper;

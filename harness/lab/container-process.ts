@@ -4,7 +4,7 @@
  */
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { messageOf } from "../fail.ts";
+import { messageOf } from "../core/fail.ts";
 import { type ContainerAnswer, type ContainerOrder, LABEL, ORDER_VARIABLE } from "./container.ts";
 import { type Engine, engine, testcontainers } from "./testcontainers.ts";
 

@@ -11,8 +11,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { Failure } from "../fail.ts";
-import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "./keeper.ts";
+import { Failure } from "../core/fail.ts";
+import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "./process/keeper.ts";
 import type { ServerOptions } from "./server.ts";
 
 /** The engine may first download an image of some hundred megabytes. */

@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { idemproof, killedRun } from "../dev/testing/command.ts";
+import { leftAfter, TEST_RUN } from "../dev/testing/processes.ts";
 import { PostgresSession } from "../probes/postgres-session.ts";
-import { idemproof, killedRun } from "../testing/command.ts";
-import { leftAfter, TEST_RUN } from "../testing/processes.ts";
 import { LABEL, startContainer } from "./container.ts";
-import { Keeper } from "./keeper.ts";
 import { startPostgres } from "./postgres/postgres.ts";
+import { Keeper } from "./process/keeper.ts";
 import { startToxiproxy } from "./toxiproxy/toxiproxy.ts";
 
 /** .ci/docker.sh sets this when it has an engine, testcontainers, and the images. */

@@ -1,12 +1,12 @@
 /** Starts the databases that a target file names, such as `${postgres}`. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { kindOf } from "../placeholder.ts";
-import { settleAll } from "../settle-all.ts";
-import type { Keeper } from "./keeper.ts";
+import { kindOf } from "../core/placeholder.ts";
+import { settleAll } from "../core/settle-all.ts";
 import type { LabOptions } from "./lab-options.ts";
 import { startMysql } from "./mysql/mysql.ts";
 import { startPostgres } from "./postgres/postgres.ts";
+import type { Keeper } from "./process/keeper.ts";
 import { startRedis } from "./redis.ts";
 import type { RunningServer } from "./server.ts";
 

@@ -1,7 +1,7 @@
 /** A `docker run` command. The keeper removes its container at the end of the run. */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import type { Keeper } from "./keeper.ts";
+import type { Keeper } from "./process/keeper.ts";
 
 export interface DockerRunOptions {
   /** The name of the server, as a part of the container's name. */

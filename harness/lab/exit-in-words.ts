@@ -1,5 +1,5 @@
 /** How a process of the lab ended, in words. */
-import type { Exit, KeptProcess } from "./keeper.ts";
+import type { Exit, KeptProcess } from "./process/keeper.ts";
 
 export function exitInWords({ code, signal }: Exit): string {
   return signal ?? `exit code ${code}`;

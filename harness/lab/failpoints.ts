@@ -6,7 +6,7 @@
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { z } from "zod";
-import type { Directive } from "../injection.ts";
+import type { Directive } from "../model/run/injection.ts";
 
 /** The phase at which a reconciler asks, once for each key that it takes. */
 const RECONCILING = "reconciling";

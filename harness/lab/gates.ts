@@ -1,7 +1,7 @@
 /** Puts a gate between each replica and its stores, so that statements can be held there. */
 import { Gate, type Protocol } from "../gate/gate.ts";
 import type { Upstream } from "../gate/wire.ts";
-import { addressOf, asksForTls, atAddress } from "../probes/postgres-address.ts";
+import { addressOf, asksForTls, atAddress } from "../probes/address.ts";
 import type { Names } from "./target-command.ts";
 
 export interface GatedRoutes {

@@ -1,6 +1,6 @@
 /** A server that already runs: its URL is in an environment variable. */
-import { Failure } from "../fail.ts";
-import { hostOf } from "../host.ts";
+import { Failure } from "../core/fail.ts";
+import { hostOf } from "../core/host.ts";
 import { accepts } from "./port.ts";
 
 export interface GivenServer {

@@ -6,12 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { PROJECT } from "../dev/testing/command.ts";
+import { leftAfter, livingOf, portsOf, TEST_RUN } from "../dev/testing/processes.ts";
+import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
 import { readHistory } from "../recording/read-history.ts";
-import { PROJECT } from "../testing/command.ts";
-import { leftAfter, livingOf, portsOf, TEST_RUN } from "../testing/processes.ts";
-import { misbehaving, writeTargetFolder } from "../testing/target-folder.ts";
-import { Keeper } from "./keeper.ts";
 import { startPostgres } from "./postgres/postgres.ts";
+import { Keeper } from "./process/keeper.ts";
 
 const MAIN = join(PROJECT, "dist", "harness", "cli", "main.js");
 const REFERENCE = join(PROJECT, "targets", "reference");

@@ -1,4 +1,4 @@
-import type { StageName } from "../event.ts";
+import type { StageName } from "../model/run/event.ts";
 import type { Backends } from "./backend.ts";
 import type { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
 import type { ClusterTemplate } from "./cluster-template.ts";

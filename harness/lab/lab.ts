@@ -4,23 +4,23 @@
  */
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { passwordIn } from "../secrets.ts";
-import type { Target } from "../target.ts";
+import { passwordIn } from "../model/target/secrets.ts";
+import type { Target } from "../model/target/target.ts";
 import { startBaseline, startCounted } from "./bench-replicas.ts";
 import { endInWords } from "./exit-in-words.ts";
 import { gatedRoutes } from "./gates.ts";
-import { Keeper } from "./keeper.ts";
 import type { LabOptions } from "./lab-options.ts";
 import type { Links } from "./links.ts";
 import { checkLab } from "./platform.ts";
 import { powersOver } from "./powers.ts";
+import { Keeper } from "./process/keeper.ts";
+import { Supervision } from "./process/supervision.ts";
 import type { Replica } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
 import { replicaRoutes, withLinks } from "./routes.ts";
 import { alreadyRunning, type RunningTarget } from "./running-target.ts";
 import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
 import { StatementFailpoints } from "./statement-failpoints.ts";
-import { Supervision } from "./supervision.ts";
 import type { TargetStart } from "./target-command.ts";
 
 export class Lab implements AsyncDisposable {

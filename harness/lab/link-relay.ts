@@ -7,7 +7,7 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import type { Address } from "../probes/postgres-address.ts";
+import type { Address } from "../probes/address.ts";
 import { unlessAborted } from "./abort.ts";
 import { isOpen, type Joint, join } from "./joint.ts";
 

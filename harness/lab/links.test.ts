@@ -8,9 +8,9 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { inject } from "../faults/list.ts";
-import { Keeper } from "./keeper.ts";
 import { LinkRelay } from "./link-relay.ts";
 import { Links } from "./links.ts";
+import { Keeper } from "./process/keeper.ts";
 import type { Toxiproxy } from "./toxiproxy/client.ts";
 import { startToxiproxy } from "./toxiproxy/toxiproxy.ts";
 

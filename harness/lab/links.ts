@@ -3,10 +3,10 @@
  * the processor. Each replica has links of its own, so that a fault on one replica does not affect the others.
  */
 
-import type { LinkName } from "../fault.ts";
-import type { FaultyLink } from "../powers.ts";
-import type { Address } from "../probes/postgres-address.ts";
-import { settleAll } from "../settle-all.ts";
+import { settleAll } from "../core/settle-all.ts";
+import type { LinkName } from "../model/run/fault.ts";
+import type { FaultyLink } from "../model/run/powers.ts";
+import type { Address } from "../probes/address.ts";
 import { LinkRelay } from "./link-relay.ts";
 import type { Link, Toxiproxy } from "./toxiproxy/client.ts";
 

@@ -1,9 +1,9 @@
 /** The links between the parts of a lab that faults can touch. The lab does not wait for a Toxiproxy that must be fetched. */
-import { Failure } from "../fail.ts";
-import type { LinkState } from "../scenario.ts";
-import type { Keeper } from "./keeper.ts";
+import { Failure } from "../core/fail.ts";
+import type { LinkState } from "../model/run/scenario.ts";
 import type { LabOptions } from "./lab-options.ts";
 import { Links } from "./links.ts";
+import type { Keeper } from "./process/keeper.ts";
 import type { Toxiproxy } from "./toxiproxy/client.ts";
 import { startToxiproxy } from "./toxiproxy/toxiproxy.ts";
 

@@ -1,5 +1,5 @@
 /** The platforms on which the lab works, and one sentence for each other one that says what helps there. */
-import { Failure } from "../fail.ts";
+import { Failure } from "../core/fail.ts";
 
 export interface Platform {
   readonly os: string;

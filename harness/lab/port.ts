@@ -1,7 +1,7 @@
 /** Ports on loopback. */
 import { randomInt } from "node:crypto";
 import { createConnection, createServer } from "node:net";
-import type { Address } from "../probes/postgres-address.ts";
+import type { Address } from "../probes/address.ts";
 
 /**
  * Each process takes its ports from a range of its own. The ranges are below the ports for outgoing connections (32768

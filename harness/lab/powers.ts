@@ -1,6 +1,6 @@
 /** The powers over a target that the lab has started. */
-import { Failure } from "../fail.ts";
-import type { Powers, Variables } from "../powers.ts";
+import { Failure } from "../core/fail.ts";
+import type { Powers, Variables } from "../model/run/powers.ts";
 import type { Replica } from "./replica.ts";
 import type { Servers } from "./servers.ts";
 import { isSkewed, skewedClock } from "./skewed-clock.ts";

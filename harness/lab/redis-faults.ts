@@ -1,6 +1,6 @@
 /** What faults do to the keys of a Redis server that the lab started. */
 import { createConnection } from "node:net";
-import type { StorePowers, Strike } from "../powers.ts";
+import type { StorePowers, Strike } from "../model/run/powers.ts";
 
 const ANSWER_MS = 5_000;
 /** Each try evicts some hundred keys. */

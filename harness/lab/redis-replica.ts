@@ -1,8 +1,8 @@
 /** A replica of a Redis server that the lab started. It can take over the address of its primary. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure } from "../fail.ts";
-import type { Cure } from "../powers.ts";
-import type { KeptProcess } from "./keeper.ts";
+import { Failure } from "../core/fail.ts";
+import type { Cure } from "../model/run/powers.ts";
+import type { KeptProcess } from "./process/keeper.ts";
 import { ask } from "./redis-faults.ts";
 import type { RestartableServer } from "./restartable.ts";
 import { startOnFreePort } from "./start-on-free-port.ts";

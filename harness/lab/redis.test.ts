@@ -4,10 +4,10 @@ import { createConnection, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { idemproof, type Ran } from "../testing/command.ts";
-import { misbehaving, writeTargetFolder } from "../testing/target-folder.ts";
-import { Keeper } from "./keeper.ts";
+import { idemproof, type Ran } from "../dev/testing/command.ts";
+import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
 import { accepts, freePort } from "./port.ts";
+import { Keeper } from "./process/keeper.ts";
 import { startRedis } from "./redis.ts";
 
 let folder = "";

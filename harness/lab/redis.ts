@@ -1,10 +1,10 @@
 /** Redis for targets that name it: the server of a URL, a program on PATH, or a container. */
 import { join } from "node:path";
-import { Failure } from "../fail.ts";
+import { Failure } from "../core/fail.ts";
 import { dockerRun } from "./docker-run.ts";
 import { givenUrl } from "./given-server.ts";
-import { type Keeper, type KeptProcess, ownEnvironment } from "./keeper.ts";
 import { checkListening } from "./port.ts";
+import { type Keeper, type KeptProcess, ownEnvironment } from "./process/keeper.ts";
 import { outputOf } from "./program.ts";
 import { evictionOf } from "./redis-faults.ts";
 import { fallBehind } from "./redis-replica.ts";

@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { messageOf } from "../fail.ts";
+import { messageOf } from "../core/fail.ts";
 import { LABEL } from "./container.ts";
 import { engine } from "./testcontainers.ts";
 

@@ -2,12 +2,12 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
-import type { HttpRequest, Outcome } from "../operation.ts";
-import { filledIn } from "../placeholder.ts";
-import type { Variables } from "../powers.ts";
-import type { Keeper, KeptProcess } from "./keeper.ts";
-import type { StartCommand } from "./keeper-messages.ts";
+import { filledIn } from "../core/placeholder.ts";
+import type { Variables } from "../model/run/powers.ts";
+import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { accepts, freePort } from "./port.ts";
+import type { Keeper, KeptProcess } from "./process/keeper.ts";
+import type { StartCommand } from "./process/keeper-messages.ts";
 import { type Readiness, startOnFreePort, untilReady } from "./start-on-free-port.ts";
 import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
 

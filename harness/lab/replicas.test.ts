@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { secretsOf } from "../secrets.ts";
+import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
+import { secretsOf } from "../model/target/secrets.ts";
 import { readTarget } from "../target-file/target-file.ts";
-import { misbehaving, writeTargetFolder } from "../testing/target-folder.ts";
 import { Lab } from "./lab.ts";
 
 let folder = "";

@@ -2,14 +2,14 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure } from "../fail.ts";
-import { redacted } from "../secrets.ts";
-import { settleAll } from "../settle-all.ts";
+import { Failure } from "../core/fail.ts";
+import { settleAll } from "../core/settle-all.ts";
+import { redacted } from "../model/target/secrets.ts";
 import { unlessAborted } from "./abort.ts";
 import { exitInWords } from "./exit-in-words.ts";
-import { type Keeper, lastLines } from "./keeper.ts";
+import { type Keeper, lastLines } from "./process/keeper.ts";
+import { keepRunning } from "./process/supervised-process.ts";
 import { type Replica, type ReplicaOptions, startReplica } from "./replica.ts";
-import { keepRunning } from "./supervised-process.ts";
 import { targetCommand } from "./target-command.ts";
 
 export async function startReplicas(keeper: Keeper, options: ReplicaOptions): Promise<readonly Replica[]> {

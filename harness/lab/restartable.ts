@@ -1,6 +1,6 @@
 /** A server that faults can kill and start again on its port. */
 import { endInWords } from "./exit-in-words.ts";
-import type { KeptProcess } from "./keeper.ts";
+import type { KeptProcess } from "./process/keeper.ts";
 import { untilReady } from "./start-on-free-port.ts";
 
 export interface Restartable {

@@ -2,10 +2,11 @@
  * How the parts of a lab reach each other. Where faults can touch a link, it leads through Toxiproxy, and each replica
  * has links of its own.
  */
-import type { LinkName } from "../fault.ts";
-import { hostOf } from "../host.ts";
-import { type Address, addressOf, atAddress, checksCertificate } from "../probes/postgres-address.ts";
-import type { LinkState } from "../scenario.ts";
+
+import { hostOf } from "../core/host.ts";
+import type { LinkName } from "../model/run/fault.ts";
+import type { LinkState } from "../model/run/scenario.ts";
+import { type Address, addressOf, atAddress, checksCertificate } from "../probes/address.ts";
 import { completed } from "./network.ts";
 import type { RunningTarget } from "./running-target.ts";
 import type { Servers } from "./servers.ts";

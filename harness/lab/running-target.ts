@@ -1,15 +1,16 @@
 /** A target in a running lab: where it listens, and what the lab can do to it. */
-import type { LinkName } from "../fault.ts";
+
 import type { Gate } from "../gate/gate.ts";
-import type { Powers } from "../powers.ts";
-import type { LinkState } from "../scenario.ts";
-import type { TargetFile } from "../target.ts";
+import type { LinkName } from "../model/run/fault.ts";
+import type { Powers } from "../model/run/powers.ts";
+import type { LinkState } from "../model/run/scenario.ts";
+import type { TargetFile } from "../model/target/target.ts";
 import type { CountedReplicas } from "./bench-replicas.ts";
 import type { Broker } from "./broker/broker.ts";
 import type { Failpoints } from "./failpoints.ts";
+import type { Supervision } from "./process/supervision.ts";
 import type { Processor } from "./processor/processor.ts";
 import type { StatementFailpoints } from "./statement-failpoints.ts";
-import type { Supervision } from "./supervision.ts";
 
 export interface RunningTarget {
   readonly urls: readonly URL[];

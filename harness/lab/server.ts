@@ -1,5 +1,5 @@
 /** What the lab starts beside a target, such as a database: what its start needs, and what it is once it runs. */
-import type { DatabasePowers, StorePowers } from "../powers.ts";
+import type { DatabasePowers, StorePowers } from "../model/run/powers.ts";
 
 export interface ServerOptions {
   /** Texts that must not get into the log: a database logs the whole of a statement that failed. */

@@ -1,13 +1,13 @@
-import { namesIn } from "../placeholder.ts";
-import { settleAll } from "../settle-all.ts";
-import type { TargetFile } from "../target.ts";
+import { namesIn } from "../core/placeholder.ts";
+import { settleAll } from "../core/settle-all.ts";
+import type { TargetFile } from "../model/target/target.ts";
 import { Broker } from "./broker/broker.ts";
 import { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
 import { type Databases, isDatabase, startDatabases } from "./databases.ts";
 import { Failpoints } from "./failpoints.ts";
-import type { Keeper } from "./keeper.ts";
 import type { LabOptions } from "./lab-options.ts";
 import { type Network, NO_NETWORK, startNetwork } from "./network.ts";
+import type { Keeper } from "./process/keeper.ts";
 import { Processor } from "./processor/processor.ts";
 import type { RunningServer } from "./server.ts";
 

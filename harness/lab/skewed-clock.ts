@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { Variables } from "../powers.ts";
+import type { Variables } from "../model/run/powers.ts";
 
 /** Everything that a target keeps for hours, or for a day, expires by such a clock. */
 const SKEW_HOURS = 25;

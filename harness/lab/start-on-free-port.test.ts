@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper, type KeptProcess, lastLines, ownEnvironment } from "./keeper.ts";
+import { Keeper, type KeptProcess, lastLines, ownEnvironment } from "./process/keeper.ts";
 import { poolerHint, startOnFreePort } from "./start-on-free-port.ts";
 
 let logs = "";

@@ -1,11 +1,11 @@
 /** Starts a server on a free port of loopback and waits until it is ready. */
 import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure, messageOf } from "../fail.ts";
+import { Failure, messageOf } from "../core/fail.ts";
 import { unlessAborted } from "./abort.ts";
 import { exitInWords } from "./exit-in-words.ts";
-import { type KeptProcess, lastLines } from "./keeper.ts";
 import { freePort, isPortTaken } from "./port.ts";
+import { type KeptProcess, lastLines } from "./process/keeper.ts";
 
 /** Limit for servers that find every port taken. */
 const TRIES_MAX = 3;

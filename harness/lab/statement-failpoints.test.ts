@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { READY, ScriptedPostgres } from "../dev/testing/scripted-postgres.ts";
 import { Gate } from "../gate/gate.ts";
 import { message } from "../gate/messages.ts";
 import { momentsOfFirstUse } from "../gate/moments.ts";
-import type { Directive } from "../injection.ts";
-import { READY, ScriptedPostgres } from "../testing/scripted-postgres.ts";
-import { Keeper } from "./keeper.ts";
+import type { Directive } from "../model/run/injection.ts";
 import { startPostgres } from "./postgres/postgres.ts";
+import { Keeper } from "./process/keeper.ts";
 import { type Sender, StatementFailpoints } from "./statement-failpoints.ts";
 
 const ENDPOINT = "create-order";

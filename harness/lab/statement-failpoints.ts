@@ -7,8 +7,8 @@ import type { Gate } from "../gate/gate.ts";
 import { type HeldSession, mentions } from "../gate/held-session.ts";
 import type { Moment, Moments, SeenStatement } from "../gate/moments.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../gate/statement-watch.ts";
-import type { Directive } from "../injection.ts";
-import type { Attempt, Condition } from "../operation.ts";
+import type { Directive } from "../model/run/injection.ts";
+import type { Attempt, Condition } from "../model/target/operation.ts";
 import type { Placed, Strike } from "./failpoints.ts";
 import { namesOfKey } from "./key-names.ts";
 

@@ -1,8 +1,8 @@
 /** A command of a target file as the lab runs it. */
-import { filledIn, namesIn, REPLICA_NAMES } from "../placeholder.ts";
-import type { TargetFile } from "../target.ts";
-import { ownEnvironment } from "./keeper.ts";
-import type { StartCommand } from "./keeper-messages.ts";
+import { filledIn, namesIn, REPLICA_NAMES } from "../core/placeholder.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import { ownEnvironment } from "./process/keeper.ts";
+import type { StartCommand } from "./process/keeper-messages.ts";
 
 export type TargetStart = NonNullable<TargetFile["start"]>;
 

@@ -1,5 +1,5 @@
 /** Lists of attempts: many operations, or many attempts of one. */
-import type { AttemptPlan, PlanContext, Step } from "../scenario.ts";
+import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 
 /** `make(1) … make(count)` */
 export function times<Value>(count: number, make: (number: number) => Value): readonly Value[] {

@@ -1,6 +1,6 @@
 /** Races: which gate releases them, and several keys in one burst. */
-import type { Gate } from "../event.ts";
-import type { AttemptPlan, PlanContext, Step } from "../scenario.ts";
+import type { Gate } from "../model/run/event.ts";
+import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
 
 /** Gates take turns, so that a few rounds use each of them. */

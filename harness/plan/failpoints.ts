@@ -1,5 +1,5 @@
 /** Phases of operations at which a fault can be placed. */
-import type { Endpoint, PlanContext } from "../scenario.ts";
+import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 
 export interface Place {
   readonly endpoint: Endpoint;

@@ -1,6 +1,13 @@
 /** The cells of the fault grid: what can strike an operation at a phase, how it is played, and what it needs. */
-import type { DatabaseFault, FaultStep, LinkName, NetworkFault, Placement, ProcessorBehaviour } from "../fault.ts";
-import type { Endpoint, PlanContext } from "../scenario.ts";
+import type {
+  DatabaseFault,
+  FaultStep,
+  LinkName,
+  NetworkFault,
+  Placement,
+  ProcessorBehaviour,
+} from "../model/run/fault.ts";
+import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 
 export interface Cell {
   readonly name: string;

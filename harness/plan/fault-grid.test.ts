@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { contextFor, poorerTargets } from "../testing/plan-contexts.ts";
+import { contextFor, poorerTargets } from "../dev/testing/plan-contexts.ts";
 import { failing } from "./fault-cells.ts";
 import { faultsAt } from "./fault-grid.ts";
 

@@ -2,8 +2,8 @@
  * The fault grid has one scenario for each phase of an operation. Every fault that can strike at the phase strikes
  * there, each at an operation of its own. Then the clients retry until they have a final answer.
  */
-import type { InvariantId } from "../invariant.ts";
-import type { AttemptPlan, Plan, PlanContext, Scenario, Step } from "../scenario.ts";
+import type { InvariantId } from "../model/run/invariant.ts";
+import type { AttemptPlan, Plan, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
 import { onReplica, started } from "./attempts.ts";
 import { noPlaceAt, type Place, placesAt } from "./failpoints.ts";
 import type { Cell } from "./fault-cells.ts";

@@ -1,6 +1,6 @@
 /** Faults that strike many operations, and the steps during which they do. */
-import type { FaultStep, ProcessorBehaviour } from "../fault.ts";
-import type { AttemptPlan, Step } from "../scenario.ts";
+import type { FaultStep, ProcessorBehaviour } from "../model/run/fault.ts";
+import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 
 /** Plays the steps while all these faults are armed or at work. The first fault is the outermost step. */
 export function underFaults(faults: readonly FaultStep[], steps: readonly Step[]): readonly Step[] {

@@ -1,5 +1,5 @@
 /** The time for which a key stays claimed. Plans that wait for its end must be able to. */
-import type { PlanContext } from "../scenario.ts";
+import type { PlanContext } from "../model/run/scenario.ts";
 
 interface Skip {
   readonly skip: string;

@@ -1,7 +1,7 @@
 /** Scenarios that play the orders of the statements of two requests. */
-import type { InvariantId } from "../invariant.ts";
-import { ORDER_STARTS, type OrderStart } from "../order.ts";
-import type { AttemptPlan, Endpoint, OrderCase, Plan, PlanContext, Scenario } from "../scenario.ts";
+import type { InvariantId } from "../model/run/invariant.ts";
+import { ORDER_STARTS, type OrderStart } from "../model/run/order.ts";
+import type { AttemptPlan, Endpoint, OrderCase, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { waitableLease } from "./lease.ts";
 import { warmUpInTurn } from "./warm-up.ts";
 

@@ -1,5 +1,5 @@
 /** A quick run plays less of a long scenario. */
-import type { PlanContext } from "../scenario.ts";
+import type { PlanContext } from "../model/run/scenario.ts";
 
 /** A quick run takes this many samples. */
 const QUICK_SAMPLES = 2;

@@ -1,5 +1,5 @@
 /** Some targets have a reconciler: a process of their own that finishes abandoned operations. */
-import type { AttemptPlan, Endpoint, PlanContext, Step } from "../scenario.ts";
+import type { AttemptPlan, Endpoint, PlanContext, Step } from "../model/run/scenario.ts";
 import { abortedAfter } from "./attempts.ts";
 import { placedAt, underFaults } from "./fault-steps.ts";
 

@@ -4,7 +4,7 @@
  * its transactions begin and end, and a record that is stored outside the effect's transaction is found.
  */
 
-import type { AttemptPlan, Endpoint, PlanContext, Step } from "../scenario.ts";
+import type { AttemptPlan, Endpoint, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
 
 /** Each row that is written counts. A first use rarely makes so many, and the report says if it may make more. */

@@ -1,5 +1,5 @@
 /** Many situations need a request that is still being handled when the next thing happens. */
-import type { Endpoint, PlanContext } from "../scenario.ts";
+import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 
 /** The first endpoint whose handler can be asked to take its time. */
 export function slowEndpoint({ endpoints }: PlanContext): (Endpoint & { readonly slowMs: number }) | null {

@@ -1,6 +1,6 @@
 /** Something happens to the store of the keys. Some operations were answered before, and one is still at work. */
-import type { FaultStep } from "../fault.ts";
-import type { AttemptPlan, PlanContext, Step } from "../scenario.ts";
+import type { FaultStep } from "../model/run/fault.ts";
+import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { numbered, slowly, started } from "./attempts.ts";
 import { slowEndpoint } from "./slow-endpoint.ts";
 

@@ -1,5 +1,5 @@
 /** Requests that get the target's processes ready before a fault strikes. */
-import type { AttemptPlan, PlanContext, Step } from "../scenario.ts";
+import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
 
 const ATTEMPTS_PER_REPLICA = 3;

@@ -1,16 +1,16 @@
 /** Turns a planned attempt into one that can be sent: its names become unique to the run, and its request is written. */
 
-import { type Contract, fittedKey } from "../contract.ts";
-import { signatureOf } from "../delivery.ts";
-import type { Attempt, HttpRequest } from "../operation.ts";
-import { fingerprintOf } from "../operation.ts";
-import { renderBody, withKeyInBody } from "../payload.ts";
-import { formText } from "../payload-form.ts";
-import { filledPath } from "../payload-format.ts";
-import { withHashesAt } from "../personal-data.ts";
-import { withRequest } from "../request-variant.ts";
-import type { AttemptPlan } from "../scenario.ts";
-import { redacted } from "../secrets.ts";
+import type { AttemptPlan } from "../model/run/scenario.ts";
+import { type Contract, fittedKey } from "../model/target/contract.ts";
+import { signatureOf } from "../model/target/delivery.ts";
+import type { Attempt, HttpRequest } from "../model/target/operation.ts";
+import { fingerprintOf } from "../model/target/operation.ts";
+import { renderBody, withKeyInBody } from "../model/target/payload.ts";
+import { formText } from "../model/target/payload-form.ts";
+import { filledPath } from "../model/target/payload-format.ts";
+import { withHashesAt } from "../model/target/personal-data.ts";
+import { withRequest } from "../model/target/request-variant.ts";
+import { redacted } from "../model/target/secrets.ts";
 import { AttemptHeaders } from "./attempt-headers.ts";
 import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts";
 import { SentNames } from "./sent-names.ts";

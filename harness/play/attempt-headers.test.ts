@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { Contract } from "../contract.ts";
 import { strict } from "../contracts/strict.ts";
-import type { AttemptPlan } from "../scenario.ts";
-import { targetSchema } from "../target.ts";
-import { sessionsFor } from "../testing/sessions.ts";
+import { sessionsFor } from "../dev/testing/sessions.ts";
+import type { AttemptPlan } from "../model/run/scenario.ts";
+import type { Contract } from "../model/target/contract.ts";
+import { targetSchema } from "../model/target/target.ts";
 import { AttemptHeaders, type SentAndRecorded } from "./attempt-headers.ts";
 
 const FILE = targetSchema.parse({

@@ -3,12 +3,12 @@
  * else is worked out once: a bench sends thousands of requests a second.
  */
 
-import type { Headers } from "../operation.ts";
-import { contentTypeOf } from "../payload-format.ts";
-import { filledIn } from "../placeholder.ts";
-import type { AttemptPlan } from "../scenario.ts";
-import { redacted, redactedHeaders } from "../secrets.ts";
-import type { Target } from "../target.ts";
+import { filledIn } from "../core/placeholder.ts";
+import type { AttemptPlan } from "../model/run/scenario.ts";
+import type { Headers } from "../model/target/operation.ts";
+import { contentTypeOf } from "../model/target/payload-format.ts";
+import { redacted, redactedHeaders } from "../model/target/secrets.ts";
+import type { Target } from "../model/target/target.ts";
 
 export interface SentAndRecorded {
   readonly sent: Headers;

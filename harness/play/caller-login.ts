@@ -1,11 +1,11 @@
 /** The token of one caller at one copy of the target, and its renewal. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Login } from "../caller.ts";
-import { Failure } from "../fail.ts";
-import type { Headers } from "../operation.ts";
-import { filledIn } from "../placeholder.ts";
-import { keepToken } from "../secrets.ts";
-import { asLogin } from "../tokens.ts";
+import { Failure } from "../core/fail.ts";
+import { filledIn } from "../core/placeholder.ts";
+import type { Login } from "../model/target/caller.ts";
+import type { Headers } from "../model/target/operation.ts";
+import { keepToken } from "../model/target/secrets.ts";
+import { asLogin } from "../model/target/tokens.ts";
 import { type AskOptions, answerValue, ask, requestOf } from "./caller-request.ts";
 
 /** A token is renewed after this share of its life. A request may be on its way for the rest of it. */

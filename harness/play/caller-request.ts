@@ -1,15 +1,15 @@
 /** The requests that a caller sends beside its operations: its login, and its `setup`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
-import type { CallerRequest } from "../caller.ts";
-import { Failure } from "../fail.ts";
-import { fieldIn } from "../field.ts";
-import { parseJson, pointerTo } from "../json.ts";
-import { excerpt, type Headers, type HttpRequest } from "../operation.ts";
-import { retryAfterMs } from "../patience.ts";
-import { formText } from "../payload-form.ts";
-import { contentTypeOf, filledBody, filledPath, type Values } from "../payload-format.ts";
-import { redacted } from "../secrets.ts";
+import { Failure } from "../core/fail.ts";
+import { fieldIn } from "../core/field.ts";
+import { parseJson, pointerTo } from "../core/json.ts";
+import { retryAfterMs } from "../model/run/patience.ts";
+import type { CallerRequest } from "../model/target/caller.ts";
+import { excerpt, type Headers, type HttpRequest } from "../model/target/operation.ts";
+import { formText } from "../model/target/payload-form.ts";
+import { contentTypeOf, filledBody, filledPath, type Values } from "../model/target/payload-format.ts";
+import { redacted } from "../model/target/secrets.ts";
 import { lowerCased } from "./attempt-headers.ts";
 
 /** A service that has just begun, or whose connections were cut, may fail at first. */

@@ -5,12 +5,12 @@
 
 import { randomUUID } from "node:crypto";
 import { type SendOptions, sendOnce } from "../burst/send-once.ts";
-import type { Login } from "../caller.ts";
-import { fittedKey } from "../contract.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
-import type { Headers, HttpRequest, Outcome } from "../operation.ts";
-import type { Values } from "../payload-format.ts";
-import type { Target } from "../target.ts";
+import type { Login } from "../model/target/caller.ts";
+import { fittedKey } from "../model/target/contract.ts";
+import type { Headers, HttpRequest, Outcome } from "../model/target/operation.ts";
+import type { Values } from "../model/target/payload-format.ts";
+import type { Target } from "../model/target/target.ts";
 import { quoted } from "./attempt-headers.ts";
 import { CallerLogin } from "./caller-login.ts";
 import { type AskOptions, answerValue, ask, requestOf } from "./caller-request.ts";

@@ -7,8 +7,8 @@ import type { Gate } from "../gate/gate.ts";
 import type { Step } from "../gate/held-session.ts";
 import { Interleaving, type Made } from "../gate/interleaving.ts";
 import type { Choice } from "../gate/order-search.ts";
-import type { Micros } from "../operation.ts";
-import type { Side } from "../order.ts";
+import type { Side } from "../model/run/order.ts";
+import type { Micros } from "../model/target/operation.ts";
 
 /** Statements that come after the answer are part of the order too. A request that was answered is quiet after this. */
 const QUIET_MS = 4;

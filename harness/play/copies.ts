@@ -1,12 +1,12 @@
 import { join } from "node:path";
-import type { StageName } from "../event.ts";
 import type { Backends } from "../lab/backend.ts";
 import { usesGivenBroker } from "../lab/broker/rabbitmq.ts";
 import { SharedRabbitmq } from "../lab/broker/shared-rabbitmq.ts";
 import { ClusterTemplate } from "../lab/cluster-template.ts";
 import { Lab } from "../lab/lab.ts";
-import type { Scenario } from "../scenario.ts";
-import type { Target } from "../target.ts";
+import type { StageName } from "../model/run/event.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import type { Target } from "../model/target/target.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
 import { needsStatements } from "./learn-statements.ts";
 import type { RunSize } from "./plan-context.ts";

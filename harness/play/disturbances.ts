@@ -1,5 +1,5 @@
 /** The faults that are at work in a scenario, and when the last one was healed. */
-import type { Micros } from "../operation.ts";
+import type { Micros } from "../model/target/operation.ts";
 import type { Disturbance } from "./placed-fault.ts";
 
 /** What a fault did to a replica can end it so much later. */

@@ -1,9 +1,10 @@
 /** How a run ended, and whether the lab was whole until then. */
-import type { Ending } from "../event.ts";
+
 import { isReached } from "../lab/port.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
-import type { Micros } from "../operation.ts";
-import { addressOf } from "../probes/postgres-address.ts";
+import type { Ending } from "../model/run/event.ts";
+import type { Micros } from "../model/target/operation.ts";
+import { addressOf } from "../probes/address.ts";
 import { placeOf } from "../probes/postgres-session.ts";
 import type { Stages } from "./running-order.ts";
 

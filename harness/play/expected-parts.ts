@@ -1,10 +1,11 @@
 /** The lab as a run would start it for a target file. Plans only ask which of its parts are there. */
+
+import { kindOf } from "../core/placeholder.ts";
 import { alreadyRunning } from "../lab/running-target.ts";
 import { databasesOf, namesInStart } from "../lab/servers.ts";
 import { skewedClock } from "../lab/skewed-clock.ts";
-import { kindOf } from "../placeholder.ts";
-import type { Powers } from "../powers.ts";
-import type { TargetFile } from "../target.ts";
+import type { Powers } from "../model/run/powers.ts";
+import type { TargetFile } from "../model/target/target.ts";
 import type { LabParts } from "./plan-context.ts";
 
 /** A run learns this from the statements of a request. Here it is what most services show. */

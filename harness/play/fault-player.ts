@@ -1,7 +1,7 @@
 /** Plays the steps of a plan that inject a fault, and numbers the faults of a scenario. */
-import type { FaultStep, OrderFault } from "../fault.ts";
-import type { Attempt, Micros } from "../operation.ts";
-import type { Step } from "../scenario.ts";
+import type { FaultStep, OrderFault } from "../model/run/fault.ts";
+import type { Step } from "../model/run/scenario.ts";
+import type { Attempt, Micros } from "../model/target/operation.ts";
 import type { AttemptBuilder } from "./attempt-builder.ts";
 import type { Disturbances } from "./disturbances.ts";
 import { Disturbance, type DisturbanceOptions } from "./placed-fault.ts";

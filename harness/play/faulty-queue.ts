@@ -1,7 +1,7 @@
 /** Which faulty copy plays which scenario next. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StageName } from "../event.ts";
-import type { Scenario } from "../scenario.ts";
+import type { StageName } from "../model/run/event.ts";
+import type { Scenario } from "../model/run/scenario.ts";
 import type { Progress } from "./progress.ts";
 import type { Stage } from "./stage.ts";
 

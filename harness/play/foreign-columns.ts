@@ -3,9 +3,9 @@
  * that is not the order's `id`. One plain request shows it: with nothing else going on, the two must be equal.
  */
 
-import type { Effect } from "../event.ts";
-import { parseJson } from "../json.ts";
-import type { Attempt } from "../operation.ts";
+import { parseJson } from "../core/json.ts";
+import type { Effect } from "../model/run/event.ts";
+import type { Attempt } from "../model/target/operation.ts";
 
 /** Names under which books and answers number different things. */
 const NUMBERS_THINGS = /(^|_)(id|uuid|guid|no|number|seq|version|revision)$/i;

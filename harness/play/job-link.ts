@@ -2,13 +2,13 @@
 import { joinPath } from "../burst/connection.ts";
 import { urlOf } from "../burst/replica-url.ts";
 import { lossInWords } from "../burst/send-once.ts";
-import { fieldText, isPattern } from "../field.ts";
-import { endingIn, type JobSight, linkPlace, type Pending } from "../job.ts";
-import { type Attempt, excerpt, type Outcome, type Responded } from "../operation.ts";
-import { retryAfterMs } from "../patience.ts";
-import { filledPath } from "../payload-format.ts";
-import { withHashesAt } from "../personal-data.ts";
-import { redacted } from "../secrets.ts";
+import { fieldText, isPattern } from "../core/field.ts";
+import { retryAfterMs } from "../model/run/patience.ts";
+import { endingIn, type JobSight, linkPlace, type Pending } from "../model/target/job.ts";
+import { type Attempt, excerpt, type Outcome, type Responded } from "../model/target/operation.ts";
+import { filledPath } from "../model/target/payload-format.ts";
+import { withHashesAt } from "../model/target/personal-data.ts";
+import { redacted } from "../model/target/secrets.ts";
 import { lowerCased } from "./attempt-headers.ts";
 import type { Stage } from "./stage.ts";
 

@@ -3,11 +3,11 @@
  * would use up faults that strike once, and mix their statements into orders.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { hasEnded, type JobSight } from "../job.ts";
-import { meaningOf } from "../meaning.ts";
-import type { Attempt, Outcome } from "../operation.ts";
-import { redacted } from "../secrets.ts";
-import { settleAll } from "../settle-all.ts";
+import { settleAll } from "../core/settle-all.ts";
+import { hasEnded, type JobSight } from "../model/target/job.ts";
+import { meaningOf } from "../model/target/meaning.ts";
+import type { Attempt, Outcome } from "../model/target/operation.ts";
+import { redacted } from "../model/target/secrets.ts";
 import { type JobLink, linkIn, lookAt, sightOf } from "./job-link.ts";
 import type { Stage } from "./stage.ts";
 

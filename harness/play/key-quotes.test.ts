@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ietf07 } from "../contracts/ietf-07.ts";
-import { serving, stageAt } from "../testing/stage.ts";
+import { serving, stageAt } from "../dev/testing/stage.ts";
 import { keyFormOf } from "./key-quotes.ts";
 
 let directory = "";

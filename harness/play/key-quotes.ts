@@ -2,9 +2,10 @@
  * The IETF draft writes a key in quotes, as a string of a structured field. Many services that follow the rest of the
  * draft refuse the quotes. Then the run goes on with bare keys and says so.
  */
-import { type Contract, extendContract } from "../contract.ts";
-import type { Outcome } from "../operation.ts";
-import { isToldToWait } from "../patience.ts";
+
+import { isToldToWait } from "../model/run/patience.ts";
+import { type Contract, extendContract } from "../model/target/contract.ts";
+import type { Outcome } from "../model/target/operation.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
 import type { Stages } from "./running-order.ts";
 import { sendAttempt } from "./send-attempt.ts";

@@ -12,9 +12,9 @@ import {
 } from "../gate/moments.ts";
 import { readStatement } from "../gate/statement.ts";
 import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
-import type { Outcome } from "../operation.ts";
-import { isToldToWait } from "../patience.ts";
-import type { TargetOperation } from "../target.ts";
+import { isToldToWait } from "../model/run/patience.ts";
+import type { Outcome } from "../model/target/operation.ts";
+import type { TargetOperation } from "../model/target/target.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
 import { sendAttempt } from "./send-attempt.ts";
 import type { Stage } from "./stage.ts";

@@ -3,11 +3,11 @@
  * replica gets the message, and ends when the replica has acknowledged it, has rejected it, or is gone.
  */
 import type { BurstRequest, Completion } from "../burst/burst.ts";
-import { isPoison } from "../delivery.ts";
 import type { OnSeen, SeenDelivery } from "../lab/broker/published-message.ts";
-import type { Attempt, Micros, Outcome } from "../operation.ts";
-import { isFinal } from "../patience.ts";
-import { redactedOutcome } from "../secrets.ts";
+import { isFinal } from "../model/run/patience.ts";
+import { isPoison } from "../model/target/delivery.ts";
+import type { Attempt, Micros, Outcome } from "../model/target/operation.ts";
+import { redactedOutcome } from "../model/target/secrets.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import { brokerOf } from "./send-attempt.ts";
 import type { Stage } from "./stage.ts";

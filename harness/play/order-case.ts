@@ -1,11 +1,11 @@
 /** One pair of requests and one start: its orders, which of them were played, and what was recorded. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Completion } from "../burst/burst.ts";
-import type { OrderFault } from "../fault.ts";
 import { type Order, OrderSearch } from "../gate/order-search.ts";
 import { namesOfKey } from "../lab/key-names.ts";
-import type { OrderLimits, Side } from "../order.ts";
-import type { AttemptPlan, OrderCase } from "../scenario.ts";
+import type { OrderFault } from "../model/run/fault.ts";
+import type { OrderLimits, Side } from "../model/run/order.ts";
+import type { AttemptPlan, OrderCase } from "../model/run/scenario.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import { type Played, playOrder, type Request, type TimedStep } from "./conductor.ts";
 import { loseHolder } from "./lost-holder.ts";

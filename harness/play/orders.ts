@@ -3,8 +3,8 @@
  * case they belong to. After each order both clients ask once more.
  */
 
+import type { OrderCase, Step } from "../model/run/scenario.ts";
 import { PostgresSession } from "../probes/postgres-session.ts";
-import type { OrderCase, Step } from "../scenario.ts";
 import { OrderCasePlayer, type OrderTools } from "./order-case.ts";
 
 /** How much longer a run may take for orders with one switch, compared with the time that it gives to all orders. */

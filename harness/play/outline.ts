@@ -1,5 +1,5 @@
-import type { AttemptPlan, Scenario, Step } from "../scenario.ts";
-import type { Target } from "../target.ts";
+import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
+import type { Target } from "../model/target/target.ts";
 import { expectedParts } from "./expected-parts.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import { longScenariosLeftOut, ONE_OF_THE_LONG } from "./running-order.ts";

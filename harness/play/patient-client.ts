@@ -4,8 +4,6 @@
  * after a short wait, and the client keeps asking beside the rest of the run.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Contract } from "../contract.ts";
-import type { Micros, Outcome } from "../operation.ts";
 import {
   isFinal,
   OWN_TURNS_MAX,
@@ -14,7 +12,9 @@ import {
   resolvesWithinMs,
   retryAfterMs,
   wasItsOwnTurn,
-} from "../patience.ts";
+} from "../model/run/patience.ts";
+import type { Contract } from "../model/target/contract.ts";
+import type { Micros, Outcome } from "../model/target/operation.ts";
 
 /** How long a scenario waits for a key whose lease is not documented. */
 const SCENARIO_WAITS_MS = 3_000;

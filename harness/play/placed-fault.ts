@@ -3,13 +3,13 @@
  * and healed however the steps under it end.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Event } from "../event.ts";
-import { Failure } from "../fail.ts";
-import { type FaultStep, LOSSY_FAULTS } from "../fault.ts";
+import { Failure } from "../core/fail.ts";
 import { inject, prepare } from "../faults/list.ts";
-import type { Directive, Injected, Surroundings } from "../injection.ts";
-import type { Outcome } from "../operation.ts";
-import type { Cure } from "../powers.ts";
+import type { Event } from "../model/run/event.ts";
+import { type FaultStep, LOSSY_FAULTS } from "../model/run/fault.ts";
+import type { Directive, Injected, Surroundings } from "../model/run/injection.ts";
+import type { Cure } from "../model/run/powers.ts";
+import type { Outcome } from "../model/target/operation.ts";
 import type { OperationNames } from "./operation-names.ts";
 import type { Stage } from "./stage.ts";
 

@@ -1,8 +1,8 @@
 /** The job of a plain request. If the harness cannot follow it, `pending` is wrong, and no verdict would be worth anything. */
-import { Failure } from "../fail.ts";
-import { hasEnded } from "../job.ts";
-import type { Attempt, Outcome } from "../operation.ts";
-import { redacted } from "../secrets.ts";
+import { Failure } from "../core/fail.ts";
+import { hasEnded } from "../model/target/job.ts";
+import type { Attempt, Outcome } from "../model/target/operation.ts";
+import { redacted } from "../model/target/secrets.ts";
 import { type Followed, follow, jobIn } from "./jobs.ts";
 import type { Stage } from "./stage.ts";
 

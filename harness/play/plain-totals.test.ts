@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { stageAt } from "../testing/stage.ts";
+import { stageAt } from "../dev/testing/stage.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
 import { plainTotals } from "./plain-totals.ts";
 import { openStage } from "./stage.ts";

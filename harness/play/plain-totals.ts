@@ -1,8 +1,8 @@
 /** What one plain request adds to the totals: the measure for operations that are delivered often. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Books, PlainTotals } from "../event.ts";
-import { Failure } from "../fail.ts";
-import { type Attempt, requestWithoutNames } from "../operation.ts";
+import { Failure } from "../core/fail.ts";
+import type { Books, PlainTotals } from "../model/run/event.ts";
+import { type Attempt, requestWithoutNames } from "../model/target/operation.ts";
 import { EFFECT_WITHIN_MS } from "../probes/books.ts";
 import type { Stage } from "./stage.ts";
 

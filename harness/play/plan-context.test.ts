@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { PROJECT } from "../dev/testing/command.ts";
+import { richTarget } from "../dev/testing/plan-contexts.ts";
 import { Failpoints } from "../lab/failpoints.ts";
 import { alreadyRunning } from "../lab/running-target.ts";
 import { readTarget } from "../target-file/target-file.ts";
-import { PROJECT } from "../testing/command.ts";
-import { richTarget } from "../testing/plan-contexts.ts";
 import { planContextOf } from "./plan-context.ts";
 
 const size = { seed: 1, rounds: 1, samples: 1, concurrency: 10 };

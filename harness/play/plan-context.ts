@@ -1,14 +1,15 @@
 /**
  * What a plan may know: facts from the target file, without its texts, what the lab can do, and the size of the run.
  */
-import type { Gate } from "../event.ts";
+
+import { randomOf } from "../core/random.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
 import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
-import type { OrderLimits } from "../order.ts";
-import { changeableFields, freeTexts, spellingsOf, variedFields } from "../payload.ts";
-import { randomOf } from "../random.ts";
-import type { Endpoint, PlanContext, Scenario } from "../scenario.ts";
-import type { Target, TargetOperation } from "../target.ts";
+import type { Gate } from "../model/run/event.ts";
+import type { OrderLimits } from "../model/run/order.ts";
+import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { changeableFields, freeTexts, spellingsOf, variedFields } from "../model/target/payload.ts";
+import type { Target, TargetOperation } from "../model/target/target.ts";
 
 export interface RunSize {
   readonly seed: number;

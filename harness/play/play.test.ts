@@ -2,10 +2,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { serving, stageAt } from "../dev/testing/stage.ts";
 import { Failpoints } from "../lab/failpoints.ts";
+import type { Scenario, Step } from "../model/run/scenario.ts";
 import { readHistory } from "../recording/read-history.ts";
-import type { Scenario, Step } from "../scenario.ts";
-import { serving, stageAt } from "../testing/stage.ts";
 import { play } from "./play.ts";
 
 const SCENARIO: Scenario = { id: "tested", title: "", requirement: "", exercises: [], plan: () => ({ skip: "" }) };

@@ -1,9 +1,9 @@
 /** Plays the steps of a plan, and writes down what happened. It knows nothing of right and wrong. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../burst/receipt.ts";
-import type { Watch } from "../lab/supervision.ts";
-import { isRetryInTime } from "../patience.ts";
-import type { AttemptPlan, Scenario, Step } from "../scenario.ts";
+import type { Watch } from "../lab/process/supervision.ts";
+import { isRetryInTime } from "../model/run/patience.ts";
+import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./attempt-builder.ts";
 import { Disturbances } from "./disturbances.ts";
 import { FaultPlayer } from "./fault-player.ts";

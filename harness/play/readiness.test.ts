@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { serving, stageAt } from "../testing/stage.ts";
+import { serving, stageAt } from "../dev/testing/stage.ts";
 import { checkPlainRequests } from "./readiness.ts";
 
 let directory = "";

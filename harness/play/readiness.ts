@@ -5,14 +5,14 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords } from "../burst/send-once.ts";
-import type { Books, Effect, PlainTotals } from "../event.ts";
-import { Failure, messageOf } from "../fail.ts";
-import { type Attempt, excerpt, type Outcome } from "../operation.ts";
-import { isToldToWait, retryAfterMs } from "../patience.ts";
+import { Failure, messageOf } from "../core/fail.ts";
+import { settleAll } from "../core/settle-all.ts";
+import type { Books, Effect, PlainTotals } from "../model/run/event.ts";
+import { isToldToWait, retryAfterMs } from "../model/run/patience.ts";
+import type { AttemptPlan } from "../model/run/scenario.ts";
+import { type Attempt, excerpt, type Outcome } from "../model/target/operation.ts";
+import { redacted } from "../model/target/secrets.ts";
 import { EFFECT_WITHIN_MS } from "../probes/books.ts";
-import type { AttemptPlan } from "../scenario.ts";
-import { redacted } from "../secrets.ts";
-import { settleAll } from "../settle-all.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
 import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
 import { failureOfJob } from "./plain-job.ts";

@@ -1,5 +1,5 @@
 /** Records each replica that ended because of a fault, so that the judge knows which requests its end took away. */
-import type { Watch } from "../lab/supervision.ts";
+import type { Watch } from "../lab/process/supervision.ts";
 import type { Stage } from "./stage.ts";
 
 export function replicaWatch(stage: Stage, scenario: string, isDisturbed: () => boolean): Watch {

@@ -1,8 +1,9 @@
 /** What a run knows of its target when it begins, as the history keeps it. No secrets. */
-import type { Contract } from "../contract.ts";
-import type { EndpointFacts, RunFacts } from "../event.ts";
-import type { Recipe } from "../recipe.ts";
-import { redacted } from "../secrets.ts";
+
+import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
+import type { Recipe } from "../model/run/recipe.ts";
+import type { Contract } from "../model/target/contract.ts";
+import { redacted } from "../model/target/secrets.ts";
 import type { Found } from "./readiness.ts";
 import type { Stage } from "./stage.ts";
 

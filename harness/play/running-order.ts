@@ -4,8 +4,8 @@
  * one at a time on each copy.
  */
 import { setMaxListeners } from "node:events";
-import { Failure } from "../fail.ts";
-import type { Plan, Scenario } from "../scenario.ts";
+import { Failure } from "../core/fail.ts";
+import type { Plan, Scenario } from "../model/run/scenario.ts";
 import { FaultyQueue, type Turn } from "./faulty-queue.ts";
 import { type LabParts, planContextOf, type RunSize } from "./plan-context.ts";
 import { type Again, play } from "./play.ts";

@@ -1,7 +1,7 @@
 /** Sends one attempt that belongs to no scenario: as a request to its replica, or as a message through the broker. */
 import { outcomeOf } from "../burst/send-once.ts";
-import { Failure } from "../fail.ts";
-import type { Outcome } from "../operation.ts";
+import { Failure } from "../core/fail.ts";
+import type { Outcome } from "../model/target/operation.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import type { Stage } from "./stage.ts";
 

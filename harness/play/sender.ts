@@ -1,10 +1,10 @@
 /** Sends the attempts of a scenario, records how they end, and notices when there is no target left to play against. */
 
-import type { Gate } from "../event.ts";
-import { Failure } from "../fail.ts";
-import type { Attempt, Micros, Outcome } from "../operation.ts";
-import { isFinal } from "../patience.ts";
-import { redactedOutcome } from "../secrets.ts";
+import { Failure } from "../core/fail.ts";
+import type { Gate } from "../model/run/event.ts";
+import { isFinal } from "../model/run/patience.ts";
+import type { Attempt, Micros, Outcome } from "../model/target/operation.ts";
+import { redactedOutcome } from "../model/target/secrets.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import { refusesToken } from "./caller-sessions.ts";
 import type { Disturbances } from "./disturbances.ts";

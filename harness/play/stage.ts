@@ -1,11 +1,11 @@
 /** Everything a plan is played on: the running target, its books, the clock and the journal. */
 import { randomBytes } from "node:crypto";
-import type { StageName } from "../event.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
-import type { Micros } from "../operation.ts";
+import type { StageName } from "../model/run/event.ts";
+import type { Micros } from "../model/target/operation.ts";
+import type { Target } from "../model/target/target.ts";
 import { BooksProbe } from "../probes/books.ts";
 import type { Journal } from "../recording/journal.ts";
-import type { Target } from "../target.ts";
 import { CallerSessions } from "./caller-sessions.ts";
 import { BackgroundClients } from "./patient-client.ts";
 import { SentNames } from "./sent-names.ts";

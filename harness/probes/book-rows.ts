@@ -1,6 +1,6 @@
 /** Turns the rows of the books into effects and key records. */
-import type { Effect, KeyRecord } from "../event.ts";
-import { redacted } from "../secrets.ts";
+import type { Effect, KeyRecord } from "../model/run/event.ts";
+import { redacted } from "../model/target/secrets.ts";
 import type { Reading, Row } from "./reading.ts";
 
 export const BOOKS = ["effects", "records", "totals"] as const;

@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Keeper } from "../lab/keeper.ts";
 import { freePort } from "../lab/port.ts";
 import { startPostgres } from "../lab/postgres/postgres.ts";
-import type { BooksSource, TargetFile } from "../target.ts";
+import { Keeper } from "../lab/process/keeper.ts";
+import type { BooksSource, TargetFile } from "../model/target/target.ts";
 import { BooksProbe, EFFECT_WITHIN_MS } from "./books.ts";
 import { PostgresSession } from "./postgres-session.ts";
 

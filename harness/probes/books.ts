@@ -3,11 +3,11 @@
  * because others may use the same database.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Account } from "../account.ts";
-import type { Books, KeyRecord } from "../event.ts";
-import { messageOf } from "../fail.ts";
-import { redacted } from "../secrets.ts";
-import type { TargetFile } from "../target.ts";
+import { messageOf } from "../core/fail.ts";
+import type { Account } from "../model/run/account.ts";
+import type { Books, KeyRecord } from "../model/run/event.ts";
+import { redacted } from "../model/target/secrets.ts";
+import type { TargetFile } from "../model/target/target.ts";
 import { BOOKS, type BookName, checkedRows, effectOf, recordOf } from "./book-rows.ts";
 import { readCommand } from "./command.ts";
 import { readHttp } from "./http.ts";

@@ -1,9 +1,9 @@
 /** Reads the target's books with a command of the target file, for databases that the harness does not know. */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { parseJson } from "../json.ts";
-import { excerpt } from "../operation.ts";
-import { filledIn } from "../placeholder.ts";
+import { parseJson } from "../core/json.ts";
+import { filledIn } from "../core/placeholder.ts";
+import { excerpt } from "../model/target/operation.ts";
 import { csvRecords } from "./csv.ts";
 import { BOOKS_CHARACTERS_MAX, BOOKS_ROWS_MAX, type Reading, type Row, tooManyRows } from "./reading.ts";
 

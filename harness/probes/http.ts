@@ -1,7 +1,7 @@
 /** Reads the target's books over HTTP. The target file has the path, a pointer to the rows, and one for each column. */
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
-import { parseJson, valueAt } from "../json.ts";
-import { excerpt, type HttpRequest, type Responded } from "../operation.ts";
+import { parseJson, valueAt } from "../core/json.ts";
+import { excerpt, type HttpRequest, type Responded } from "../model/target/operation.ts";
 import type { Reading } from "./reading.ts";
 
 /** Limit for one answer. The books of a test are much smaller. */

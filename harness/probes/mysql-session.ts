@@ -1,7 +1,7 @@
 /** A session with a MySQL or MariaDB server. Only this file opens one. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Connection, createConnection, type FieldPacket } from "mysql2";
-import { Failure, messageOf } from "../fail.ts";
+import { Failure, messageOf } from "../core/fail.ts";
 import type { Reading, Row } from "./reading.ts";
 
 const CONNECT_MS = 5_000;

@@ -3,9 +3,9 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../lab/keeper.ts";
 import { freePort } from "../lab/port.ts";
 import { startPostgres } from "../lab/postgres/postgres.ts";
+import { Keeper } from "../lab/process/keeper.ts";
 import { PostgresSession, statementLimit } from "./postgres-session.ts";
 
 let folder = "";

@@ -1,8 +1,8 @@
 /** A session with a PostgreSQL server. Only this file opens one. */
 import { Socket } from "node:net";
 import pg from "pg";
-import { Failure, messageOf } from "../fail.ts";
-import { addressOf } from "./postgres-address.ts";
+import { Failure, messageOf } from "../core/fail.ts";
+import { addressOf } from "./address.ts";
 
 export type { QueryResult, QueryResultRow } from "pg";
 /** The server refused a statement. Every other error means that the session is lost. */

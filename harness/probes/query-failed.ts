@@ -1,4 +1,4 @@
-import { messageOf } from "../fail.ts";
+import { messageOf } from "../core/fail.ts";
 
 /** The database refused one query. `index` is its position in the list. */
 export class QueryFailed extends Error {

@@ -1,5 +1,5 @@
 /** The rows of one book. The columns are known even without rows. */
-import { Failure } from "../fail.ts";
+import { Failure } from "../core/fail.ts";
 
 export interface Reading {
   readonly columns: readonly string[];

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Event } from "../event.ts";
-import { PROJECT } from "../testing/command.ts";
+import { PROJECT } from "../dev/testing/command.ts";
+import type { Event } from "../model/run/event.ts";
 import { FirstReleaseEvents } from "./first-release.ts";
 
 type FaultEvent = Extract<Event, { type: "fault" }>;
@@ -41,7 +41,7 @@ test("the 24th write that the first release refused was the last that it tried",
 });
 
 test("in a history of the first release, the numbers agree with the names of the operations", () => {
-  const path = join(PROJECT, "harness", "testing", "fixtures", "format-1", "pass", "history.ndjson");
+  const path = join(PROJECT, "harness", "dev", "testing", "fixtures", "format-1", "pass", "history.ndjson");
   const lines = readFileSync(path, "utf8").trimEnd().split("\n");
   const events = lines.map((line) => JSON.parse(line) as Event);
   const scenario = events.filter((event) => "scenario" in event && event.scenario === refused.scenario);

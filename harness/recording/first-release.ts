@@ -5,7 +5,7 @@
  * an operation. Today each of these faults says which write it is (`moment`), and whether later writes are not tried
  * (`isLastTried`).
  */
-import type { Event } from "../event.ts";
+import type { Event } from "../model/run/event.ts";
 
 const MOMENTS_MAX = 24;
 

@@ -1,8 +1,8 @@
 /** What the last reading of a stage's books showed, by reference and by key, or why it showed nothing. */
-import type { Account, Call, Charge } from "../account.ts";
-import type { Books, Effect, KeyRecord, RunFacts } from "../event.ts";
-import type { Downstream, GroundTruth, History } from "../history.ts";
-import type { Micros } from "../operation.ts";
+import type { Account, Call, Charge } from "../model/run/account.ts";
+import type { Books, Effect, KeyRecord, RunFacts } from "../model/run/event.ts";
+import type { Downstream, GroundTruth, History } from "../model/run/history.ts";
+import type { Micros } from "../model/target/operation.ts";
 
 export interface LastReading {
   readonly at: Micros;

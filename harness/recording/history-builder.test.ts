@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { Books, Event } from "../event.ts";
-import type { History } from "../history.ts";
-import type { Attempt } from "../operation.ts";
-import { answer, effect, HistorySketch, SCENARIO } from "../testing/history-builder.ts";
+import { answer, effect, HistorySketch, SCENARIO } from "../dev/testing/history-builder.ts";
+import type { Books, Event } from "../model/run/event.ts";
+import type { History } from "../model/run/history.ts";
+import type { Attempt } from "../model/target/operation.ts";
 import { historyOf } from "./history-builder.ts";
 
 function idsOf(group: { readonly attempts: History["attempts"] }): readonly string[] {

@@ -1,8 +1,9 @@
 /** Arranges the events of a run into one history for each scenario. It reads them once, in order. */
-import { headersJudged } from "../contract.ts";
-import type { Event, RunFacts, StageName } from "../event.ts";
-import type { History, OrderStep, RunHistory } from "../history.ts";
-import type { Micros } from "../operation.ts";
+
+import type { Event, RunFacts, StageName } from "../model/run/event.ts";
+import type { History, OrderStep, RunHistory } from "../model/run/history.ts";
+import { headersJudged } from "../model/target/contract.ts";
+import type { Micros } from "../model/target/operation.ts";
 import { AttemptStore } from "./attempts/attempt-store.ts";
 import { type LastReading, type Truths, truthsIn } from "./ground-truth.ts";
 import type { Line } from "./lines.ts";

@@ -1,8 +1,8 @@
 /** Writes the history of a run while it happens: one line of JSON for each event. */
 import { once } from "node:events";
 import { createWriteStream, type WriteStream } from "node:fs";
-import type { Event } from "../event.ts";
-import { Failure } from "../fail.ts";
+import { Failure } from "../core/fail.ts";
+import type { Event } from "../model/run/event.ts";
 
 /** Each write wakes another thread, which takes a core away from the target. A harness that is killed loses this much. */
 const WRITE_WITHIN_MS = 100;

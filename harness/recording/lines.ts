@@ -4,7 +4,7 @@
  */
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
-import { Failure } from "../fail.ts";
+import { Failure } from "../core/fail.ts";
 
 /** A part of the reader's buffer, which holds this line until the next one is read. */
 export interface Line {

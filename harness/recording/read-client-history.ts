@@ -1,8 +1,8 @@
 /** Reads the history of a client back for the judge. */
 import { statSync } from "node:fs";
-import type { ClientEvent, ClientHistory, ClientRequest, Round } from "../client-history.ts";
-import { Failure } from "../fail.ts";
-import { parseJson } from "../json.ts";
+import { Failure } from "../core/fail.ts";
+import { parseJson } from "../core/json.ts";
+import type { ClientEvent, ClientHistory, ClientRequest, Round } from "../model/client/client-history.ts";
 import { linesOf, textOf } from "./lines.ts";
 
 type Draft = { -readonly [Name in keyof Round]: Round[Name] } & { requests: ClientRequest[] };

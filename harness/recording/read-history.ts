@@ -1,8 +1,8 @@
 /** Reads a history back for the judge, in one pass. */
 import { stat } from "node:fs/promises";
-import type { Event } from "../event.ts";
-import { Failure, messageOf } from "../fail.ts";
-import type { RunHistory } from "../history.ts";
+import { Failure, messageOf } from "../core/fail.ts";
+import type { Event } from "../model/run/event.ts";
+import type { RunHistory } from "../model/run/history.ts";
 import { FirstReleaseEvents } from "./first-release.ts";
 import { HistoryBuilder } from "./history-builder.ts";
 import { linesOf, textOf } from "./lines.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { answer, HistorySketch } from "../testing/history-builder.ts";
+import { answer, HistorySketch } from "../dev/testing/history-builder.ts";
 import { recordedPlaces } from "./recorded-places.ts";
 
 test("the lines of an attempt are found, with every header of its answer", async () => {

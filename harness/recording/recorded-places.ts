@@ -3,8 +3,8 @@
  * so that its reader can look them up.
  */
 import { stat } from "node:fs/promises";
-import type { Event } from "../event.ts";
-import type { Headers } from "../operation.ts";
+import type { Event } from "../model/run/event.ts";
+import type { Headers } from "../model/target/operation.ts";
 import { linesOf, textOf } from "./lines.ts";
 
 export interface RecordedPlace {

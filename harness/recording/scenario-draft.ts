@@ -1,9 +1,9 @@
 /** One scenario while its events are read, and the history that is made of them. */
 
-import type { Books, Event, RaceReceipt, RunFacts, StageName } from "../event.ts";
-import type { Explored, FaultWindow, History, OrderStep, PlayedOrder, ScenarioFacts } from "../history.ts";
-import type { Job } from "../job.ts";
-import type { Micros } from "../operation.ts";
+import type { Books, Event, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
+import type { Explored, FaultWindow, History, OrderStep, PlayedOrder, ScenarioFacts } from "../model/run/history.ts";
+import type { Job } from "../model/target/job.ts";
+import type { Micros } from "../model/target/operation.ts";
 import type { ScenarioAttempts } from "./attempts/attempt-store.ts";
 import { effectsByReference, type Truths } from "./ground-truth.ts";
 import { ScenarioFaults } from "./scenario-faults.ts";

@@ -1,6 +1,6 @@
 /** The faults of one scenario: when each was at work, and which ones never struck. */
-import type { Event } from "../event.ts";
-import type { FaultWindow } from "../history.ts";
+import type { Event } from "../model/run/event.ts";
+import type { FaultWindow } from "../model/run/history.ts";
 
 type FaultEvent = Extract<Event, { type: "fault" }>;
 

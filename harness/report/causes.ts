@@ -1,7 +1,8 @@
 /** The causes of a failed run as the report lists them: harm first, and each with the violation that shows it best. */
-import type { History } from "../history.ts";
+
 import { type Accusation, causesOf } from "../judge/causes.ts";
 import type { Judgement } from "../judge/judge.ts";
+import type { History } from "../model/run/history.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 
 export type ReportedCause = NonNullable<Report["causes"]>[number];

@@ -1,8 +1,9 @@
 /** What a contract means for a client, one statement for each promise that it makes. */
-import { type AnswerPattern, type Contract, patternsText, type Storage } from "../contract.ts";
-import { counted } from "../counted.ts";
-import type { InvariantId } from "../invariant.ts";
-import type { TargetFile } from "../target.ts";
+
+import { counted } from "../core/counted.ts";
+import type { InvariantId } from "../model/run/invariant.ts";
+import { type AnswerPattern, type Contract, patternsText, type Storage } from "../model/target/contract.ts";
+import type { TargetFile } from "../model/target/target.ts";
 
 export interface Advice {
   /** Markdown. */

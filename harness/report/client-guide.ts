@@ -1,6 +1,6 @@
 /** The page that clients of an API need to retry correctly, with a mark at each statement that a run verified. */
-import type { Contract } from "../contract.ts";
-import type { TargetFile } from "../target.ts";
+import type { Contract } from "../model/target/contract.ts";
+import type { TargetFile } from "../model/target/target.ts";
 import { type Advice, adviceOn, plain } from "./client-advice.ts";
 import type { Report } from "./report.ts";
 

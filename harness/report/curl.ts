@@ -2,8 +2,8 @@
  * An attempt as a command to paste: curl, or for a message the tool of RabbitMQ's management plugin. Secrets of callers come from
  * the reader's environment.
  */
-import type { RunFacts } from "../event.ts";
-import type { Attempt, HttpRequest } from "../operation.ts";
+import type { RunFacts } from "../model/run/event.ts";
+import type { Attempt, HttpRequest } from "../model/target/operation.ts";
 
 export function curlOf({ request, caller, replica }: Attempt, run: RunFacts): string {
   if (request.method === "PUBLISH") return publishing(request);

@@ -1,7 +1,7 @@
 /**
  * The kill matrix shows which invariants caught each broken target, and whether these are the ones that it declares.
  */
-import type { Result } from "../invariant.ts";
+import type { Result } from "../model/run/invariant.ts";
 
 export interface ZooResult {
   readonly id: string;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { invariants } from "../invariants/list.ts";
+import { answer, effect, HistorySketch } from "../dev/testing/history-builder.ts";
+import { reportOnRecord } from "../dev/testing/reports-on-record.ts";
+import { invariants } from "../judge/invariants/list.ts";
 import { judge } from "../judge/judge.ts";
 import { historyOf } from "../recording/history-builder.ts";
-import { answer, effect, HistorySketch } from "../testing/history-builder.ts";
-import { reportOnRecord } from "../testing/reports-on-record.ts";
 import { comparedWith } from "./known.ts";
 import { reportOf } from "./make-report.ts";
 import type { Report } from "./report.ts";

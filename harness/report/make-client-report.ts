@@ -1,10 +1,11 @@
 /** Makes the report of a client. It has the format of a target's report, so the same reporters lay it out. */
-import type { ClientRequest } from "../client-history.ts";
-import { answerText } from "../client-judge/client-invariant.ts";
-import type { ClientFinding, ClientJudgement } from "../client-judge/judge-client.ts";
-import { type ClientOperation, type Conduct, effectsOf, lastOf } from "../client-judge/operations.ts";
-import { grouped } from "../grouped.ts";
+
+import { grouped } from "../core/grouped.ts";
+import { answerText } from "../judge/client/client-invariant.ts";
+import type { ClientFinding, ClientJudgement } from "../judge/client/judge-client.ts";
+import { type ClientOperation, type Conduct, effectsOf, lastOf } from "../judge/client/operations.ts";
 import { type KeyClass, notReconciled } from "../judge/reconciliation.ts";
+import type { ClientRequest } from "../model/client/client-history.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 
 const WITNESSES_LISTED_MAX = 6;

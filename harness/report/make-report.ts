@@ -1,10 +1,11 @@
 /** Makes the finished report from a judgement. */
-import type { History, Recorded } from "../history.ts";
-import type { Violation } from "../invariant.ts";
+
 import type { Judgement } from "../judge/judge.ts";
 import { together } from "../judge/reconciliation.ts";
-import { describe } from "../operation.ts";
-import { BENCH_SCENARIO } from "../scenario.ts";
+import type { History, Recorded } from "../model/run/history.ts";
+import type { Violation } from "../model/run/invariant.ts";
+import { BENCH_SCENARIO } from "../model/run/scenario.ts";
+import { describe } from "../model/target/operation.ts";
 import { reportedCauses, reportedLimits } from "./causes.ts";
 import { curlOf } from "./curl.ts";
 import { raceOf } from "./race.ts";

@@ -1,7 +1,8 @@
 /** Tells what happened around each cause: its requests, and what the books and the faults say about them. */
-import type { FaultWindow, GroundTruth, History, Recorded } from "../history.ts";
+
 import type { Judgement } from "../judge/judge.ts";
-import { describe } from "../operation.ts";
+import type { FaultWindow, GroundTruth, History, Recorded } from "../model/run/history.ts";
+import { describe } from "../model/target/operation.ts";
 import { curlOf } from "./curl.ts";
 import { keysAlike } from "./keys-alike.ts";
 import type { Report, ReportedViolation } from "./report.ts";

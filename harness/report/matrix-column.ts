@@ -1,7 +1,8 @@
 /** Makes a column of the matrix from a judged run. It reads the judgement, since a report lists only some violations. */
-import { HARM_IDS, type Harm } from "../harm.ts";
-import { combine, type InvariantId, type Violation } from "../invariant.ts";
+
 import { type InvariantVerdict, type Judgement, weight } from "../judge/judge.ts";
+import { combine, type InvariantId, type Violation } from "../model/run/invariant.ts";
+import { HARM_IDS, type Harm } from "../model/target/harm.ts";
 import type { Cell, Column, Evidence } from "./matrix.ts";
 import type { Report } from "./report.ts";
 

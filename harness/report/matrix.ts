@@ -1,6 +1,7 @@
 /** Several runs side by side: rows are harms and promises, columns are targets. This is the format of matrix.json. */
-import { HARM_IDS, HARMS } from "../harm.ts";
-import type { Invariant, Result } from "../invariant.ts";
+
+import type { Invariant, Result } from "../model/run/invariant.ts";
+import { HARM_IDS, HARMS } from "../model/target/harm.ts";
 
 export interface Matrix {
   readonly format: 1;

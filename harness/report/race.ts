@@ -1,5 +1,5 @@
 /** How well the bursts of a run overlapped. */
-import type { RaceReceipt } from "../event.ts";
+import type { RaceReceipt } from "../model/run/event.ts";
 import type { Report } from "./report.ts";
 
 /** Null when there were no bursts. */

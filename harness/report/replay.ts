@@ -2,8 +2,9 @@
  * A replay plays the scenario of one violation several times from the same seed. It counts in how many of these runs
  * the scenario violates the same invariant again.
  */
-import type { Result } from "../invariant.ts";
+
 import type { Judgement } from "../judge/judge.ts";
+import type { Result } from "../model/run/invariant.ts";
 import type { ReportedViolation } from "./report.ts";
 
 /** What one of these runs says about the violation. */

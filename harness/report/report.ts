@@ -1,11 +1,11 @@
 /** The format of a finished report, which is published as JSON. Reporters see nothing else and only lay it out. */
 
 import { z } from "zod";
-import { LEVELS } from "../contract.ts";
-import { HARM_IDS, SITUATIONS } from "../harm.ts";
 import type { KeyClass } from "../judge/reconciliation.ts";
-import { ORDER_STARTS } from "../order.ts";
-import { recipeSchema } from "../recipe.ts";
+import { ORDER_STARTS } from "../model/run/order.ts";
+import { recipeSchema } from "../model/run/recipe.ts";
+import { LEVELS } from "../model/target/contract.ts";
+import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 
 const result = z.enum(["pass", "fail", "inconclusive", "skip"]);
 

@@ -1,6 +1,6 @@
 /** The order of statements that shows a violation, with every statement, and how many orders there are. */
-import type { Explored, History, PlayedOrder } from "../history.ts";
-import type { Violation } from "../invariant.ts";
+import type { Explored, History, PlayedOrder } from "../model/run/history.ts";
+import type { Violation } from "../model/run/invariant.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 
 /** More statements than this are only counted. The history has them all. */

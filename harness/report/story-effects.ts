@@ -1,6 +1,6 @@
 /** What the books hold for one operation, and which answer names which effect. */
-import type { Effect } from "../event.ts";
-import type { Downstream, GroundTruth } from "../history.ts";
+import type { Effect } from "../model/run/event.ts";
+import type { Downstream, GroundTruth } from "../model/run/history.ts";
 import type { StoryCall, StoryEffect, StoryRequest } from "./story.ts";
 
 /** Further effects are only counted by the page. */

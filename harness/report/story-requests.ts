@@ -1,5 +1,5 @@
 /** Chooses the few requests that prove a violation, with the earlier request that explains it. */
-import type { History, Recorded } from "../history.ts";
+import type { History, Recorded } from "../model/run/history.ts";
 import { keysAlike } from "./keys-alike.ts";
 import type { ReportedViolation } from "./report.ts";
 import { orderOf } from "./reported-order.ts";

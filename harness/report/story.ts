@@ -1,5 +1,5 @@
 /** What happened around one violation, in the order in which a reader wants to hear it. Pages and pictures are made of it. */
-import type { Headers, Micros } from "../operation.ts";
+import type { Headers, Micros } from "../model/target/operation.ts";
 import type { Likeness } from "./keys-alike.ts";
 
 export interface Story {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Failure } from "../fail.ts";
+import { Failure } from "../core/fail.ts";
 import { parseTarget } from "./target-file.ts";
 
 function reading(operation: object, others: object = {}): () => unknown {

@@ -1,5 +1,5 @@
 /** Rules for the books: effects and key records, read from a database or over HTTP. */
-import { kindOf } from "../placeholder.ts";
+import { kindOf } from "../core/placeholder.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";

@@ -1,11 +1,11 @@
 /** Reads client.yaml, and names every mistake in it as for a target file. */
 import { dirname, resolve } from "node:path";
-import { type ClientFile, clientSchema, type DescribedClient, type Place } from "../client.ts";
-import { type Contract, extendContract } from "../contract.ts";
 import { contracts } from "../contracts/list.ts";
-import { Failure } from "../fail.ts";
-import { namesIn } from "../placeholder.ts";
-import { keepSecret } from "../secrets.ts";
+import { Failure } from "../core/fail.ts";
+import { namesIn } from "../core/placeholder.ts";
+import { type ClientFile, clientSchema, type DescribedClient, type Place } from "../model/client/client.ts";
+import { type Contract, extendContract } from "../model/target/contract.ts";
+import { keepSecret } from "../model/target/secrets.ts";
 import { contractRules } from "./contract-rules.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { fileAt, textIn } from "./file-text.ts";

@@ -1,6 +1,6 @@
 /** Rules for names in a contract: its profile, and invariants whose level it changes. */
 import { contracts } from "../contracts/list.ts";
-import { INVARIANT_IDS } from "../invariant.ts";
+import { INVARIANT_IDS } from "../model/run/invariant.ts";
 import { type Json, mapIn, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Failure } from "../fail.ts";
+import { Failure } from "../core/fail.ts";
 import { parseTarget, readTarget } from "./target-file.ts";
 
 const hook = { webhook: "POST /hooks", id: "/id", body: { id: "${message}", reference: "${operation}" } };

@@ -1,6 +1,6 @@
 /** Turns the webhooks and messages of a target file into operations, whose key is the id of the message. */
-import { ACKNOWLEDGED } from "../delivery.ts";
-import type { Delivery, TargetFile, TargetOperation } from "../target.ts";
+import { ACKNOWLEDGED } from "../model/target/delivery.ts";
+import type { Delivery, TargetFile, TargetOperation } from "../model/target/target.ts";
 import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";

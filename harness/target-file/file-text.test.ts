@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { mistakesIn, targetText } from "../testing/target-text.ts";
+import { mistakesIn, targetText } from "../dev/testing/target-text.ts";
 import { readTarget } from "./target-file.ts";
 
 let directory = "";

@@ -1,7 +1,7 @@
 /** The text of a target file or a client file. Everything else that a path may lead to is a `usage` failure. */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { Failure, messageOf } from "../fail.ts";
+import { Failure, messageOf } from "../core/fail.ts";
 
 /** Far more than any description of a target. */
 const FILE_BYTES_MAX = 1_048_576;

@@ -1,9 +1,9 @@
 /** Rules for one operation: its name, its request, and the way around the key layer. Paths start at the operation. */
 
 import { contracts } from "../contracts/list.ts";
-import { isPattern } from "../field.ts";
-import { namesIn } from "../placeholder.ts";
-import { operationName } from "../target-operation.ts";
+import { isPattern } from "../core/field.ts";
+import { namesIn } from "../core/placeholder.ts";
+import { operationName } from "../model/target/target-operation.ts";
 import { withoutKeyLayer } from "./baseline-rule.ts";
 import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import { formRules } from "./forms.ts";

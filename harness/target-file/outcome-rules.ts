@@ -1,8 +1,8 @@
 /** Rules for `outcome`: fields of the body, each with another valid value that the harness can send. */
-import { fieldIn, isPattern } from "../field.ts";
-import { pointerTo } from "../json.ts";
-import { otherValueOf } from "../payload-value.ts";
-import { field } from "../schema-text.ts";
+import { fieldIn, isPattern } from "../core/field.ts";
+import { pointerTo } from "../core/json.ts";
+import { otherValueOf } from "../model/target/payload-value.ts";
+import { field } from "../model/target/schema-text.ts";
 import { isMap, type Json, listIn, mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";

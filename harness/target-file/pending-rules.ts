@@ -1,7 +1,7 @@
 /** Rules for `pending`. Paths start at the operation. */
-import { failedStates, linkPlace, pending as schema } from "../job.ts";
-import { field } from "../schema-text.ts";
-import type { TargetFile } from "../target.ts";
+import { failedStates, linkPlace, pending as schema } from "../model/target/job.ts";
+import { field } from "../model/target/schema-text.ts";
+import type { TargetFile } from "../model/target/target.ts";
 import type { Json } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
 

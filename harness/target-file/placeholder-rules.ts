@@ -1,5 +1,5 @@
 /** Rules for `${name}` in requests. Nothing replaces an unknown one, so the target would receive it as it stands. */
-import { namesIn } from "../placeholder.ts";
+import { namesIn } from "../core/placeholder.ts";
 import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";

@@ -1,6 +1,6 @@
 /** The body of an operation's request, before a schema has checked it. */
-import { fieldIn, isPattern, isValidPattern } from "../field.ts";
-import { parseJson } from "../json.ts";
+import { fieldIn, isPattern, isValidPattern } from "../core/field.ts";
+import { parseJson } from "../core/json.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 
 /** The body as a JSON object, or undefined if it is something else. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { targetSchema } from "../target.ts";
-import { type ChangedLines, mistakesIn, targetText } from "../testing/target-text.ts";
+import { type ChangedLines, mistakesIn, targetText } from "../dev/testing/target-text.ts";
+import { targetSchema } from "../model/target/target.ts";
 
 const NAMES = Object.keys(targetSchema.shape).join(", ");
 const OPERATION_NAMES = Object.keys(targetSchema.shape.operations.unwrap().valueType.shape).join(", ");

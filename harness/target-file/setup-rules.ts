@@ -1,5 +1,5 @@
 /** Rules for the names that `setup` gives to the requests of a caller. */
-import { namesIn } from "../placeholder.ts";
+import { namesIn } from "../core/placeholder.ts";
 import { type Json, mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 

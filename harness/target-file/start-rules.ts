@@ -1,5 +1,5 @@
 /** Rules for how the lab reaches a target: it starts the target, or the target is already running. */
-import { kindOf, LAB_NAMES, namesIn, REPLICA_NAMES } from "../placeholder.ts";
+import { kindOf, LAB_NAMES, namesIn, REPLICA_NAMES } from "../core/placeholder.ts";
 import { withoutKeyLayer } from "./baseline-rule.ts";
 import { takesOnlyMessages } from "./deliveries.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";

@@ -1,5 +1,5 @@
 /** The texts of a target file in which the lab replaces `${port}` and other names. */
-import { namesIn } from "../placeholder.ts";
+import { namesIn } from "../core/placeholder.ts";
 import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 
 export interface StartText {

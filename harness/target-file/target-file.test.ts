@@ -4,8 +4,8 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { contracts } from "../contracts/list.ts";
-import { Failure } from "../fail.ts";
-import { mistakesIn, targetText } from "../testing/target-text.ts";
+import { Failure } from "../core/fail.ts";
+import { mistakesIn, targetText } from "../dev/testing/target-text.ts";
 import { parseTarget, readTarget } from "./target-file.ts";
 
 let directory = "";

@@ -4,11 +4,11 @@
  */
 
 import { dirname, resolve } from "node:path";
-import { extendContract } from "../contract.ts";
 import { contracts } from "../contracts/list.ts";
-import { Failure } from "../fail.ts";
-import { keepSecret } from "../secrets.ts";
-import { type DescribedTarget, targetSchema } from "../target.ts";
+import { Failure } from "../core/fail.ts";
+import { extendContract } from "../model/target/contract.ts";
+import { keepSecret } from "../model/target/secrets.ts";
+import { type DescribedTarget, targetSchema } from "../model/target/target.ts";
 import { PARTS, type Part, partOf } from "./deliveries.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";

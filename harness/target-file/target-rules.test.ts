@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type ChangedLines, mistakesIn, targetText } from "../testing/target-text.ts";
+import { type ChangedLines, mistakesIn, targetText } from "../dev/testing/target-text.ts";
 
 test.each<[string, ChangedLines, string]>([
   [

@@ -12,7 +12,7 @@ import {
   parseDocument,
   type YAMLMap,
 } from "yaml";
-import { messageOf } from "../fail.ts";
+import { messageOf } from "../core/fail.ts";
 import { COMMENT } from "./foreign-text.ts";
 import { isDeeperThan, isTextDeeperThan } from "./nesting.ts";
 import { brokenReferences, isMerge } from "./yaml-references.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mistakesIn, targetText } from "../testing/target-text.ts";
+import { mistakesIn, targetText } from "../dev/testing/target-text.ts";
 
 test.each<[string, string, string]>([
   ["nothing", "", "1:1: found an empty value (null), expected a map with name and operations"],

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { Keeper, type KeptProcess, ownEnvironment } from "../../harness/lab/keeper.ts";
 import { freePort } from "../../harness/lab/port.ts";
+import { Keeper, type KeptProcess, ownEnvironment } from "../../harness/lab/process/keeper.ts";
 import { startOnFreePort } from "../../harness/lab/start-on-free-port.ts";
 import { Database } from "./testing/database.ts";
 import { TestFailpoints } from "./testing/failpoints.ts";

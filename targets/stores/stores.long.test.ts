@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { idemproof } from "../../harness/testing/command.ts";
+import { idemproof } from "../../harness/dev/testing/command.ts";
 
 let folder = "";
 beforeAll(async () => {

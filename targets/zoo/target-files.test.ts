@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { zooTargets } from "../../harness/cli/targets.ts";
-import type { TargetFile } from "../../harness/target.ts";
+import { zooTargets } from "../../harness/api/targets.ts";
+import type { TargetFile } from "../../harness/model/target/target.ts";
 import { readTarget } from "../../harness/target-file/target-file.ts";
 
 /** The build does not copy target files, so that they are read from the sources. */

@@ -1,7 +1,7 @@
 /** Reads the answers that arrive over one connection, as strictly as `node:http` and with the same parser. */
 import { maxHeaderSize } from "node:http";
 import { AnswerReader } from "../../burst/answer-reader.ts";
-import type { Outcome } from "../../operation.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import { loadLlhttp, NO_BODY, OK, PAUSED, PAUSED_UPGRADE, RESPONSE, STOP } from "./llhttp.ts";
 
 /** Size of the buffer that connections read into. */

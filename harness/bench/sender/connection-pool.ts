@@ -1,6 +1,6 @@
 /** All connections to one target URL. Opens another one whenever a request finds none free. */
 import { joinPath } from "../../burst/connection.ts";
-import type { Outcome } from "../../operation.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import { Connection, type ConnectionOwner } from "./connection.ts";
 import { type LoadRequest, requestText } from "./load-request.ts";
 import { PendingRequest } from "./pending-request.ts";

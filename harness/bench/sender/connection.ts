@@ -5,7 +5,7 @@
 import type { Socket } from "node:net";
 import { CONNECT_MS, connectTo } from "../../burst/connection.ts";
 import { lossOf } from "../../burst/lost-answer.ts";
-import type { Outcome } from "../../operation.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import { AnswerParser, READ_BYTES } from "./answer-parser.ts";
 import type { PendingRequest } from "./pending-request.ts";
 

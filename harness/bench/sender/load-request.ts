@@ -1,6 +1,6 @@
 /** A request of a bench, and its text in HTTP/1.1. */
 import { validateHeaderName, validateHeaderValue } from "node:http";
-import type { Headers, HttpRequest } from "../../operation.ts";
+import type { Headers, HttpRequest } from "../../model/target/operation.ts";
 
 /** Headers may be a flat list (name, value, name, value): building an object takes longer than writing the request. */
 export type LoadRequest = Omit<HttpRequest, "headers"> & { readonly headers: Headers | readonly string[] };

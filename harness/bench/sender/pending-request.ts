@@ -1,5 +1,5 @@
 /** One request from its text to its outcome, with its time limit. */
-import type { Outcome } from "../../operation.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 
 /** The part of a connection that a request needs when its time is over. */
 interface Closable {

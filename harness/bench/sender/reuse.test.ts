@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { Outcome } from "../../operation.ts";
-import { keepAliveServer, requestsAt, requestsOn, untilClosed } from "../../testing/keep-alive-server.ts";
-import { CHUNKED, CREATED, created, indeterminate, REQUEST } from "../../testing/raw-answers.ts";
+import { keepAliveServer, requestsAt, requestsOn, untilClosed } from "../../dev/testing/keep-alive-server.ts";
+import { CHUNKED, CREATED, created, indeterminate, REQUEST } from "../../dev/testing/raw-answers.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import { Sender } from "./sender.ts";
 
 const TIMEOUT_MS = 60_000;

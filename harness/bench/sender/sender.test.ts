@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { keepAliveServer, requestsAt, requestsOn, untilClosed } from "../../testing/keep-alive-server.ts";
-import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../../testing/raw-answers.ts";
-import { RawServer, until } from "../../testing/raw-server.ts";
+import { keepAliveServer, requestsAt, requestsOn, untilClosed } from "../../dev/testing/keep-alive-server.ts";
+import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../../dev/testing/raw-answers.ts";
+import { RawServer, until } from "../../dev/testing/raw-server.ts";
 import { Sender } from "./sender.ts";
 
 const LONG_MS = 60_000;

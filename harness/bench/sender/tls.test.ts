@@ -4,8 +4,8 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
-import { selfSigned } from "../../testing/certificate.ts";
-import { created, REQUEST } from "../../testing/raw-answers.ts";
+import { selfSigned } from "../../dev/testing/certificate.ts";
+import { created, REQUEST } from "../../dev/testing/raw-answers.ts";
 import { Sender } from "./sender.ts";
 
 const certificate = selfSigned();

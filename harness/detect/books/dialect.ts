@@ -1,5 +1,5 @@
 /** What differs between PostgreSQL and MySQL when the books are looked for. */
-import { stepsOf } from "../../json.ts";
+import { stepsOf } from "../../core/json.ts";
 import { sqlText } from "./written-row.ts";
 
 export interface Dialect {

@@ -2,7 +2,7 @@
  * Shows which rows a request wrote. The change stream does so without reading a table. A search of all tables stands in where
  * the server has no stream, and for unlogged tables. Nothing is written.
  */
-import { Failure, messageOf } from "../../fail.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
 import { readMysql } from "../../probes/mysql.ts";
 import { PostgresSession } from "../../probes/postgres-session.ts";
 import { QueryFailed } from "../../probes/query-failed.ts";

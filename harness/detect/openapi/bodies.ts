@@ -1,6 +1,6 @@
 /** Sample bodies of an operation: its example, then one with the required fields, then one with all fields. */
-import { parseJson } from "../../json.ts";
-import { withValue } from "../../payload-text.ts";
+import { parseJson } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
 import { isMap, type Leaf, leavesIn, nameAt, type Written } from "../sample.ts";
 import { listOf, literal, mapOf } from "./document.ts";
 import type { Write } from "./operations.ts";

@@ -1,7 +1,7 @@
 /** Turns an operation of a document into requests that can be tried: parameters get values, and what they name is made first. */
 import { randomUUID } from "node:crypto";
-import { parseJson, pointerTo, valueAt } from "../../json.ts";
-import { withValue } from "../../payload-text.ts";
+import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
 import { withoutKey } from "../given-request.ts";
 import type { KeyPlace } from "../key-place.ts";
 import {

@@ -7,8 +7,8 @@ import { dirname, resolve } from "node:path";
 import { unescape as percentDecoded } from "node:querystring";
 import { dereference, upgrade } from "@scalar/openapi-parser";
 import { parse } from "yaml";
-import { Failure, messageOf } from "../../fail.ts";
-import { parseJson } from "../../json.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { parseJson } from "../../core/json.ts";
 import { isMap, type Written } from "../sample.ts";
 
 export interface ApiDocument {

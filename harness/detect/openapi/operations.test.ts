@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { shopServer } from "../../testing/shop-server.ts";
+import { shopServer } from "../../dev/testing/shop-server.ts";
 import { USUAL_PLACE } from "../key-place.ts";
 import { candidateOf } from "./candidate.ts";
 import { readDocument } from "./document.ts";

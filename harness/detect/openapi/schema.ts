@@ -1,6 +1,6 @@
 /** The fields that a JSON schema describes, and a value that fits it. */
 import { sample } from "openapi-sampler";
-import { pointerTo } from "../../json.ts";
+import { pointerTo } from "../../core/json.ts";
 import { isMap, type Written } from "../sample.ts";
 import { listOf, mapOf } from "./document.ts";
 

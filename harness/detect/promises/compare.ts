@@ -1,7 +1,7 @@
 /** Compares what a service was seen to do with a contract, promise by promise. */
 import { isDeepStrictEqual } from "node:util";
-import type { Contract } from "../../contract.ts";
-import { valueAt } from "../../json.ts";
+import { valueAt } from "../../core/json.ts";
+import type { Contract } from "../../model/target/contract.ts";
 import { isMap, ranked } from "../sample.ts";
 import type { Observation } from "./observation.ts";
 import { byPromise } from "./observe.ts";

@@ -1,5 +1,5 @@
 /** What a service was seen to do about one promise of a contract. */
-import { type AnswerPattern, matchesAny } from "../../contract.ts";
+import { type AnswerPattern, matchesAny } from "../../model/target/contract.ts";
 import type { Client, Exchange } from "../client.ts";
 import type { Identity } from "../identity.ts";
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { contracts } from "../../contracts/list.ts";
 import { strict } from "../../contracts/strict.ts";
-import { Failure } from "../../fail.ts";
+import { Failure } from "../../core/fail.ts";
+import { type Page, publishedServer } from "../../dev/testing/published-server.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { type Page, publishedServer } from "../../testing/published-server.ts";
 import { Client, trafficTo } from "../client.ts";
 import { compared, nearest } from "./compare.ts";
 import { contractFrom, observe } from "./observe.ts";

@@ -1,6 +1,6 @@
 /** Reads a contract from how a service treats keys. What no request shows stays `undocumented`. */
 import { isDeepStrictEqual } from "node:util";
-import { Failure } from "../../fail.ts";
+import { Failure } from "../../core/fail.ts";
 import type { Client } from "../client.ts";
 import { Identity } from "../identity.ts";
 import { ofKeys } from "./keys.ts";

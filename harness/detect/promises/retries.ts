@@ -1,5 +1,5 @@
 /** What a retry gets: after the first answer, and while the first request is in flight. */
-import type { Contract } from "../../contract.ts";
+import type { Contract } from "../../model/target/contract.ts";
 import type { Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 

@@ -1,6 +1,7 @@
 /** What a used key gets with another payload, from another caller, at another operation, and after an error. */
-import { changeableFields, spellingsOf } from "../../payload.ts";
-import type { AttemptPlan } from "../../scenario.ts";
+
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { changeableFields, spellingsOf } from "../../model/target/payload.ts";
 import type { Client, Exchange } from "../client.ts";
 import { answered, type Observation, type PromiseName, type Trial, unseen } from "./observation.ts";
 import { sendSettled } from "./settled.ts";

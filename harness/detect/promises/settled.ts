@@ -1,6 +1,6 @@
 /** A request whose key is used again. Some libraries store an answer only after they have sent it. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AttemptPlan } from "../../scenario.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Client, Exchange } from "../client.ts";
 
 const STORED_WITHIN_MS = 50;

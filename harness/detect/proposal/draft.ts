@@ -1,6 +1,6 @@
 /** A target with one operation, as far as it is known. Each change of the request is tried as a target of its own. */
-import { Failure } from "../../fail.ts";
-import type { DescribedTarget } from "../../target.ts";
+import { Failure } from "../../core/fail.ts";
+import type { DescribedTarget } from "../../model/target/target.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { Client, type Exchange, type Traffic } from "../client.ts";
 import type { KeyPlace } from "../key-place.ts";

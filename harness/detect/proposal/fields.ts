@@ -1,7 +1,7 @@
 /** Which fields of a body change the outcome, and which value the service refuses. */
-import { parseJson, pointerTo, stepsOf, valueAt } from "../../json.ts";
-import { withValue } from "../../payload-text.ts";
-import { otherValueOf } from "../../payload-value.ts";
+import { parseJson, pointerTo, stepsOf, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
+import { otherValueOf } from "../../model/target/payload-value.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Exchange } from "../client.ts";
 import { type Candidate, isMap, type Leaf, leavesIn, ranked, type Sample, type Written } from "../sample.ts";

@@ -1,5 +1,5 @@
 /** Proposes a target file: from what a service does, or from a document alone. */
-import { Failure } from "../../fail.ts";
+import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../client.ts";
 import { placeInWords } from "../key-place.ts";
 import { contractFrom } from "../promises/observe.ts";

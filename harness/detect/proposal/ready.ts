@@ -1,5 +1,5 @@
 /** Finds a request that shows when a replica is ready. */
-import { Failure } from "../../fail.ts";
+import { Failure } from "../../core/fail.ts";
 import { sendCounted, type Traffic } from "../client.ts";
 
 const PATHS = [

@@ -1,7 +1,7 @@
 /** Finds a field that takes any text for `${operation}`, and the table where that text arrives once for each effect. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseJson, valueAt } from "../../json.ts";
-import { withValue } from "../../payload-text.ts";
+import { parseJson, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/books.ts";
 import { effectsQuery, type Ledger, ledgersIn } from "../books/ledger.ts";
 import { traces } from "../books/records.ts";

@@ -1,7 +1,7 @@
 /** Tries one operation at the service, and proposes its lines of the target file. */
-import { Failure } from "../../fail.ts";
+import { Failure } from "../../core/fail.ts";
+import { withValue } from "../../core/payload-text.ts";
 import type { Processor } from "../../lab/processor/processor.ts";
-import { withValue } from "../../payload-text.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Client, Traffic } from "../client.ts";
 import { Identity } from "../identity.ts";

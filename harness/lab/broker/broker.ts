@@ -4,8 +4,8 @@
  */
 import { type Exchange, type ExchangeOptions, exchangeOf } from "../../burst/exchange.ts";
 import { Settlement } from "../../burst/settlement.ts";
-import { hostOf } from "../../host.ts";
-import type { HttpRequest } from "../../operation.ts";
+import { hostOf } from "../../core/host.ts";
+import type { HttpRequest } from "../../model/target/operation.ts";
 import type { Delivery, OnDelivery } from "./delivery-watch.ts";
 import { Door } from "./door.ts";
 import { Copy, type OnSeen, PublishedMessage } from "./published-message.ts";

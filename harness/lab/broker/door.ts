@@ -1,7 +1,7 @@
 /** A way to the broker on which the lab sees what is delivered to one replica, and what becomes of it. */
 import { once } from "node:events";
 import { type AddressInfo, createConnection, createServer, type Server, type Socket } from "node:net";
-import type { Address } from "../../probes/postgres-address.ts";
+import type { Address } from "../../probes/address.ts";
 import { DeliveryWatch, type OnDelivery } from "./delivery-watch.ts";
 import { type Frame, FrameSplitter } from "./frames.ts";
 

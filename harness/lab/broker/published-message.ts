@@ -3,7 +3,7 @@
  * What counts is how many are still to be acknowledged or rejected.
  */
 import type { Settlement } from "../../burst/settlement.ts";
-import type { Outcome } from "../../operation.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import type { Ending, OnDelivery } from "./delivery-watch.ts";
 
 export interface SeenDelivery {

@@ -1,7 +1,7 @@
 /** Publishes messages to the queues of a broker. */
 import { type ChannelModel, type ConfirmChannel, connect, type Message } from "amqplib";
-import { messageOf } from "../../fail.ts";
-import type { Headers } from "../../operation.ts";
+import { messageOf } from "../../core/fail.ts";
+import type { Headers } from "../../model/target/operation.ts";
 
 export interface Published {
   readonly queue: string;

@@ -2,13 +2,13 @@
 import { existsSync } from "node:fs";
 import { readdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
-import { Failure } from "../../fail.ts";
-import type { TargetFile } from "../../target.ts";
+import { Failure } from "../../core/fail.ts";
+import type { TargetFile } from "../../model/target/target.ts";
 import { dockerRun } from "../docker-run.ts";
 import { endInWords } from "../exit-in-words.ts";
 import { givenUrl } from "../given-server.ts";
-import { type Keeper, type KeptProcess, ownEnvironment } from "../keeper.ts";
 import { checkListening, freePort } from "../port.ts";
+import { type Keeper, type KeptProcess, ownEnvironment } from "../process/keeper.ts";
 import { outputOf } from "../program.ts";
 import type { RunningServer, ServerOptions } from "../server.ts";
 import { startOnFreePort } from "../start-on-free-port.ts";

@@ -2,8 +2,8 @@
  * One RabbitMQ for all copies of a target in a run, since its start takes seconds. Each copy has a virtual host of its own
  * there, so none takes the messages of another.
  */
-import type { StageName } from "../../event.ts";
-import type { Keeper } from "../keeper.ts";
+import type { StageName } from "../../model/run/event.ts";
+import type { Keeper } from "../process/keeper.ts";
 import type { RunningServer, ServerOptions } from "../server.ts";
 import { type RunningRabbitmq, startRabbitmq } from "./rabbitmq.ts";
 

@@ -1,5 +1,5 @@
 /** The keeper starts this process at the end of a run. Its last line is the reason when it fails. */
-import { messageOf } from "../../fail.ts";
+import { messageOf } from "../../core/fail.ts";
 import { MysqlSession } from "../../probes/mysql-session.ts";
 import { SERVER_VARIABLE } from "./existing-server.ts";
 

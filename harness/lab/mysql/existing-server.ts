@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { MysqlSession, mysqlPlaceOf } from "../../probes/mysql-session.ts";
-import { type Keeper, ownEnvironment } from "../keeper.ts";
+import { type Keeper, ownEnvironment } from "../process/keeper.ts";
 import type { ServerOptions } from "../server.ts";
 
 /** Tells the process that drops the database the URL of the server. Other users could read it in an argument. */

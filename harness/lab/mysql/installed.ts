@@ -1,9 +1,9 @@
 /** A server of the run's own: MariaDB or MySQL of this machine, with its data in a temporary directory. */
 import { delimiter, join } from "node:path";
-import { Failure } from "../../fail.ts";
+import { Failure } from "../../core/fail.ts";
 import { unlessAborted } from "../abort.ts";
 import { ClusterTemplate } from "../cluster-template.ts";
-import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "../keeper.ts";
+import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "../process/keeper.ts";
 import { outputOf } from "../program.ts";
 import type { ServerOptions } from "../server.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Gate } from "../../gate/gate.ts";
 import { MysqlSession } from "../../probes/mysql-session.ts";
-import { Keeper } from "../keeper.ts";
+import { Keeper } from "../process/keeper.ts";
 import { startMysql } from "./mysql.ts";
 
 let folder = "";

@@ -2,12 +2,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { idemproof } from "../../dev/testing/command.ts";
+import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { readMysql } from "../../probes/mysql.ts";
 import { MysqlSession } from "../../probes/mysql-session.ts";
-import { idemproof } from "../../testing/command.ts";
-import { misbehaving, writeTargetFolder } from "../../testing/target-folder.ts";
-import { Keeper } from "../keeper.ts";
 import { accepts } from "../port.ts";
+import { Keeper } from "../process/keeper.ts";
 import { installedServer } from "./installed.ts";
 import { startMysql } from "./mysql.ts";
 

@@ -1,10 +1,10 @@
 /** MySQL or MariaDB for targets that name it: the server of a URL, a program of this machine, or a container. */
 import { join } from "node:path";
-import { Failure } from "../../fail.ts";
+import { Failure } from "../../core/fail.ts";
 import { MysqlSession } from "../../probes/mysql-session.ts";
 import { dockerRun } from "../docker-run.ts";
 import { givenUrl } from "../given-server.ts";
-import { type Keeper, type KeptProcess, ownEnvironment } from "../keeper.ts";
+import { type Keeper, type KeptProcess, ownEnvironment } from "../process/keeper.ts";
 import { outputOf } from "../program.ts";
 import { restartable } from "../restartable.ts";
 import type { RunningServer, ServerOptions } from "../server.ts";

@@ -5,9 +5,9 @@ import { createRequire } from "node:module";
 import { userInfo } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
-import { Failure, messageOf } from "../../fail.ts";
-import type { Owner } from "../keeper-messages.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
 import { isOpenToAll } from "../open-to-all.ts";
+import type { Owner } from "../process/keeper-messages.ts";
 
 /** PostgreSQL refuses to run as root. For root, this is another user that the system already has. */
 export function postgresOwner(): Owner | undefined {

@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { startContainer } from "../container.ts";
-import type { Keeper } from "../keeper.ts";
+import type { Keeper } from "../process/keeper.ts";
 import type { ServerOptions } from "../server.ts";
 import type { PostgresServer } from "./postgres-server.ts";
 import { argumentsFor, type Settings } from "./settings.ts";

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { DatabaseError, DatabasePowers } from "../../powers.ts";
-import { Keeper } from "../keeper.ts";
+import type { DatabaseError, DatabasePowers } from "../../model/run/powers.ts";
+import { Keeper } from "../process/keeper.ts";
 import { databasePowers } from "./database-faults.ts";
 import { startPostgres } from "./postgres.ts";
 

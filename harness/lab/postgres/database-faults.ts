@@ -1,6 +1,6 @@
 /** What faults can do to a PostgreSQL database while a target uses it. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { DatabasePowers } from "../../powers.ts";
+import type { DatabasePowers } from "../../model/run/powers.ts";
 import { PostgresSession } from "../../probes/postgres-session.ts";
 import { failOnce, readyToFail } from "./failing-write.ts";
 import type { PostgresServer } from "./postgres-server.ts";

@@ -3,7 +3,7 @@
  * fails.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "../../fail.ts";
+import { messageOf } from "../../core/fail.ts";
 import type { PostgresSession } from "../../probes/postgres-session.ts";
 import { SERVER_VARIABLE } from "./existing-server.ts";
 import { openServerSession } from "./server-session.ts";

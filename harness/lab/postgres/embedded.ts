@@ -5,14 +5,14 @@
  * The keeper starts the binaries, not the package. So they end with the harness, however it ends.
  */
 import { join } from "node:path";
-import { Failure } from "../../fail.ts";
+import { Failure } from "../../core/fail.ts";
 import { PostgresSession } from "../../probes/postgres-session.ts";
 import { unlessAborted } from "../abort.ts";
 import { type ClusterMaker, ClusterTemplate } from "../cluster-template.ts";
 import { endInWords } from "../exit-in-words.ts";
-import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "../keeper.ts";
-import type { Owner } from "../keeper-messages.ts";
 import { checkPostgres } from "../platform.ts";
+import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "../process/keeper.ts";
+import type { Owner } from "../process/keeper-messages.ts";
 import { startOnFreePort } from "../start-on-free-port.ts";
 import { postgresBinaries, postgresOwner } from "./binaries.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { idemproof, killedRun } from "../../dev/testing/command.ts";
 import { PostgresSession } from "../../probes/postgres-session.ts";
-import { idemproof, killedRun } from "../../testing/command.ts";
-import { Keeper } from "../keeper.ts";
 import { freePort } from "../port.ts";
+import { Keeper } from "../process/keeper.ts";
 import { checkVersion } from "./existing-server.ts";
 import { startPostgres } from "./postgres.ts";
 

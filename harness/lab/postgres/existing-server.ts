@@ -5,9 +5,9 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Failure, messageOf } from "../../fail.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
 import { PostgresSession, placeOf } from "../../probes/postgres-session.ts";
-import { type Keeper, ownEnvironment } from "../keeper.ts";
+import { type Keeper, ownEnvironment } from "../process/keeper.ts";
 import { watchConnections } from "./connection-watch.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 import { adviceOn, openServerSession, withDatabase } from "./server-session.ts";

@@ -10,8 +10,8 @@
  * strikes, because PostgreSQL makes none while a transaction holds the table.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure } from "../../fail.ts";
-import type { Cure, DatabaseError, Strike } from "../../powers.ts";
+import { Failure } from "../../core/fail.ts";
+import type { Cure, DatabaseError, Strike } from "../../model/run/powers.ts";
 import { PostgresSession } from "../../probes/postgres-session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, LOCK_MS, sqlStateOf, type Table, tryAgainOn, userTables } from "./user-tables.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { PostgresSession } from "../../probes/postgres-session.ts";
-import { Keeper } from "../keeper.ts";
+import { Keeper } from "../process/keeper.ts";
 import { databasePowers } from "./database-faults.ts";
 import { startPostgres } from "./postgres.ts";
 

@@ -5,11 +5,11 @@ import { mkdir, mkdtemp, readdir, rm, stat, symlink, truncate, writeFile } from 
 import { tmpdir, userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { PROJECT, type Ran, runProcess } from "../../dev/testing/command.ts";
+import { leftAfter, TEST_RUN } from "../../dev/testing/processes.ts";
 import { PostgresSession } from "../../probes/postgres-session.ts";
-import { PROJECT, type Ran, runProcess } from "../../testing/command.ts";
-import { leftAfter, TEST_RUN } from "../../testing/processes.ts";
-import { Keeper } from "../keeper.ts";
 import { accepts } from "../port.ts";
+import { Keeper } from "../process/keeper.ts";
 import { ownerIn } from "./binaries.ts";
 import { startPostgres } from "./postgres.ts";
 

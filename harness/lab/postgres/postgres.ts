@@ -1,6 +1,6 @@
 /** The run's PostgreSQL: a server of its own, one in a container, or a database on a server that already runs. */
 import { EMBEDDED } from "../backend.ts";
-import type { Keeper } from "../keeper.ts";
+import type { Keeper } from "../process/keeper.ts";
 import { postgresInContainer } from "./container.ts";
 import { databasePowers } from "./database-faults.ts";
 import { embeddedPostgres } from "./embedded.ts";

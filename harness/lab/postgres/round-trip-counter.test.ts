@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { PostgresSession } from "../../probes/postgres-session.ts";
-import { Keeper } from "../keeper.ts";
+import { Keeper } from "../process/keeper.ts";
 import { startPostgres } from "./postgres.ts";
 import { RoundTripCounter } from "./round-trip-counter.ts";
 

@@ -1,5 +1,5 @@
 /** Sessions with a server that the lab did not start, and what to do when it cannot be used. */
-import { messageOf } from "../../fail.ts";
+import { messageOf } from "../../core/fail.ts";
 import { PostgresSession, type SessionOptions } from "../../probes/postgres-session.ts";
 import { sqlStateOf } from "./user-tables.ts";
 

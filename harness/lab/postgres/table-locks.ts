@@ -1,6 +1,6 @@
 /** Locks every table of the target, so that each statement of the target waits, and its connection with it. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Strike } from "../../powers.ts";
+import type { Strike } from "../../model/run/powers.ts";
 import { PostgresSession } from "../../probes/postgres-session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, tryAgainOn, userTables } from "./user-tables.ts";
 

@@ -4,9 +4,9 @@ import { writeFile } from "node:fs/promises";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import type { ClientFile } from "../../client.ts";
-import { Failure, messageOf } from "../../fail.ts";
-import type { Keeper } from "../keeper.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { ClientFile } from "../../model/client/client.ts";
+import type { Keeper } from "../process/keeper.ts";
 import { type Api, processorServer } from "./processor-server.ts";
 import { scriptedReply } from "./replies.ts";
 

@@ -9,8 +9,8 @@
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Account, Call, CallResult, Charge } from "../../account.ts";
-import type { ProcessorBehaviour } from "../../fault.ts";
+import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
+import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { CarriedOut } from "./instruction.ts";
 import { KeyBook, type KeyUse } from "./key-book.ts";
 import { type Api, type Incoming, jsonReply } from "./processor-server.ts";

@@ -1,11 +1,11 @@
 /** The API of the processor for clients. It executes any write on any path, and treats keys as a contract promises. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Account, Call, CallResult, Charge } from "../../account.ts";
-import type { DescribedClient } from "../../client.ts";
-import type { AnswerPattern, Contract } from "../../contract.ts";
-import type { AnswerKind } from "../../mishap.ts";
-import { fieldText } from "../../request-fields.ts";
+import type { DescribedClient } from "../../model/client/client.ts";
+import type { AnswerKind } from "../../model/client/mishap.ts";
+import { fieldText } from "../../model/client/request-fields.ts";
+import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
+import type { AnswerPattern, Contract } from "../../model/target/contract.ts";
 import { KeyBook } from "./key-book.ts";
 import type { KeyedRequest } from "./keyed-request.ts";
 import { jsonReply, type Reply } from "./processor-server.ts";

@@ -3,7 +3,7 @@
  * of the target, and no fingerprint, depends on it.
  */
 import { z } from "zod";
-import type { ProcessorBehaviour } from "../../fault.ts";
+import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 
 const behaviourSchema: z.ZodType<ProcessorBehaviour> = z.union([
   z.strictObject({

@@ -1,8 +1,8 @@
 /** Finds in a client's request its key, its operation, and what a retry must repeat. */
 import { createHmac, randomBytes } from "node:crypto";
 import { brotliDecompressSync, unzipSync } from "node:zlib";
-import type { DescribedClient, Place } from "../../client.ts";
-import { bodyFields, type Fields, fieldText, formFields } from "../../request-fields.ts";
+import type { DescribedClient, Place } from "../../model/client/client.ts";
+import { bodyFields, type Fields, fieldText, formFields } from "../../model/client/request-fields.ts";
 import { BODY_BYTES_MAX, type Incoming } from "./processor-server.ts";
 
 export interface KeyedRequest {

@@ -1,6 +1,6 @@
 /** Carries out a mishap on one request of a client. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Mishap } from "../../mishap.ts";
+import type { Mishap } from "../../model/client/mishap.ts";
 import type { Answered, ContractApi } from "./contract-api.ts";
 import type { KeyedRequest } from "./keyed-request.ts";
 import type { Reaction } from "./processor-server.ts";

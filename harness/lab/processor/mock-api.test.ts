@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from "vitest";
-import type { Account } from "../../account.ts";
-import type { DescribedClient, Place } from "../../client.ts";
+import type { DescribedClient, Place } from "../../model/client/client.ts";
+import type { Account } from "../../model/run/account.ts";
 import { readClient } from "../../target-file/client-file.ts";
-import { Keeper } from "../keeper.ts";
+import { Keeper } from "../process/keeper.ts";
 import { listen } from "./addresses.ts";
 import { type MockOptions, mockApi } from "./mock-api.ts";
 

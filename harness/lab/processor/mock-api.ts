@@ -5,9 +5,10 @@
  *   POST /lab/faults    a list of mishaps for the next operations, such as ["lost", 503]
  *   POST /lab/reset     forgets all keys, charges, and faults
  */
-import type { DescribedClient } from "../../client.ts";
-import { parseJson } from "../../json.ts";
-import { isMishap, MISHAPS, type Mishap } from "../../mishap.ts";
+
+import { parseJson } from "../../core/json.ts";
+import type { DescribedClient } from "../../model/client/client.ts";
+import { isMishap, MISHAPS, type Mishap } from "../../model/client/mishap.ts";
 import { ContractApi } from "./contract-api.ts";
 import { isOperation, keyedRequest } from "./keyed-request.ts";
 import { withMishap } from "./mishaps.ts";

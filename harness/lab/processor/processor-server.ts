@@ -8,7 +8,7 @@ import {
   type ServerResponse,
 } from "node:http";
 import { createServer as createTlsServer } from "node:https";
-import { messageOf } from "../../fail.ts";
+import { messageOf } from "../../core/fail.ts";
 
 /** A call has some hundred bytes. A client may also upload a document. */
 export const BODY_BYTES_MAX = 16 * 1024 * 1024;

@@ -2,13 +2,13 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
-import type { Account } from "../../account.ts";
-import { messageOf } from "../../fail.ts";
-import type { ProcessorBehaviour } from "../../fault.ts";
-import type { Strike } from "../../powers.ts";
+import { messageOf } from "../../core/fail.ts";
+import type { Account } from "../../model/run/account.ts";
+import type { ProcessorBehaviour } from "../../model/run/fault.ts";
+import type { Strike } from "../../model/run/powers.ts";
 import { endInWords } from "../exit-in-words.ts";
-import { type Keeper, type KeptProcess, ownEnvironment } from "../keeper.ts";
 import { checkListening } from "../port.ts";
+import { type Keeper, type KeptProcess, ownEnvironment } from "../process/keeper.ts";
 import type { ServerOptions } from "../server.ts";
 import { startOnFreePort } from "../start-on-free-port.ts";
 import type { ProcessorOptions } from "./charges-api.ts";

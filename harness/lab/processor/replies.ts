@@ -1,9 +1,9 @@
 /** How the answers of the processor look to a client: as its file says, or in a form that most libraries read. */
 import { STATUS_CODES } from "node:http";
-import type { ClientFile, ScriptedAnswer } from "../../client.ts";
-import type { AnswerPattern } from "../../contract.ts";
-import { parseJson, stepsOf } from "../../json.ts";
-import { filledIn } from "../../placeholder.ts";
+import { parseJson, stepsOf } from "../../core/json.ts";
+import { filledIn } from "../../core/placeholder.ts";
+import type { ClientFile, ScriptedAnswer } from "../../model/client/client.ts";
+import type { AnswerPattern } from "../../model/target/contract.ts";
 import type { KeyedRequest } from "./keyed-request.ts";
 import type { Incoming, Reply } from "./processor-server.ts";
 

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessAborted } from "../abort.ts";
-import { lastLines } from "../keeper.ts";
 import { giveLowestPriority } from "../lowest-priority.ts";
+import { lastLines } from "../process/keeper.ts";
 import type { StartContext } from "./launch.ts";
 import { TOXIPROXY_VERSION } from "./server.ts";
 

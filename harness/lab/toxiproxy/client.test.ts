@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RawServer } from "../../testing/raw-server.ts";
-import type { Toxic } from "../../toxic.ts";
-import { Keeper } from "../keeper.ts";
+import { RawServer } from "../../dev/testing/raw-server.ts";
+import type { Toxic } from "../../model/run/toxic.ts";
 import { accepts, freePort } from "../port.ts";
+import { Keeper } from "../process/keeper.ts";
 import { type Link, linksOf, type Toxiproxy, versionAt } from "./client.ts";
 import { startToxiproxy } from "./toxiproxy.ts";
 

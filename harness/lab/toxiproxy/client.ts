@@ -7,8 +7,8 @@
 import { randomBytes } from "node:crypto";
 import { Toxiproxy as Server, type Proxy as ServerProxy } from "toxiproxy-node-client";
 import { HttpClient } from "toxiproxy-node-client/dist/HttpClient.js";
-import { Failure, messageOf } from "../../fail.ts";
-import type { FaultyLink } from "../../powers.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { FaultyLink } from "../../model/run/powers.ts";
 import type { ToxiproxyServer } from "./server.ts";
 import { apiFormat } from "./toxic.ts";
 

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { messageOf } from "../../fail.ts";
+import { messageOf } from "../../core/fail.ts";
 import type { StartContext } from "./launch.ts";
 import { TOXIPROXY_VERSION } from "./server.ts";
 

@@ -1,8 +1,8 @@
 /** Starts a Toxiproxy server on loopback and waits until it answers. */
 import { join } from "node:path";
 import { endInWords } from "../exit-in-words.ts";
-import { type Keeper, type KeptProcess, lastLines } from "../keeper.ts";
 import { isPortTaken } from "../port.ts";
+import { type Keeper, type KeptProcess, lastLines } from "../process/keeper.ts";
 import { startOnFreePort } from "../start-on-free-port.ts";
 import { OldServer, versionAt } from "./client.ts";
 import type { ToxiproxyServer } from "./server.ts";

@@ -1,5 +1,5 @@
 /** Toxics in the format of Toxiproxy's API. */
-import type { Toxic } from "../../toxic.ts";
+import type { Toxic } from "../../model/run/toxic.ts";
 
 interface ApiToxic {
   readonly type: "latency" | "bandwidth" | "slicer" | "slow_close" | "timeout" | "reset_peer" | "limit_data";

@@ -9,8 +9,8 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { Keeper, ownEnvironment } from "../keeper.ts";
 import { accepts, freePort } from "../port.ts";
+import { Keeper, ownEnvironment } from "../process/keeper.ts";
 import type { Toxiproxy } from "./client.ts";
 import { RELEASES, type Releases } from "./download.ts";
 import { cachedServer } from "./server.ts";
@@ -164,7 +164,7 @@ test("a build that fails leaves no file, and the error has its last lines", asyn
 
 /** Runs in a process of its own, which can be killed. */
 const RUN = `
-  import { Keeper } from ${JSON.stringify(import.meta.resolve("../keeper.js"))};
+  import { Keeper } from ${JSON.stringify(import.meta.resolve("../process/keeper.js"))};
   import { startToxiproxy } from ${JSON.stringify(import.meta.resolve("./toxiproxy.js"))};
   const options = { secrets: [], signal: new AbortController().signal, onStep: () => undefined };
   const [logs, env] = [process.argv[1], JSON.parse(process.argv[2])];

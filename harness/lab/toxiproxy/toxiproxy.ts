@@ -1,9 +1,9 @@
 /** Finds, downloads, or builds a Toxiproxy server, and starts it. Without any, the error lists every way to get one. */
 import { mkdir } from "node:fs/promises";
-import { Failure, messageOf } from "../../fail.ts";
-import { hostOf } from "../../host.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { hostOf } from "../../core/host.ts";
 import { cache } from "../cache.ts";
-import { type Keeper, ownEnvironment } from "../keeper.ts";
+import { type Keeper, ownEnvironment } from "../process/keeper.ts";
 import type { ServerOptions } from "../server.ts";
 import { build } from "./build.ts";
 import { linksOf, OldServer, type Toxiproxy, versionAt } from "./client.ts";

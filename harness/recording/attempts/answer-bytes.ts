@@ -2,7 +2,7 @@
  * A buffer for the JSON of one answer, with the headers that are kept, in the order of their names' list. It is filled
  * from an answer, or from the line of an answer without parsing it. Equal answers then have equal bytes.
  */
-import type { Responded } from "../../operation.ts";
+import type { Responded } from "../../model/target/operation.ts";
 import type { ByteStore } from "./byte-store.ts";
 import type { LineCursor } from "./line-cursor.ts";
 

@@ -2,7 +2,7 @@
  * Attempts are of one kind if they differ only in their id, replica, times, and outcome: a request and its retries. What
  * they have in common is kept once. Few invariants read the request itself, so it is parsed on first use.
  */
-import type { Attempt } from "../../operation.ts";
+import type { Attempt } from "../../model/target/operation.ts";
 import type { SharedTexts } from "./shared-texts.ts";
 
 export type AttemptKind = Omit<Attempt, "id" | "replica">;

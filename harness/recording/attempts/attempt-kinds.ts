@@ -2,7 +2,7 @@
  * The kinds of attempts of one scenario, each kept once, as the bytes that a journal writes of it. Comparing the bytes of
  * a line with these tells whether the line is of a kind that is known.
  */
-import type { Attempt } from "../../operation.ts";
+import type { Attempt } from "../../model/target/operation.ts";
 import { type AttemptKind, StoredKind } from "./attempt-kind.ts";
 import { ByteStore } from "./byte-store.ts";
 import { BEFORE, END, kindOnLine, REPLICA, REQUEST } from "./kind-on-line.ts";

@@ -3,7 +3,7 @@
  * outcome that was seen before. Such a line is compared with the bytes that a journal would write, and equal bytes are an
  * equal event. Every other line, such as one that was written by hand, is left to `JSON.parse`.
  */
-import type { Micros } from "../../operation.ts";
+import type { Micros } from "../../model/target/operation.ts";
 import type { Line } from "../lines.ts";
 import { NUMBER_LIMIT } from "./attempt-id.ts";
 import type { AttemptTable } from "./attempt-table.ts";

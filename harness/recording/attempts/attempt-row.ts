@@ -2,8 +2,8 @@
  * An attempt with its outcome, as invariants read them, made from a row of the table. It shares most values with other
  * attempts and leaves its times in their columns, and so needs a fifth of the memory of plain objects.
  */
-import type { Recorded } from "../../history.ts";
-import type { Attempt, Micros, Outcome } from "../../operation.ts";
+import type { Recorded } from "../../model/run/history.ts";
+import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import type { AttemptKind } from "./attempt-kind.ts";
 
 /** By row. */

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Recorded } from "../../history.ts";
-import type { Attempt, Outcome } from "../../operation.ts";
-import { attempts, outcomes, plain } from "../../testing/arbitrary-attempt.ts";
+import { attempts, outcomes, plain } from "../../dev/testing/arbitrary-attempt.ts";
+import type { Recorded } from "../../model/run/history.ts";
+import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import { AttemptTable } from "./attempt-table.ts";
 
 const fields = fc.constantFrom<keyof Attempt>(

@@ -2,8 +2,8 @@
  * The attempts of one scenario as columns of numbers. Each kind of attempt and each distinct outcome is kept once, and a
  * row refers to them.
  */
-import type { Recorded } from "../../history.ts";
-import type { Attempt, Micros, Outcome } from "../../operation.ts";
+import type { Recorded } from "../../model/run/history.ts";
+import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { AnswerBytes } from "./answer-bytes.ts";
 import { NUMBER_LIMIT, type NumberedId, numberedId } from "./attempt-id.ts";
 import type { AttemptKind } from "./attempt-kind.ts";

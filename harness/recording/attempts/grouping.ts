@@ -1,6 +1,6 @@
 /** Groups attempts by effective key and by operation. */
-import type { History, KeyGroup, OperationRecord, Recorded } from "../../history.ts";
-import type { Attempt } from "../../operation.ts";
+import type { History, KeyGroup, OperationRecord, Recorded } from "../../model/run/history.ts";
+import type { Attempt } from "../../model/target/operation.ts";
 
 export type GroupedAttempts = Pick<History, "attempts" | "groups" | "operations">;
 

@@ -2,7 +2,7 @@
  * The outcomes of one scenario, each kept once, as the bytes of its JSON. An answer keeps only the headers that an
  * invariant may read; the others, such as `date`, differ each time.
  */
-import type { Body, Outcome, Responded } from "../../operation.ts";
+import type { Body, Outcome, Responded } from "../../model/target/operation.ts";
 import type { AnswerBytes } from "./answer-bytes.ts";
 import { ByteStore } from "./byte-store.ts";
 import type { LineCursor } from "./line-cursor.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { reportOnRecord } from "../../testing/reports-on-record.ts";
+import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
 import type { Report } from "../report.ts";
 import { foldedSkips } from "./folded-skips.ts";
 import { junitReport } from "./junit.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { PROJECT } from "../../testing/command.ts";
-import { benchesOnRecord, reportOnRecord } from "../../testing/reports-on-record.ts";
+import { PROJECT } from "../../dev/testing/command.ts";
+import { benchesOnRecord, reportOnRecord } from "../../dev/testing/reports-on-record.ts";
 import { benchMarkdown } from "./bench-markdown.ts";
 import { differencesPlot, percentilesPlot } from "./bench-plots.ts";
 import { benchTerminal } from "./bench-terminal.ts";

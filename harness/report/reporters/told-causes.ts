@@ -1,5 +1,5 @@
 /** What is wrong, in the order in which people should read it: harm, then broken promises, then recommendations. */
-import { HARMS } from "../../harm.ts";
+import { HARMS } from "../../model/target/harm.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 
 export interface ToldCause {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { invariants } from "../../../invariants/list.ts";
+import { answer, effect, HistorySketch, lost, SCENARIO } from "../../../dev/testing/history-builder.ts";
+import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
 import { historyOf } from "../../../recording/history-builder.ts";
-import { answer, effect, HistorySketch, lost, SCENARIO } from "../../../testing/history-builder.ts";
 import { reportOf } from "../../make-report.ts";
 import { storiesOf } from "../../make-story.ts";
 import { htmlReport } from "./report-page.tsx";

@@ -1,0 +1,166 @@
+/**
+ * One run, from a target to its judged history: bring up the lab, try one plain request, play every
+ * scenario, read the books when the system is quiet, take everything down, judge what was written.
+ */
+
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { counted } from "../core/counted.ts";
+import { Failure, messageOf } from "../core/fail.ts";
+import { type Judgement, judge } from "../judge/judge.ts";
+import { urlOf } from "../lab/backend.ts";
+import type { Lab } from "../lab/lab.ts";
+import type { RunningTarget } from "../lab/running-target.ts";
+import { watchWallClock } from "../lab/wall-clock.ts";
+import type { StageName } from "../model/run/event.ts";
+import type { Invariant } from "../model/run/invariant.ts";
+import type { Recipe } from "../model/run/recipe.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import { redacted, secretsOf } from "../model/target/secrets.ts";
+import type { Target } from "../model/target/target.ts";
+import { type CopiesOptions, type Labs, openLabs } from "../play/copies.ts";
+import { type End, endingOf, watchLosses } from "../play/ending.ts";
+import { keyFormOf, withContract } from "../play/key-quotes.ts";
+import { readBooks } from "../play/last-reading.ts";
+import { learnStatements } from "../play/learn-statements.ts";
+import { checkPlainRequests } from "../play/readiness.ts";
+import { runFactsOf } from "../play/run-facts.ts";
+import { playAll, type Stages } from "../play/running-order.ts";
+import { newRunId, openStage, type Stage } from "../play/stage.ts";
+import { Journal } from "../recording/journal.ts";
+import { readHistory } from "../recording/read-history.ts";
+import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
+
+export interface RunOptions extends CopiesOptions {
+  readonly timeoutMs: number;
+  readonly version: string;
+  /** The command line that repeats the run. */
+  readonly command: string;
+  /** How one violation of it is replayed; without one, none can be. */
+  readonly recipe?: Recipe;
+  /** Called with the verdict while everything still runs. The lab is taken down when it has resolved. */
+  readonly whileUp?: (judgement: Judgement, copies: Copies) => Promise<void>;
+}
+
+/** The copies of the target that a run has. */
+export type Copies = ReadonlyMap<StageName, RunningTarget>;
+
+/** Statements on a timer are learned for so long. */
+const LEARN_MS = 600;
+
+/** Throws a `Failure` when the run could not even begin; once it has begun, whatever happens is in the judgement. */
+export async function run(
+  target: Target,
+  scenarios: readonly Scenario[],
+  invariants: readonly Invariant[],
+  options: RunOptions,
+): Promise<Judgement> {
+  const path = join(options.directory, "history.ndjson");
+  await emptyOf(options.directory, RUN_FILES);
+  await makeLogs(join(options.directory, "logs"));
+  const secrets = secretsOf(target.file, Object.values(options.backends ?? {}).flatMap(urlOf));
+  await using labs = await openLabs(target, scenarios, secrets, options);
+  await record(path, { target, scenarios, labs, secrets }, options);
+  if (options.whileUp !== undefined) {
+    options.progress.step("judging");
+    const judgement = judge(await readHistory(path), invariants);
+    await options.whileUp(judgement, new Map([...labs.byStage].map(([name, lab]) => [name, lab.target])));
+    return judgement;
+  }
+  options.progress.step("taking the lab down");
+  // The judge needs no lab. An error is thrown at the end of this function, which waits for the same end.
+  labs[Symbol.asyncDispose]().catch(() => undefined);
+  options.progress.step("judging");
+  return judge(await readHistory(path), invariants);
+}
+
+interface Setting {
+  readonly target: Target;
+  readonly scenarios: readonly Scenario[];
+  readonly labs: Labs;
+  readonly secrets: readonly string[];
+}
+
+/** Plays the scenarios and writes the history, with the books at its end. */
+async function record(path: string, { target, scenarios, labs, secrets }: Setting, options: RunOptions): Promise<void> {
+  const clockSetMs = watchWallClock();
+  await using journal = new Journal(path);
+  const planned = setStages(target, labs, journal, secrets, options);
+  // Before the first request, a replica sends only what it sends by itself.
+  const { gates } = planned[0].running;
+  if (gates.length > 0) await sleep(LEARN_MS, undefined, { signal: options.signal });
+  for (const gate of gates) gate.stopLearning();
+  await Promise.all(planned.map(({ sessions }) => sessions.open()));
+  const { contract, notes } = await keyFormOf(planned[0]);
+  const stages = withContract(planned, contract);
+  const [first] = stages;
+  const looked = await checkPlainRequests(first);
+  const found = { ...looked, notes: [...notes, ...looked.notes] };
+  for (const { running } of stages) for (const gate of running.gates) gate.stopLearning();
+  if (scenarios.some((scenario) => !scenario.usesGate)) {
+    await learnStatements(stages, !options.size.takesTurns && scenarios.some(({ isLong }) => isLong));
+  }
+  const { repeatsReference } = found;
+  const run = runFactsOf(first, { ...options, seed: options.size.seed, found });
+  journal.record({ type: "run", format: 1, at: first.now(), run });
+  if (!repeatsReference) {
+    options.progress.step("the target takes a reference once: no request is sent with the body of another key's");
+  }
+  const size = { ...options.size, repeatsReference };
+  const lostSince = watchLosses(stages);
+  const played = await playToTheEnd(stages, scenarios, { ...options, size });
+  await endBackground(stages, options);
+  options.progress.step("waiting until the system is quiet");
+  await Promise.all(stages.map(readBooks));
+  const end = await endingOf(stages, played);
+  const lostAt = lostSince();
+  journal.record({
+    type: "ended",
+    at: first.now(),
+    ...(options.signal.aborted ? { ...played, ending: "interrupted" } : end),
+    clockSetMs: clockSetMs(),
+    ...(lostAt === null ? {} : { lostAt }),
+  });
+}
+
+/** A quick run does not wait for keys that have no documented lease. */
+async function endBackground(stages: Stages, { size, signal, progress }: RunOptions): Promise<void> {
+  const count = stages.reduce((sum, { background }) => sum + background.count, 0);
+  if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients ask again`);
+  await Promise.all(stages.map(({ background }) => background.end(size.takesTurns || signal.aborted)));
+}
+
+function setStages(
+  target: Target,
+  { byStage }: Labs,
+  journal: Journal,
+  secrets: readonly string[],
+  options: RunOptions,
+): Stages {
+  const runId = newRunId();
+  const { signal, timeoutMs } = options;
+  const began = performance.now();
+  const now = (): number => Math.round((performance.now() - began) * 1000);
+  const set = (name: StageName, { target: running }: Lab): Stage => {
+    return openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs });
+  };
+  const [first, ...others] = [...byStage].map(([name, lab]) => set(name, lab));
+  if (first === undefined) throw new Error("a run has at least one copy of the target");
+  return [first, ...others];
+}
+
+/** However the playing ends, the run goes on to read the books and to judge what there is. */
+async function playToTheEnd(
+  stages: Stages,
+  scenarios: readonly Scenario[],
+  { size, progress, signal }: RunOptions,
+): Promise<End> {
+  try {
+    await playAll(stages, scenarios, size, progress);
+    return { ending: "done", message: null };
+  } catch (error) {
+    if (signal.aborted) return { ending: "interrupted", message: null };
+    const ending = error instanceof Failure && error.code === "target-lost" ? "target-lost" : "failed";
+    return { ending, message: redacted(messageOf(error), stages[0].secrets) };
+  }
+}

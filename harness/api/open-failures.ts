@@ -1,0 +1,98 @@
+/**
+ * Failures that are not repaired yet. The next run replaces its report directory, so the evidence of each failure is
+ * copied to `.idemproof/failures/<target>/`. `idemproof again` replays what is on the list there.
+ */
+import { constants } from "node:fs";
+import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { z } from "zod";
+import { Failure, messageOf } from "../core/fail.ts";
+import type { Report } from "../report/report.ts";
+import { toldCauses } from "../report/reporters/told-causes.ts";
+
+const ROOT = join(".idemproof", "failures");
+const LIST = "open.json";
+const FILES = ["history.ndjson", "report.json", "report.html"];
+
+const openFailure = z.strictObject({
+  violation: z.string(),
+  invariant: z.string(),
+  message: z.string(),
+  /** The copy's folder, beside the list. */
+  run: z.string(),
+});
+
+export type OpenFailure = z.output<typeof openFailure>;
+
+/** The failures of one target, and the folder of their list. */
+export interface FailureList {
+  readonly directory: string;
+  readonly failures: readonly OpenFailure[];
+}
+
+/** An error must not change the verdict of the run, so it is only printed. */
+export async function keepFailures(report: Report, reports: string): Promise<void> {
+  await keep(report, reports).catch((error: unknown) => {
+    console.error(`idemproof: the failures were not kept for \`again\` (${messageOf(error)})`);
+  });
+}
+
+/** Copies the evidence of a failed run, and puts its causes on the list. A later run of the same cause replaces it. */
+async function keep(report: Report, reports: string): Promise<void> {
+  const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
+  if (report.verdict !== "fail" || report.recipe === null || causes.length === 0) return;
+  const directory = join(ROOT, folderNameOf(report.target));
+  const run = folderNameOf(report.startedAt);
+  await mkdir(join(directory, run), { recursive: true });
+  await Promise.all(
+    FILES.map((name) => copyFile(join(reports, name), join(directory, run, name), constants.COPYFILE_FICLONE)),
+  );
+  const found = causes.map(({ lead: { id, invariant, message } }) => ({ violation: id, invariant, message, run }));
+  const before = await listIn(directory);
+  const failures = [...found, ...before.filter(({ invariant }) => !found.some((one) => one.invariant === invariant))];
+  await writeList(directory, failures);
+  // Newer evidence of the same failures replaces the older one, or the folder would grow with every run.
+  const replaced = before.filter((one) => failures.every((other) => other.run !== one.run));
+  await Promise.all(replaced.map((one) => rm(join(directory, one.run), { recursive: true, force: true })));
+}
+
+/** Of all targets that have any. */
+export async function openFailures(): Promise<readonly FailureList[]> {
+  const names = await readdir(ROOT).catch((): string[] => []);
+  const lists = await Promise.all(
+    names.sort().map(async (name) => {
+      const directory = join(ROOT, name);
+      return { directory, failures: await listIn(directory) };
+    }),
+  );
+  return lists.filter(({ failures }) => failures.length > 0);
+}
+
+/** Takes a failure off the list. Its files stay. */
+export async function closeFailure(directory: string, { violation, run }: OpenFailure): Promise<void> {
+  const left = (await listIn(directory)).filter((one) => one.violation !== violation || one.run !== run);
+  await writeList(directory, left);
+}
+
+async function listIn(directory: string): Promise<readonly OpenFailure[]> {
+  const path = join(directory, LIST);
+  const text = await readFile(path, "utf8").catch(() => "[]");
+  try {
+    return z.array(openFailure).parse(JSON.parse(text));
+  } catch (error) {
+    const advice = "Remove the file to begin a new list";
+    throw new Failure("usage", `${path}: found no list of failures (${messageOf(error)}). ${advice}`, { cause: error });
+  }
+}
+
+/** Another run may read the list at the same moment, and must not find half of it. */
+async function writeList(directory: string, failures: readonly OpenFailure[]): Promise<void> {
+  const draft = join(directory, `${LIST}.${process.pid}`);
+  await writeFile(draft, `${JSON.stringify(failures, null, 2)}\n`);
+  await rename(draft, join(directory, LIST));
+}
+
+/** The name of a target may contain anything. */
+function folderNameOf(name: string): string {
+  return name.replace(/[^\w-]+/g, "-").slice(0, 80) || "target";
+}

@@ -1,0 +1,66 @@
+/** What a replay plays: a violation in a report, with the scenario, the target, and the recipe of its run. */
+import { Failure } from "../core/fail.ts";
+import { invariants } from "../judge/invariants/list.ts";
+import { isDescribedAsIn, type Recipe } from "../model/run/recipe.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import type { DescribedTarget } from "../model/target/target.ts";
+import type { Report, ReportedViolation } from "../report/report.ts";
+import { version } from "./package.ts";
+import { readReport, violationIn } from "./report-file.ts";
+import { loadScenarios } from "./scenarios.ts";
+import { type GivenAgain, targetAgain } from "./target-source.ts";
+
+export interface RecordedViolation {
+  readonly report: Report;
+  readonly recipe: Recipe;
+  readonly violation: ReportedViolation;
+  readonly scenario: Scenario;
+  readonly target: DescribedTarget;
+  /** Why the plans may differ from those of the run. */
+  readonly notes: readonly string[];
+}
+
+/** Throws a `usage` failure when this version cannot play the run's plans again. */
+export async function recordedViolation(path: string, id: string, again: GivenAgain): Promise<RecordedViolation> {
+  const report = await readReport(path);
+  const violation = violationIn(report, path, id);
+  const { recipe } = report;
+  if (report.starts !== undefined) {
+    throw new Failure("usage", `${path}: found the report of a client. Play it again with: ${report.command}`);
+  }
+  if (recipe === null) {
+    throw new Failure("usage", `${path}: the report does not say how its run is played again (it has no recipe)`);
+  }
+  const scenario = (await loadScenarios()).find((one) => one.id === violation.scenario);
+  if (scenario === undefined || !invariants.some((invariant) => invariant.id === violation.invariant)) {
+    const what = scenario === undefined ? `scenario ${violation.scenario}` : `invariant ${violation.invariant}`;
+    throw new Failure("usage", `${path}: idemproof ${version} has no ${what}; the report is from ${report.version}`);
+  }
+  const target = await targetAgain(recipe.source, again);
+  const notes = [...versionNotes(report), ...changeNotes(recipe, target, violation)];
+  return { report, recipe, violation, scenario, target, notes };
+}
+
+function versionNotes(report: Report): readonly string[] {
+  if (report.version === version) return [];
+  return [`the report is from idemproof ${report.version}, this is ${version}: the plans may differ`];
+}
+
+/** A changed target is refused, since the replay would seem to prove something about the run that was reported. */
+function changeNotes(recipe: Recipe, target: DescribedTarget, { repeat }: ReportedViolation): readonly string[] {
+  if (isDescribedAsIn(recipe, target)) return [];
+  const { source, digestCovers } = recipe;
+  const file = source.kind === "file" ? `the target file ${source.path ?? "of the reference"}` : null;
+  // The first release also hashed defaults, so a default that was added since then looks like a change.
+  if (digestCovers === undefined) {
+    return [
+      `${file ?? "the target"} has changed since the run, or this version reads it differently: the plans may differ`,
+    ];
+  }
+  const [what, remedy] =
+    file === null ? ["what --url, --body, and --header describe", "Give them as in the run"] : [file, "Restore it"];
+  throw new Failure(
+    "usage",
+    `${what} has changed since the run, so the seed would lead to other plans. ${remedy}, or play the scenario against the target as it is now:\n  ${repeat}`,
+  );
+}

@@ -1,0 +1,41 @@
+/** Loads the scenarios from their folder, so that a new scenario is only a new file. */
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { Failure } from "../core/fail.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import { suggestions } from "../target-file/nearest-name.ts";
+import { packageRoot } from "./package.ts";
+
+const FOLDER = join(packageRoot, "dist", "scenarios");
+
+/** All scenarios in the order of their names, or only those with an id in `only`, without those in `except`. */
+export async function loadScenarios(
+  only?: readonly string[],
+  except?: readonly string[],
+): Promise<readonly Scenario[]> {
+  const files = (await readdir(FOLDER)).filter((name) => name.endsWith(".js") && !name.endsWith(".test.js")).sort();
+  const scenarios = await Promise.all(files.map(load));
+  const ids = scenarios.map(({ id }) => id);
+  checkIds("--only", only, ids);
+  checkIds("--except", except, ids);
+  const chosen = scenarios.filter(({ id }) => (only?.includes(id) ?? true) && !except?.includes(id));
+  if (chosen.length > 0) return chosen;
+  throw new Failure("usage", "--except: found every scenario that --only names, expected at least one to be left");
+}
+
+function checkIds(option: string, given: readonly string[] | undefined, ids: readonly string[]): void {
+  const unknown = given?.filter((id) => !ids.includes(id)) ?? [];
+  // A script may pass an empty variable. That must not play all scenarios.
+  if (given === undefined || (given.length > 0 && unknown.length === 0)) return;
+  throw new Failure(
+    "usage",
+    `${option}: found ${unknown.join(", ") || "nothing"}, expected scenarios out of\n  ${ids.join("\n  ")}${suggestions(unknown, ids)}`,
+  );
+}
+
+async function load(file: string): Promise<Scenario> {
+  const module = (await import(pathToFileURL(join(FOLDER, file)).href)) as { default?: Scenario };
+  if (module.default?.id !== file.replace(/\.js$/, "")) throw new Error(`scenarios/${file} has no scenario of that id`);
+  return module.default;
+}

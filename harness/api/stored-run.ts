@@ -1,0 +1,32 @@
+/** Judges a stored history, of a target or of a client. */
+
+import { Failure, messageOf } from "../core/fail.ts";
+import { judgeClient } from "../judge/client/judge-client.ts";
+import { invariants } from "../judge/invariants/list.ts";
+import { type Judgement, judge } from "../judge/judge.ts";
+import { readClientHistory } from "../recording/read-client-history.ts";
+import { readHistory } from "../recording/read-history.ts";
+import { clientReportOf } from "../report/make-client-report.ts";
+import { reportOf } from "../report/make-report.ts";
+import type { Report } from "../report/report.ts";
+
+export interface StoredRun {
+  readonly report: Report;
+  /** Null for a client. */
+  readonly judgement: Judgement | null;
+}
+
+/** The lines are not checked against a schema. There are millions of them, and the harness wrote them. */
+export async function storedRun(path: string): Promise<StoredRun> {
+  try {
+    const client = readClientHistory(path);
+    if (client !== null) return { report: clientReportOf(judgeClient(client)), judgement: null };
+    const judgement = judge(await readHistory(path), invariants);
+    return { report: reportOf(judgement), judgement };
+  } catch (error) {
+    if (error instanceof Failure) throw error;
+    const advice = "Expected complete events, as a run writes them. If the file was not edited, please report this";
+    const message = `${path}: the history cannot be judged (${messageOf(error)}). ${advice}`;
+    throw new Failure("usage", message, { cause: error });
+  }
+}

@@ -1,0 +1,59 @@
+import { expect, test } from "vitest";
+import { digestOf, isDescribedAsIn, type Recipe } from "../model/run/recipe.ts";
+import { type DirectOptions, directTarget } from "./direct-target.ts";
+import { sourceArguments, sourceOf, targetAgain } from "./target-source.ts";
+
+const PLAIN: DirectOptions = {
+  url: ["http://127.0.0.1:1"],
+  request: "POST /orders",
+  body: '{"amount":1}',
+  outcome: ["/amount"],
+};
+const size = { seed: 1, rounds: 1, samples: 1, concurrency: 2 };
+
+async function recipeOf(options: DirectOptions): Promise<Recipe> {
+  const target = await directTarget(options);
+  const source = sourceOf(target, undefined, options);
+  return { source, digest: digestOf(target), digestCovers: "written", size, timeoutMs: 1, command: "" };
+}
+
+test("a target that options describe is the same again when it is read from its source", async () => {
+  const options = { ...PLAIN, success: ["200"], contract: "stripe-v1" };
+  expect(await targetAgain((await recipeOf(options)).source, {})).toEqual(await directTarget(options));
+});
+
+test("the command that repeats a run includes statuses, fields, and contract", async () => {
+  const { source } = await recipeOf({ ...PLAIN, success: ["200", "201"], contract: "stripe-v1" });
+  expect(sourceArguments(source).join(" ")).toBe(
+    '--url http://127.0.0.1:1 --request POST /orders --body {"amount":1} --success 200,201 --outcome /amount --contract stripe-v1',
+  );
+});
+
+test("a URL or a body with a secret is left out of the recipe, and must be given again", async () => {
+  const options = {
+    ...PLAIN,
+    url: ["http://ann:hidden-word@127.0.0.1:1"],
+    body: '{"amount":1,"token":"other-word"}',
+    header: ["authorization: Bearer other-word"],
+  };
+  const recipe = await recipeOf(options);
+  expect(JSON.stringify(recipe)).not.toMatch(/hidden-word|other-word/);
+  expect(sourceArguments(recipe.source).join(" ")).not.toMatch(/hidden-word|other-word/);
+  await expect(targetAgain(recipe.source, {})).rejects.toThrow("--url '…' --body '…' --header 'authorization: …'");
+  const { url, body, header } = options;
+  expect((await targetAgain(recipe.source, { url, body, header })).file.urls).toEqual(url);
+});
+
+test("a target with a renewed secret or another address is still the target of the run", async () => {
+  const recipe = await recipeOf({ ...PLAIN, header: ["authorization: Bearer old-secret"] });
+  const again = { url: ["http://127.0.0.1:2"], header: ["authorization: Bearer renewed-secret"] };
+  const target = await targetAgain(recipe.source, again);
+  expect(target.file.urls).toEqual(again.url);
+  expect(isDescribedAsIn(recipe, target)).toBe(true);
+});
+
+test("for a run of a target file, a replay refuses options that describe a target", async () => {
+  await expect(targetAgain({ kind: "file", path: null }, { header: ["a: b"] })).rejects.toThrow(
+    "found --header, expected it only for a run with --url",
+  );
+});

@@ -1,0 +1,99 @@
+/** The options of `idemproof bench`: how the command line describes them, and the arguments that repeat a bench. */
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { PACES, type Pace } from "../../report/bench-report.ts";
+import type { Volume } from "../../report/storage-report.ts";
+import { addDatabaseOption, type LabChoices, labArguments } from "../lab-options.ts";
+import { collect, folderPath, SEED_MAX, several, upTo } from "../options.ts";
+import { retentionOf, volumeOf } from "./volume.ts";
+
+export interface BenchArguments extends LabChoices {
+  readonly rate: number;
+  readonly duration: number;
+  readonly pace: Pace;
+  readonly seed?: number;
+  readonly volume?: number;
+  readonly retention?: number;
+  readonly expired?: number;
+  readonly operation?: string;
+  readonly aa?: boolean;
+  readonly threshold?: readonly string[];
+  readonly lateness: number;
+  readonly reportDir: string;
+  readonly timeout: number;
+  readonly json?: boolean;
+  readonly allowHost?: readonly string[];
+}
+
+/** Two cores can easily send this many while they also run the target and its database. */
+const RATE = 150;
+const SECONDS = 60;
+/** An hour would be a soak test, and its history would not fit into memory. */
+const SECONDS_MAX = 3_600;
+const TIMEOUT_MS = 10_000;
+const LATE_MS = 5;
+/** These records take some gigabytes. */
+const EXPIRED_MAX = 10_000_000;
+const VOLUME_PER_DAY = 1_000_000;
+const RETENTION_DAYS = 1;
+
+export function addBenchOptions(command: Command): Command {
+  const withLoad = command
+    .option("--rate <number>", "requests per second of all targets together", upTo(100_000), RATE)
+    .option("--duration <seconds>", "how long to measure, after a warm-up of a tenth of it", seconds, SECONDS)
+    .addOption(new Option("--pace <gaps>", "gaps between requests").choices(PACES).default("exponential"))
+    .option(
+      "--seed <number>",
+      "seed for the order of requests and the gaps between them (default: a new one)",
+      upTo(SEED_MAX, 0),
+    )
+    .option("--operation <name>", "the operation to measure (default: the first one of each target file)")
+    .option("--aa", "check the method: measure the comparison class twice, which must show no difference")
+    .option("--lateness <ms>", "99 of 100 requests must start at most this late", upTo(600_000), LATE_MS)
+    .option("--timeout <ms>", "how long to wait for an answer", upTo(600_000), TIMEOUT_MS);
+  const withStorage = withLoad
+    .option("--volume <number/time>", "operations for which to project the storage (default: 1000000/day)", volumeOf)
+    .option("--retention <time>", "how long the target keeps their keys (default: 24h)", retentionOf)
+    .option(
+      "--expired <number>",
+      "add so many records that expire, and measure while the target cleans them up",
+      upTo(EXPIRED_MAX),
+    );
+  return addDatabaseOption(withStorage)
+    .option("--threshold <limit>", "a limit such as 'first-use.p99.difference < 5ms' (repeatable)", collect)
+    .option("--report-dir <path>", "the folder for the histories and the reports", folderPath, "reports/latest/bench")
+    .option("--json", "print bench.json instead of the readable report")
+    .option("--allow-host <host>", "allow load on this host outside this machine (repeatable)", several);
+}
+
+function seconds(text: string): number {
+  const value = Number(text.replace(/s$/, ""));
+  if (value > 0 && value <= SECONDS_MAX) return value;
+  throw new InvalidArgumentError(`Expected a number of seconds up to ${SECONDS_MAX}.`);
+}
+
+/** The use for which to project the storage. */
+export function volumeIn({ volume, retention }: BenchArguments): Volume {
+  return {
+    perDay: volume ?? VOLUME_PER_DAY,
+    retentionDays: retention ?? RETENTION_DAYS,
+    isAssumed: volume === undefined && retention === undefined,
+  };
+}
+
+/** The arguments that repeat a bench with the same seed. */
+export function argumentsAgain(paths: readonly string[], options: BenchArguments, seed: number): readonly string[] {
+  const { rate, duration, pace, volume, retention, expired, operation, aa, threshold = [] } = options;
+  return [
+    ...paths,
+    ...["--rate", String(rate), "--duration", String(duration), "--pace", pace, "--seed", String(seed)],
+    ...(volume === undefined ? [] : ["--volume", `${volume}/day`]),
+    ...(retention === undefined ? [] : ["--retention", `${retention}d`]),
+    ...(expired === undefined ? [] : ["--expired", String(expired)]),
+    ...(operation === undefined ? [] : ["--operation", operation]),
+    ...(aa ? ["--aa"] : []),
+    ...threshold.flatMap((text) => ["--threshold", text]),
+    ...(options.timeout === TIMEOUT_MS ? [] : ["--timeout", String(options.timeout)]),
+    ...(options.lateness === LATE_MS ? [] : ["--lateness", String(options.lateness)]),
+    ...labArguments(options),
+  ];
+}

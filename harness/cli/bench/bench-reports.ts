@@ -1,0 +1,28 @@
+/** The reports of a bench: one is printed, and all are written beside the histories. */
+import { type BenchReport, benchSchema } from "../../report/bench-report.ts";
+import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
+import { differencesPlot, percentilesPlot } from "../../report/reporters/bench-plots.ts";
+import { benchTerminal } from "../../report/reporters/bench-terminal.ts";
+import { storagePlot } from "../../report/reporters/storage-plot.ts";
+import { hasColor } from "../color.ts";
+import { writeJobSummary, writeReportFiles } from "../report-writer.ts";
+
+export function printBench(report: BenchReport, asJson: boolean): void {
+  process.stdout.write(asJson ? jsonOf(report) : benchTerminal(report, hasColor()));
+}
+
+export async function writeBench(report: BenchReport, directory: string): Promise<void> {
+  const markdown = benchMarkdown(report);
+  await writeReportFiles(directory, {
+    "bench.json": jsonOf(report),
+    "bench.md": markdown,
+    "percentiles.svg": percentilesPlot(report),
+    "differences.svg": differencesPlot(report),
+    "storage.svg": storagePlot(report),
+  });
+  await writeJobSummary(markdown);
+}
+
+function jsonOf(report: BenchReport): string {
+  return `${JSON.stringify(benchSchema.parse(report), null, 2)}\n`;
+}

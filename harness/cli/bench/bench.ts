@@ -1,0 +1,72 @@
+/** `idemproof bench [target.yaml …]`: measures under load what the key layer costs. */
+import { randomInt } from "node:crypto";
+import { join, relative, resolve } from "node:path";
+import { Command } from "commander";
+import { chosenTarget } from "../../api/chosen-target.ts";
+import { checkHosts } from "../../api/hosts.ts";
+import { version } from "../../api/package.ts";
+import { bench } from "../../bench/bench.ts";
+import { thresholdOf } from "../../bench/threshold.ts";
+import { Failure } from "../../core/fail.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import type { Target } from "../../model/target/target.ts";
+import { ReportDirectory } from "../../recording/report-directory.ts";
+import { exitCodeOf, exitCodes } from "../exit.ts";
+import { interruption } from "../interruption.ts";
+import { backendsOf } from "../lab-options.ts";
+import { SEED_MAX, shellWord } from "../options.ts";
+import { ownCommand } from "../own-command.ts";
+import { progressOn } from "../progress.ts";
+import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
+import { printBench, writeBench } from "./bench-reports.ts";
+
+export function benchCommand(): Command {
+  const command = new Command("bench")
+    .description("measure what the key layer costs: no key, first use, replay, conflict, and mismatch in one run")
+    .argument("[targets...]", "target files or names to measure side by side (default: reference)");
+  return addBenchOptions(command).action(async (paths: readonly string[], options: BenchArguments) => {
+    process.exitCode = await benchOnce(paths, options);
+  });
+}
+
+async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
+  const thresholds = (options.threshold ?? []).map(thresholdOf);
+  const targets = await Promise.all((paths.length > 0 ? paths : [undefined]).map((path) => chosenTarget(path)));
+  for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
+  if (options.expired !== undefined) checkFill(targets);
+  const progress = progressOn(process.stderr);
+  const signal = interruption();
+  const directory = resolve(options.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  const seed = options.seed ?? randomInt(SEED_MAX);
+  const report = await bench(targets, invariants, {
+    load: { rate: options.rate, durationMs: options.duration * 1000, pace: options.pace, seed },
+    volume: volumeIn(options),
+    expired: options.expired ?? null,
+    choices: { operation: options.operation, again: options.aa === true },
+    thresholds,
+    lateMicrosMax: options.lateness * 1000,
+    backends: backendsOf(options),
+    timeoutMs: options.timeout,
+    directory,
+    version,
+    command: [ownCommand("bench"), ...argumentsAgain(paths, options, seed).map(shellWord)].join(" "),
+    checkCommand: (history) => `${ownCommand("check")} ${shellWord(relative(process.cwd(), join(directory, history)))}`,
+    signal,
+    progress,
+  }).finally(progress.end);
+  // Printed before it is written: a full disk must not hide the results.
+  printBench(report, options.json === true);
+  await writeBench(report, directory);
+  if (!options.json) process.stdout.write(`reports in ${relative(process.cwd(), directory) || "."}\n`);
+  return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.result);
+}
+
+function checkFill(targets: readonly Target[]): void {
+  if (targets.some(({ file: { records } }) => records && "fill" in records)) return;
+  const where = targets.length === 1 ? "the target file" : "one of the target files";
+  throw new Failure(
+    "usage",
+    `--expired: found no statement that adds expired records, expected one in ${where} (records.fill)`,
+  );
+}

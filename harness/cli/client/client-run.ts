@@ -1,0 +1,59 @@
+/** A whole run of `client` or `stutter`: plays, reads the history back, judges it, and writes the reports. */
+import { join, relative, resolve } from "node:path";
+import { knownReports } from "../../api/known-reports.ts";
+import { version } from "../../api/package.ts";
+import { storedRun } from "../../api/stored-run.ts";
+import { Failure } from "../../core/fail.ts";
+import { UNDISTURBED } from "../../model/client/client-history.ts";
+import { type ClientPlay, type ClientRunOptions, playClient } from "../../play/client/play-client.ts";
+import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../recording/report-directory.ts";
+import type { Report } from "../../report/report.ts";
+import { suggestions } from "../../target-file/nearest-name.ts";
+import { exitCodeOf, exitCodes } from "../exit.ts";
+import { interruption } from "../interruption.ts";
+import { progressOn } from "../progress.ts";
+import { printReport, writeReports } from "../run-reports.ts";
+import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
+
+/** Returns the exit code. */
+export async function runProgram(whole: ClientPlay, chosen: ChosenProgram, options: ProgramOptions): Promise<number> {
+  const play = narrowed(whole, options);
+  const compared = await knownReports(options.known);
+  const progress = progressOn(process.stderr);
+  const signal = interruption();
+  const directory = resolve(options.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  const played = playedReport(play, {
+    ...chosen,
+    port: options.port,
+    directory,
+    signal,
+    onScenario: progress.scenario,
+  });
+  const report = compared(await played.finally(progress.end));
+  printReport(report, null, { json: options.json, directory });
+  await writeReports(report, null, directory);
+  if (!options.json) process.stdout.write(`reports in ${relative(process.cwd(), directory) || "."}\n`);
+  return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.known?.result ?? report.verdict);
+}
+
+export async function playedReport(play: ClientPlay, options: Omit<ClientRunOptions, "version">): Promise<Report> {
+  await emptyOf(options.directory, RUN_FILES);
+  await makeLogs(join(options.directory, "logs"));
+  return (await storedRun(await playClient(play, { ...options, version }))).report;
+}
+
+/** The undisturbed scenario always stays: the judge compares the others with it. */
+export function narrowed(play: ClientPlay, { only, except = [] }: Pick<ProgramOptions, "only" | "except">): ClientPlay {
+  const known = play.scenarios.map(({ id }) => id);
+  const unknown = [...(only ?? []), ...except].filter((id) => !known.includes(id));
+  if (unknown.length > 0) {
+    throw new Failure(
+      "usage",
+      `found ${unknown.join(", ")}, expected scenarios out of ${known.join(", ")}${suggestions(unknown, known)}`,
+    );
+  }
+  const isChosen = (id: string): boolean =>
+    id === UNDISTURBED || ((only ?? known).includes(id) && !except.includes(id));
+  return { ...play, scenarios: play.scenarios.filter(({ id }) => isChosen(id)) };
+}

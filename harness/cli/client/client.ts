@@ -1,0 +1,22 @@
+/** `idemproof client [client.yaml] -- <command>`: judges how a program retries against a server that fails on purpose. */
+import { Command } from "commander";
+import { failingPlay, SILENCE_MS } from "../../play/client/failing-play.ts";
+import { durationMs } from "../duration.ts";
+import { addProgramOptions, chosenProgram, type ProgramOptions } from "./client-options.ts";
+import { runProgram } from "./client-run.ts";
+
+export function clientCommand(): Command {
+  const command = new Command("client").description(
+    "start a client program against a server that fails on purpose, and judge how it retries",
+  );
+  return addProgramOptions(command)
+    .option(
+      "--timeout <time>",
+      `how long the client may neither send nor end (default: ${SILENCE_MS / 1000}s)`,
+      durationMs,
+    )
+    .action(async (words: readonly string[], options: ProgramOptions) => {
+      const chosen = await chosenProgram("client", words, options);
+      process.exitCode = await runProgram(failingPlay(chosen.client, options.timeout), chosen, options);
+    });
+}

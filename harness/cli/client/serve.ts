@@ -1,0 +1,51 @@
+/** `idemproof serve`: runs the lab's processor alone, as a mock that honours keys. */
+import { once } from "node:events";
+import { Command, InvalidArgumentError } from "commander";
+import { Keeper } from "../../lab/process/keeper.ts";
+import { listen } from "../../lab/processor/addresses.ts";
+import { mockApi } from "../../lab/processor/mock-api.ts";
+import { isMishap, MISHAPS, type Mishap } from "../../model/client/mishap.ts";
+import { readClient } from "../../target-file/client-file.ts";
+import { interruption } from "../interruption.ts";
+import { several, upTo } from "../options.ts";
+import { addServerOptions, type ServerOptions } from "./client-options.ts";
+
+interface Options extends ServerOptions {
+  readonly fault?: readonly Mishap[];
+  readonly delay: number;
+  readonly json?: boolean;
+}
+
+export function serveCommand(): Command {
+  const command = new Command("serve")
+    .description("run a mock API that honours keys as a contract promises, until Ctrl-C")
+    .argument("[client.yaml]", "a client file that says how the answers look");
+  const faults = Object.entries(MISHAPS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
+  return addServerOptions(command)
+    .option("--fault <names>", "what happens to the first requests with each key, such as lost,503", mishapsOf)
+    .option("--delay <ms>", "how long a first request is in progress", upTo(600_000, 0), 0)
+    .option("--json", "print the addresses as one line of JSON")
+    .addHelpText("after", ["", "Faults:", ...faults].join("\n"))
+    .action(serve);
+}
+
+async function serve(path: string | undefined, options: Options): Promise<void> {
+  const stopped = once(interruption(), "abort");
+  const client = await readClient(path, options);
+  await using keeper = new Keeper();
+  const api = mockApi(client, { mishaps: options.fault ?? [], workMs: options.delay });
+  using addresses = await listen(api, client.file, keeper, options.port);
+  const { url, ...others } = addresses.names;
+  const more = Object.entries(others).flatMap(([name, value]) => (/^(url|ca)/.test(name) ? `${name} ${value}` : []));
+  process.stdout.write(`${options.json ? JSON.stringify(addresses.names) : [url, ...more].join("\n")}\n`);
+  console.error(
+    `Keeps the contract ${client.contract.id} on any path. GET /lab/account shows what took effect. Ctrl-C stops it.`,
+  );
+  await stopped;
+}
+
+function mishapsOf(text: string, before: readonly Mishap[] | undefined): readonly Mishap[] {
+  const names = several(text, before);
+  if (names.every(isMishap)) return names;
+  throw new InvalidArgumentError(`Expected any of ${Object.keys(MISHAPS).join(", ")}.`);
+}

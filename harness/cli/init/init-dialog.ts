@@ -1,0 +1,91 @@
+/** What `init` asks on a terminal. With `--yes`, or without a terminal, its proposals stand. */
+import { createInterface, type Interface } from "node:readline";
+import { Failure } from "../../core/fail.ts";
+import { oneLine } from "../../detect/client.ts";
+import { withBody, withoutKey } from "../../detect/given-request.ts";
+import type { ProposedOperation } from "../../detect/proposal/proposal.ts";
+import type { Candidate } from "../../detect/sample.ts";
+
+export class Dialog implements Disposable {
+  readonly #isAccepted: boolean;
+  readonly #terminal: Interface | null;
+  readonly #lines: AsyncIterator<string> | undefined;
+
+  constructor(isAccepted: boolean) {
+    this.#isAccepted = isAccepted;
+    // The terminal edits the line itself, so that Ctrl-C stays a signal between two questions.
+    this.#terminal =
+      !isAccepted && process.stdin.isTTY ? createInterface({ input: process.stdin, terminal: false }) : null;
+    this.#lines = this.#terminal?.[Symbol.asyncIterator]();
+  }
+
+  /** Some of a list that was printed with numbers from 1. */
+  choose<Item>(all: readonly Item[], proposed: readonly Item[]): Promise<readonly Item[]> {
+    const numbers = proposed.map((one) => all.indexOf(one) + 1).join(" ");
+    return this.#ask(`Which operations? [${numbers}]`, proposed, (answer) => {
+      const chosen = wordsOf(answer).map((word) => all[Number(word) - 1]);
+      if (chosen.every((one) => one !== undefined)) return chosen;
+      throw new Failure("usage", `expected numbers from 1 to ${all.length}`);
+    });
+  }
+
+  body(candidate: Candidate): Promise<Candidate> {
+    const [sample] = candidate.samples;
+    return this.#ask(`Body of ${candidate.line}? [${sample.body}]`, candidate, (answer) => ({
+      ...candidate,
+      samples: [withoutKey(withBody(sample, answer), candidate.key)],
+    }));
+  }
+
+  async outcome(operation: ProposedOperation): Promise<ProposedOperation> {
+    const { outcome } = operation.lines;
+    const fields = Object.keys(outcome.value);
+    if (fields.length === 0) return operation;
+    return this.#ask(
+      `Which fields change the outcome of ${operation.line}? [${fields.join(" ")}]`,
+      operation,
+      (answer) => {
+        const chosen = answer === "none" ? [] : wordsOf(answer);
+        if (!chosen.every((field) => fields.includes(field)))
+          throw new Failure("usage", "expected some of these fields, or none");
+        const value = Object.fromEntries(chosen.map((field) => [field, outcome.value[field]]));
+        return { ...operation, lines: { ...operation.lines, outcome: { ...outcome, value } } };
+      },
+    );
+  }
+
+  /** Prints what is about to be sent, and throws unless the user allows it. */
+  async allow(announcement: string): Promise<void> {
+    if (!this.#isAccepted && this.#terminal === null)
+      throw new Failure("usage", `${announcement}: add --yes if it may`);
+    process.stderr.write(`${announcement}\n`);
+    const isAllowed = await this.#ask("Continue? [y/N]", this.#isAccepted, (answer) => /^y(es)?$/i.test(answer));
+    if (!isAllowed) throw new Failure("usage", "nothing was sent");
+  }
+
+  /** Asks again while `read` throws a `Failure`. */
+  async #ask<Value>(question: string, proposed: Value, read: (answer: string) => Value): Promise<Value> {
+    while (this.#lines !== undefined) {
+      process.stderr.write(`${oneLine(question)} `);
+      const stop = (): void => this.#terminal?.close();
+      process.once("SIGINT", stop);
+      const { done, value } = await this.#lines.next().finally(() => process.off("SIGINT", stop));
+      if (done) throw new DOMException("the question got no answer", "AbortError");
+      try {
+        return value.trim() === "" ? proposed : read(value.trim());
+      } catch (error) {
+        if (!(error instanceof Failure)) throw error;
+        process.stderr.write(`${error.message}\n`);
+      }
+    }
+    return proposed;
+  }
+
+  [Symbol.dispose](): void {
+    this.#terminal?.close();
+  }
+}
+
+function wordsOf(answer: string): readonly string[] {
+  return [...new Set(answer.split(/[\s,]+/))];
+}

@@ -1,0 +1,40 @@
+/** The run behind one column of a matrix: a new one, or the one that its folder holds. */
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { version } from "../../api/package.ts";
+import { Failure } from "../../core/fail.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import { type Judgement, judge } from "../../judge/judge.ts";
+import { isDescribedAsIn } from "../../model/run/recipe.ts";
+import type { RunSize } from "../../play/plan-context.ts";
+import { readHistory } from "../../recording/read-history.ts";
+import { type NamedRunOptions, type NamedTarget, namedRun } from "../named-run.ts";
+
+export interface MatrixRunOptions extends NamedRunOptions {
+  readonly resume?: boolean;
+}
+
+export async function judgementOf(one: NamedTarget, options: MatrixRunOptions): Promise<Judgement> {
+  const stored = options.resume ? await storedRun(one, options) : null;
+  if (stored === null) return namedRun(one, options);
+  console.error(`${one.name}: keeping the run of ${stored.history.run?.startedAt}`);
+  return stored;
+}
+
+/** Null unless the folder holds a whole run with a verdict, of the same target file, options, and scenarios. */
+async function storedRun({ target, path }: NamedTarget, options: MatrixRunOptions): Promise<Judgement | null> {
+  const history = await readHistory(join(options.directory, "history.ndjson")).catch((error: unknown) => {
+    if (error instanceof Failure) return null;
+    throw error;
+  });
+  const recipe = history?.run?.recipe;
+  if (history?.ending !== "done" || history.run?.version !== version || recipe === undefined) return null;
+  const size: RunSize = { ...options.size, seed: options.seed ?? recipe.size.seed };
+  const isSame = isDeepStrictEqual(
+    [recipe.source, recipe.size, recipe.timeoutMs, new Set(history.scenarios.map(({ scenario }) => scenario.id))],
+    [{ kind: "file", path }, size, options.timeoutMs, new Set(options.scenarios.map(({ id }) => id))],
+  );
+  if (!isSame || !isDescribedAsIn(recipe, target)) return null;
+  const judgement = judge(history, invariants);
+  return judgement.result === "inconclusive" ? null : judgement;
+}

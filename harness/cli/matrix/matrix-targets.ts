@@ -1,0 +1,32 @@
+/** The targets of a matrix. All are read before the first run, so that a mistake in the last file costs no time. */
+import { chosenTarget } from "../../api/chosen-target.ts";
+import { checkHosts } from "../../api/hosts.ts";
+import type { NamedTarget } from "../named-run.ts";
+
+/** The files in the folder of a matrix. */
+const RESERVED = ["matrix.md", "matrix.json", "writing"];
+
+/** A file with operations and deliveries gives two targets. */
+export async function matrixTargets(
+  paths: readonly string[],
+  allowedHosts: readonly string[],
+): Promise<readonly NamedTarget[]> {
+  const found: NamedTarget[] = [];
+  const add = async (path: string): Promise<void> => {
+    const target = await chosenTarget(path);
+    checkHosts(target.file, allowedHosts);
+    found.push({ name: freeName(target.file.name, [...RESERVED, ...found.map(({ name }) => name)]), path, target });
+    if (target.alsoHas !== undefined) await add(`${path}#${target.alsoHas}`);
+  };
+  for (const path of paths) await add(path);
+  return found;
+}
+
+/** Two versions of one service often have one name. Some file systems ignore case, and anchors ignore dots too. */
+function freeName(name: string, taken: readonly string[]): string {
+  const plain = (text: string): string => text.toLowerCase().replaceAll(".", "");
+  const used = new Set(taken.map(plain));
+  let free = name;
+  for (let number = 2; used.has(plain(free)); number += 1) free = `${name}-${number}`;
+  return free;
+}

@@ -1,0 +1,102 @@
+/** `idemproof matrix <targets…>`: runs several targets, one after the other, and compares them in one table. */
+import { join, relative, resolve } from "node:path";
+import { Command } from "commander";
+import { version } from "../../api/package.ts";
+import { loadScenarios } from "../../api/scenarios.ts";
+import { Failure } from "../../core/fail.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { type Column, matrixOf } from "../../report/matrix.ts";
+import { columnOf } from "../../report/matrix-column.ts";
+import { matrixMarkdown } from "../../report/reporters/matrix-markdown.ts";
+import { matrixTerminal } from "../../report/reporters/matrix-terminal.ts";
+import { hasColor } from "../color.ts";
+import { exitCodeOf, exitCodes, reportFailure } from "../exit.ts";
+import { interruption } from "../interruption.ts";
+import { addLabOptions, type LabChoices } from "../lab-options.ts";
+import type { NamedTarget } from "../named-run.ts";
+import { addSizeOptions, folderPath, type SizeOptions, several, sizeOf, upTo } from "../options.ts";
+import { writeJobSummary, writeReportFiles } from "../report-writer.ts";
+import { writeReports } from "../run-reports.ts";
+import { judgementOf, type MatrixRunOptions } from "./matrix-run.ts";
+import { matrixTargets } from "./matrix-targets.ts";
+
+interface Options extends SizeOptions, LabChoices {
+  readonly only?: readonly string[];
+  readonly except?: readonly string[];
+  readonly timeout: number;
+  readonly allowHost?: readonly string[];
+  readonly resume?: boolean;
+  readonly reportDir: string;
+  readonly json?: boolean;
+}
+
+const WORST_FIRST = [exitCodes.violated, exitCodes.usage, exitCodes.inconclusive];
+
+export function matrixCommand(): Command {
+  const command = new Command("matrix")
+    .description("run several targets, and compare their harms and promises in one table")
+    .argument("<targets...>", "target files, folders with a target.yaml, or names from `idemproof list targets`");
+  return addLabOptions(addSizeOptions(command))
+    .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
+    .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
+    .option("--timeout <ms>", "how long to wait for an answer", upTo(600_000), 10_000)
+    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
+    .option("--resume", "keep the finished runs in the report folder whose target file and options are unchanged")
+    .option("--report-dir <path>", "the folder for the matrix and each run", folderPath, "reports/latest/matrix")
+    .option("--json", "print matrix.json instead of the table")
+    .action(async (paths: readonly string[], options: Options) => {
+      process.exitCode = await runMatrix(paths, options);
+    });
+}
+
+async function runMatrix(paths: readonly string[], options: Options): Promise<number> {
+  const targets = await matrixTargets(paths, options.allowHost ?? []);
+  const scenarios = await loadScenarios(options.only, options.except);
+  const signal = interruption();
+  const directory = resolve(options.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  await emptyOf(directory, ["matrix.md", "matrix.json"]);
+  const size = sizeOf(options, options.only === undefined);
+  const shared = { ...options, scenarios, signal, size, timeoutMs: options.timeout };
+  const columns: Column[] = [];
+  const codes = new Set<number>();
+  for (const one of targets) {
+    const { column, exitCode } = await runColumn(one, { ...shared, directory: join(directory, one.name) });
+    if (signal.aborted) {
+      console.error("idemproof: interrupted. The same command with --resume keeps the runs that are finished");
+      return exitCodes.interrupted;
+    }
+    columns.push(column);
+    codes.add(exitCode);
+  }
+  await deliver(columns, directory, options);
+  return WORST_FIRST.find((code) => codes.has(code)) ?? exitCodes.pass;
+}
+
+/** A target that cannot start gets a column that says why, and the others still run. */
+async function runColumn(one: NamedTarget, options: MatrixRunOptions): Promise<{ column: Column; exitCode: number }> {
+  const head = { name: one.name, versions: one.target.file.versions ?? {} };
+  try {
+    await using _ = await ReportDirectory.claim(options.directory);
+    const judgement = await judgementOf(one, options);
+    const report = reportOf(judgement);
+    await writeReports(report, judgement, options.directory);
+    return { column: columnOf({ ...head, judgement, report }), exitCode: exitCodeOf(report.verdict) };
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    const reasons = [withoutEnvironment(error.message)];
+    return { column: { ...head, verdict: "not-run", reasons, run: null, cells: {} }, exitCode: reportFailure(error) };
+  }
+}
+
+async function deliver(columns: readonly Column[], directory: string, { json }: Options): Promise<void> {
+  const matrix = matrixOf(columns, invariants, version);
+  const files = { "matrix.md": matrixMarkdown(matrix), "matrix.json": `${JSON.stringify(matrix, null, 2)}\n` };
+  await writeReportFiles(directory, files);
+  await writeJobSummary(files["matrix.md"]);
+  const page = relative(process.cwd(), join(directory, "matrix.md"));
+  process.stdout.write(json ? files["matrix.json"] : `${matrixTerminal(matrix, hasColor())}evidence in ${page}\n`);
+}

@@ -1,8 +1,0 @@
-/** The folder and the version of this package, built or installed. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-
-/** This file runs from `dist/harness/cli`, three levels below. */
-export const packageRoot = join(import.meta.dirname, "..", "..", "..");
-
-export const { version } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")) as { version: string };

@@ -1,0 +1,50 @@
+/** One run of one target of the zoo, and what it violated. */
+import { relative } from "node:path";
+import type { ZooTarget } from "../../api/targets.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import type { ZooResult } from "../../report/kill-matrix.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { readTarget } from "../../target-file/target-file.ts";
+import type { LabChoices } from "../lab-options.ts";
+import { namedRun } from "../named-run.ts";
+import { type SizeOptions, sizeOf } from "../options.ts";
+import { writeReports } from "../run-reports.ts";
+
+export const REFERENCE = "reference";
+
+export interface ZooRunOptions extends SizeOptions, LabChoices {
+  readonly scenarios: readonly Scenario[];
+  /** For the history and the reports. */
+  readonly directory: string;
+  readonly signal: AbortSignal;
+}
+
+export async function judged(
+  { id, declared, possible, path, seenIn }: ZooTarget,
+  options: ZooRunOptions,
+): Promise<ZooResult> {
+  const named = { name: id, path: relative(process.cwd(), path), target: await readTarget(path) };
+  const judgement = await namedRun(named, {
+    ...options,
+    scenarios: chosenOf(options.scenarios, seenIn, options),
+    size: sizeOf(options, id === REFERENCE),
+    timeoutMs: 10_000,
+  });
+  await writeReports(reportOf(judgement), judgement, options.directory);
+  return {
+    id,
+    declared,
+    possible,
+    violated: judgement.invariants.filter(({ result }) => result === "fail").map(({ invariant }) => invariant.id),
+    verdict: judgement.result,
+    reasons: [
+      ...judgement.reasons,
+      ...judgement.scenarios.flatMap(({ result, reasons }) => (result === "inconclusive" ? reasons : [])),
+    ],
+  };
+}
+
+/** With `--quick`, a broken target only plays the scenarios that show its defect. */
+function chosenOf(all: readonly Scenario[], seenIn: readonly string[], { quick }: SizeOptions): readonly Scenario[] {
+  return quick && seenIn.length > 0 ? all.filter(({ id }) => seenIn.includes(id)) : all;
+}

@@ -1,0 +1,105 @@
+/**
+ * `idemproof zoo --seeds`: runs each target with several seeds and counts how often it was caught. A defect that one seed
+ * shows and another one misses needs a better scenario.
+ */
+import { randomInt } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { ZooTarget } from "../../api/targets.ts";
+import {
+  type CatchCount,
+  type InvariantCount,
+  isAlwaysRight,
+  type ReferenceCount,
+  referenceCount,
+  type SeededResult,
+  type TargetCount,
+  targetCount,
+} from "../../report/catch-count.ts";
+import { differenceOf } from "../../report/kill-matrix.ts";
+import { exitCodes } from "../exit.ts";
+import { SEED_MAX } from "../options.ts";
+import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
+
+interface SeedsOptions extends ZooRunOptions {
+  readonly seeds: number;
+  readonly json?: boolean;
+}
+
+/** Prints the row of each target when its runs are over, since all of them can take hours. */
+export async function countCatches(zoo: readonly ZooTarget[], options: SeedsOptions): Promise<number> {
+  const seeds = seedsFrom(options.seed ?? randomInt(SEED_MAX), options.seeds);
+  const width = Math.max(...zoo.map(({ id }) => id.length));
+  const print = (text: string): void => void (options.json || process.stdout.write(`${text}\n`));
+  const targets: TargetCount[] = [];
+  let reference: ReferenceCount | null = null;
+  for (const target of zoo) {
+    const results = await withEach(seeds, target, options);
+    if (options.signal.aborted) return exitCodes.interrupted;
+    if (target.id === REFERENCE) {
+      reference = referenceCount(results);
+      print(referenceRows(reference, width));
+    } else {
+      const count = targetCount(target, results);
+      targets.push(count);
+      print(targetRows(count, width));
+    }
+  }
+  const count: CatchCount = { seeds, targets, reference };
+  if (options.json) process.stdout.write(`${JSON.stringify(count, null, 2)}\n`);
+  else print(lastLine(count));
+  return isAlwaysRight(count) ? exitCodes.pass : exitCodes.violated;
+}
+
+/** Consecutive, so that the first one is enough to repeat all. After the largest comes 0. */
+function seedsFrom(first: number, count: number): readonly number[] {
+  return Array.from({ length: count }, (_, index) => (first + index) % (SEED_MAX + 1));
+}
+
+/** Keeps the reports only where the harness was wrong. Those of all runs would fill gigabytes. */
+async function withEach(
+  seeds: readonly number[],
+  target: ZooTarget,
+  options: SeedsOptions,
+): Promise<readonly SeededResult[]> {
+  const results: SeededResult[] = [];
+  for (const seed of seeds) {
+    if (options.signal.aborted) break;
+    const directory = join(options.directory, target.id, `seed-${seed}`);
+    const result = await judged(target, { ...options, seed, directory });
+    const isRight = target.id === REFERENCE ? result.verdict === "pass" : differenceOf(result).caught;
+    if (isRight) await rm(directory, { recursive: true, force: true });
+    results.push({ ...result, seed });
+  }
+  return results;
+}
+
+function targetRows({ id, caught, runs, missed, undeclared }: TargetCount, width: number): string {
+  return [
+    `${caught === runs ? "✓" : "✗"} ${id.padEnd(width)}  caught ${caught} of ${runs}`,
+    ...missed.map((one) => `${indent(width)}declared, but not violated: ${inWords(one)}`),
+    ...undeclared.map((one) => `${indent(width)}violated, but not declared: ${inWords(one)}`),
+  ].join("\n");
+}
+
+function referenceRows({ passed, runs, violated, undecided }: ReferenceCount, width: number): string {
+  return [
+    `${passed === runs ? "✓" : "✗"} ${REFERENCE.padEnd(width)}  passed ${passed} of ${runs}`,
+    ...violated.map((one) => `${indent(width)}wrongly accused by ${inWords(one)}`),
+    ...undecided.map(({ seed, reasons }) => `${indent(width)}not decided with seed ${seed}: ${reasons.join("; ")}`),
+  ].join("\n");
+}
+
+function lastLine({ seeds, targets }: CatchCount): string {
+  const always = targets.filter(({ caught, runs }) => caught === runs).length;
+  const counted = targets.length === 0 ? "" : `${always} of ${targets.length} caught with every seed, `;
+  return `${counted}from --seed ${seeds[0]} to ${seeds.at(-1)}`;
+}
+
+function inWords({ invariant, seeds }: InvariantCount): string {
+  return `${invariant} (${seeds.length}: seed ${seeds.join(", ")})`;
+}
+
+function indent(width: number): string {
+  return " ".repeat(width + 4);
+}

@@ -1,0 +1,160 @@
+/** `idemproof zoo`: proves that the harness finds mistakes. It must accuse every broken target, and never the reference. */
+import { join, resolve } from "node:path";
+import { Command, Option } from "commander";
+import { packageRoot } from "../../api/package.ts";
+import { loadScenarios } from "../../api/scenarios.ts";
+import { type ZooTarget, zooTargets } from "../../api/targets.ts";
+import { Failure } from "../../core/fail.ts";
+import { settleAll } from "../../core/settle-all.ts";
+import { ReportDirectory } from "../../recording/report-directory.ts";
+import { type KillMatrix, killMatrix, type ZooResult, zooVerdict } from "../../report/kill-matrix.ts";
+import { suggestions } from "../../target-file/nearest-name.ts";
+import { exitCodes } from "../exit.ts";
+import { interruption } from "../interruption.ts";
+import { addLabOptions, type LabChoices } from "../lab-options.ts";
+import { addSizeOptions, folderPath, type SizeOptions, several, upTo } from "../options.ts";
+import { clientMatrixText, judgedClient, zooClients } from "./zoo-clients.ts";
+import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
+import { countCatches } from "./zoo-seeds.ts";
+
+interface Options extends SizeOptions, LabChoices {
+  readonly target?: readonly string[];
+  readonly clients?: boolean;
+  readonly seeds?: number;
+  readonly json?: boolean;
+  readonly reportDir: string;
+}
+
+/** At six seconds for each run, the whole zoo takes two days with so many seeds. */
+const SEEDS_MAX = 1_000;
+/** Clients mostly wait. More at once would blur the waits that are measured. */
+const CLIENTS_AT_ONCE = 3;
+
+export function zooCommand(): Command {
+  const command = new Command("zoo").description(
+    "run the broken targets, and print which invariants caught which target",
+  );
+  return addLabOptions(addSizeOptions(command, "only scenarios that show the defect of each target"))
+    .option("--target <id>", "run only these targets (repeatable, or separated by commas)", several)
+    .option(
+      "--seeds <number>",
+      "run each target with so many seeds, and print how often it was caught (the first one is --seed)",
+      upTo(SEEDS_MAX),
+    )
+    .addOption(new Option("--clients", "run the broken and the correct clients instead").conflicts("seeds"))
+    .option("--report-dir <path>", "a folder for each target's history and reports", folderPath, "reports/latest/zoo")
+    .option("--json", "print JSON")
+    .action(async (options: Options) => {
+      process.exitCode = await (options.clients ? runClients(options) : runZoo(options));
+    });
+}
+
+async function runZoo(options: Options): Promise<number> {
+  const zoo = chosen(await zooTargets(), options.target, [REFERENCE]);
+  const scenarios = await loadScenarios();
+  const signal = interruption();
+  const directory = resolve(options.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  const runOptions = { ...options, scenarios, directory, signal };
+  if (options.seeds === undefined) return runOnce(zoo, runOptions);
+  // The reference takes longer than the others, so that it only runs with many seeds if it is meant.
+  const withReference = options.target === undefined || options.target.includes(REFERENCE);
+  return countCatches(withReference ? [...zoo, REFERENCE_TARGET] : zoo, { ...runOptions, seeds: options.seeds });
+}
+
+async function runClients(options: Options): Promise<number> {
+  const zoo = chosen(await zooClients(), options.target, []);
+  const signal = interruption();
+  const directory = resolve(options.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  const clients = await workThrough(zoo, CLIENTS_AT_ONCE, signal, (one) =>
+    judgedClient(one, { ...options, directory, signal }),
+  );
+  if (signal.aborted) return exitCodes.interrupted;
+  process.stdout.write(options.json ? `${JSON.stringify({ clients }, null, 2)}\n` : clientMatrixText(clients));
+  return clients.every(({ isAsDeclared }) => isAsDeclared) ? exitCodes.pass : exitCodes.violated;
+}
+
+/** The members of the zoo that were chosen. `others` are further names that `--target` accepts. */
+function chosen<Member extends { readonly id: string }>(
+  zoo: readonly Member[],
+  ids: readonly string[] | undefined,
+  others: readonly string[],
+): readonly Member[] {
+  const known = [...others, ...zoo.map(({ id }) => id)];
+  const unknown = (ids ?? []).filter((id) => !known.includes(id));
+  if (unknown.length > 0) {
+    throw new Failure(
+      "usage",
+      `--target: found ${unknown.join(", ")}, expected targets out of ${known.join(", ")}${suggestions(unknown, known)}`,
+    );
+  }
+  return zoo.filter(({ id }) => ids === undefined || ids.includes(id));
+}
+
+const REFERENCE_TARGET: ZooTarget = {
+  id: REFERENCE,
+  kind: "reference",
+  path: join(packageRoot, "targets", "reference"),
+  declared: [],
+  possible: [],
+  seenIn: [],
+};
+
+/**
+ * Quick runs of broken targets mostly wait. The reference runs alone, because a busy machine can leave a correct target
+ * undecided.
+ */
+const QUICK_RUNS_AT_ONCE = 2;
+
+async function runOnce(zoo: readonly ZooTarget[], options: ZooRunOptions & Pick<Options, "json">): Promise<number> {
+  const judgedOnce = (target: ZooTarget): Promise<ZooResult> =>
+    judged(target, { ...options, directory: join(options.directory, target.id) });
+  const reference = await judgedOnce(REFERENCE_TARGET);
+  const targets = await workThrough(zoo, options.quick ? QUICK_RUNS_AT_ONCE : 1, options.signal, judgedOnce);
+  if (options.signal.aborted) return exitCodes.interrupted;
+  const matrix = killMatrix(targets, reference);
+  process.stdout.write(options.json ? `${JSON.stringify(matrix, null, 2)}\n` : asText(matrix));
+  return zooVerdict(matrix) ? exitCodes.pass : exitCodes.violated;
+}
+
+/** Does the work with each item, `atOnce` of them at the same time. After a failure or an interruption, it begins no other. */
+async function workThrough<Item, Result>(
+  items: readonly Item[],
+  atOnce: number,
+  signal: AbortSignal,
+  work: (item: Item) => Promise<Result>,
+): Promise<readonly Result[]> {
+  const results: Result[] = [];
+  const queue = items.entries();
+  let hasFailed = false;
+  const lane = async (): Promise<void> => {
+    for (const [index, item] of queue) {
+      if (hasFailed || signal.aborted) return;
+      results[index] = await work(item).catch((error: unknown) => {
+        hasFailed = true;
+        throw error;
+      });
+    }
+  };
+  await settleAll(Array.from({ length: atOnce }, lane));
+  return results;
+}
+
+function asText({ targets, reference }: KillMatrix): string {
+  const width = Math.max(REFERENCE.length, ...targets.map(({ id }) => id.length));
+  const more = `  ${" ".repeat(width)}  `;
+  const rows = targets.flatMap(({ id, caught, violated, missed, undeclared }) => [
+    `${caught ? "✓" : "✗"} ${id.padEnd(width)}  ${violated.join(", ") || "no violations"}`,
+    ...(missed.length > 0 ? [`${more}declared, but not violated: ${missed.join(", ")}`] : []),
+    ...(undeclared.length > 0 ? [`${more}violated, but not declared: ${undeclared.join(", ")}`] : []),
+  ]);
+  const count = targets.filter(({ caught }) => caught).length;
+  return `${[...rows, referenceRow(reference, width), `${count} of ${targets.length} caught`].join("\n")}\n`;
+}
+
+function referenceRow({ accused, violated, verdict, reasons }: KillMatrix["reference"], width: number): string {
+  const name = REFERENCE.padEnd(width);
+  if (accused) return `✗ ${name}  wrongly accused by ${violated.join(", ")}`;
+  return verdict === "pass" ? `✓ ${name}  no violations` : `? ${name}  ${verdict}: ${reasons.join("; ")}`;
+}

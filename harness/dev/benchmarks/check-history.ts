@@ -1,0 +1,198 @@
+/**
+ * Writes the history of a long run without playing one. Of each burst of duplicates, one request executes and the others get
+ * a conflict. Retries get the stored answer, other payloads are refused, and some answers are lost. The same seed gives the
+ * same file.
+ */
+import { closeSync, openSync, writeSync } from "node:fs";
+import { strict } from "../../contracts/strict.ts";
+import { type Random, randomOf } from "../../core/random.ts";
+import type { Effect, Event, KeyRecord, RunFacts } from "../../model/run/event.ts";
+import type { Outcome, Payload } from "../../model/target/operation.ts";
+import { answersOf, attemptOf, type Operation, operationOf, RUN_ID, sentAt } from "./check-requests.ts";
+
+export interface HistorySize {
+  readonly keys: number;
+  readonly attemptsPerKey: number;
+  /** All attempts of a key come at once. Each but one gets a conflict or no answer. */
+  readonly isOverlapping: boolean;
+  readonly keysPerScenario: number;
+  /** One of so many keys executes twice, so that there is something to find. 0: none does. */
+  readonly doubledEvery: number;
+}
+
+const LOST_SHARE = 0.1;
+const MISMATCH_SHARE = 0.05;
+/** Of the lost answers. Here the client hung up, and such attempts do not make the run inconclusive. */
+const ABORTED_SHARE = 0.7;
+/** Keys that are in flight at the same time. */
+const KEYS_AT_ONCE = 32;
+const BURST_MICROS = 100;
+const EXECUTION_MICROS = 20_000;
+const RETRY_MICROS = 3_000;
+const FLUSHED_CHARACTERS = 4 * 1024 * 1024;
+
+/** Returns the number of attempts. */
+export function writeCheckHistory(path: string, size: HistorySize, seed: number): number {
+  const random = randomOf(seed);
+  const books: LastBooks = { effects: [], records: [] };
+  const lines = new LineFile(path);
+  let [at, attempts] = [0, 0];
+  lines.write({ type: "run", format: 1, at, run: facts(seed) });
+  for (let key = 0; key < size.keys; ) {
+    const scenario = `scenario-${Math.floor(key / size.keysPerScenario) + 1}`;
+    const until = Math.min(size.keys, key + size.keysPerScenario);
+    lines.write({ type: "scenario", at, id: scenario, state: "started", ...WORDS });
+    const writer = new ScenarioEvents(scenario, size, random, books);
+    for (; key < until; key += KEYS_AT_ONCE) {
+      const events: Event[] = [];
+      for (let one = key; one < Math.min(until, key + KEYS_AT_ONCE); one += 1) events.push(...writer.ofKey(one, at));
+      events.sort((one, other) => one.at - other.at);
+      for (const event of events) lines.write(event);
+      at = (events.at(-1)?.at ?? at) + RETRY_MICROS;
+    }
+    key = until;
+    attempts += writer.attempts;
+    lines.write({ type: "scenario", at, id: scenario, state: "finished" });
+  }
+  lines.write({ type: "observed", at, scenario: null, stage: "calm", books: { ...books, quiet: true, failure: null } });
+  lines.write({ type: "ended", at, ending: "done", message: null });
+  lines.close();
+  return attempts;
+}
+
+const WORDS = { title: "Duplicates and retries", requirement: "All of it", exercises: ["at-most-one-effect"] } as const;
+
+interface LastBooks {
+  readonly effects: Effect[];
+  readonly records: KeyRecord[];
+}
+
+/** Makes the events of one scenario, key by key. */
+class ScenarioEvents {
+  readonly #scenario: string;
+  readonly #size: HistorySize;
+  readonly #random: Random;
+  readonly #books: LastBooks;
+  attempts = 0;
+
+  constructor(scenario: string, size: HistorySize, random: Random, books: LastBooks) {
+    this.#scenario = scenario;
+    this.#size = size;
+    this.#random = random;
+    this.#books = books;
+  }
+
+  ofKey(number: number, from: number): readonly Event[] {
+    const random = this.#random;
+    const operation = operationOf(number, random);
+    const answers = answersOf(operation);
+    const { attemptsPerKey, isOverlapping } = this.#size;
+    const count = isOverlapping ? attemptsPerKey : 2 + random.below(2 * attemptsPerKey - 3);
+    const atOnce = isOverlapping ? count : 1 + random.below(count);
+    const events: Event[] = [];
+    const start = from + random.below(BURST_MICROS);
+    const end = start + EXECUTION_MICROS;
+    for (let index = 0; index < atOnce; index += 1) {
+      const at = start + Math.floor((index * BURST_MICROS) / atOnce);
+      const isFirst = index === 0;
+      const completedAt = isFirst ? end : at + RETRY_MICROS + random.below(EXECUTION_MICROS - 2 * RETRY_MICROS);
+      this.#attempt(
+        events,
+        operation,
+        { kind: "original" },
+        at,
+        completedAt,
+        isFirst ? answers.first : answers.conflict,
+      );
+    }
+    let at = end + RETRY_MICROS;
+    for (let index = atOnce; index < count; index += 1, at += 2 * RETRY_MICROS) {
+      const isOther = random.next() < MISMATCH_SHARE;
+      const payload: Payload = { kind: isOther ? "other" : "original" };
+      const outcome = isOther ? answers.mismatch : answers.replay;
+      this.#attempt(events, operation, payload, at, at + RETRY_MICROS, outcome);
+    }
+    this.#addToBooks(operation, number);
+    return events;
+  }
+
+  #attempt(
+    events: Event[],
+    operation: Operation,
+    payload: Payload,
+    at: number,
+    completedAt: number,
+    answer: Outcome,
+  ): void {
+    this.attempts += 1;
+    const isLost = this.#random.next() < LOST_SHARE;
+    const reason = isLost && this.#random.next() < ABORTED_SHARE ? "aborted" : "reset";
+    const attempt = attemptOf(
+      `${this.#scenario}#${this.attempts}`,
+      this.#scenario,
+      operation,
+      payload,
+      this.attempts % 2,
+    );
+    const outcome: Outcome = isLost ? { kind: "indeterminate", reason } : sentAt(answer, at, completedAt);
+    events.push({ type: "invoked", at, attempt });
+    events.push({ type: "completed", at: completedAt, attemptId: attempt.id, outcome });
+  }
+
+  #addToBooks({ id, key, reference }: Operation, number: number): void {
+    const { doubledEvery } = this.#size;
+    const effect = { operation: reference, columns: { id, amount: "1999", currency: "usd", item: "book" } };
+    this.#books.effects.push(effect);
+    if (doubledEvery > 0 && number % doubledEvery === doubledEvery - 1) this.#books.effects.push(effect);
+    this.#books.records.push({ key, state: "completed" });
+  }
+}
+
+function facts(seed: number): RunFacts {
+  const endpoint = { success: [201], invalidStatus: [400], answer: null, slowMs: null };
+  return {
+    runId: RUN_ID,
+    seed,
+    startedAt: "2026-12-01T00:00:00Z",
+    version: "0.0.0",
+    target: "written by the benchmark",
+    command: "npm run bench:check",
+    urls: ["http://127.0.0.1:1/", "http://127.0.0.1:2/"],
+    callers: ["alice", "bob"],
+    callerHeaders: { alice: ["authorization"], bob: ["authorization"] },
+    endpoints: { "create-order": endpoint, "create-refund": endpoint },
+    contract: strict,
+    books: { effects: true, records: true },
+    completedStates: ["completed"],
+  };
+}
+
+/** Writes many lines at a time. */
+class LineFile {
+  readonly #descriptor: number;
+  #waiting: string[] = [];
+  #characters = 0;
+
+  constructor(path: string) {
+    this.#descriptor = openSync(path, "w");
+  }
+
+  write(event: Event): void {
+    const line = `${JSON.stringify(event)}\n`;
+    this.#waiting.push(line);
+    this.#characters += line.length;
+    if (this.#characters >= FLUSHED_CHARACTERS) this.#flush();
+  }
+
+  close(): void {
+    this.#flush();
+    closeSync(this.#descriptor);
+  }
+
+  #flush(): void {
+    const bytes = Buffer.from(this.#waiting.join(""));
+    for (let written = 0; written < bytes.length; ) written += writeSync(this.#descriptor, bytes, written);
+    this.#waiting = [];
+    this.#characters = 0;
+  }
+}

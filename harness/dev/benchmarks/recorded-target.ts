@@ -1,0 +1,84 @@
+/** A target under load whose attempts are all recorded in a history, as in a bench. */
+import { createReadStream } from "node:fs";
+import { createInterface } from "node:readline";
+import type { LoadTarget } from "../../bench/load-target.ts";
+import { measuredOperationOf } from "../../bench/measured-operation.ts";
+import { newMeasurement } from "../../bench/measurements.ts";
+import { Traffic } from "../../bench/traffic.ts";
+import { Lab } from "../../lab/lab.ts";
+import { BENCH_SCENARIO } from "../../model/run/scenario.ts";
+import { secretsOf } from "../../model/target/secrets.ts";
+import { runFactsOf } from "../../play/run-facts.ts";
+import { newRunId, openStage } from "../../play/stage.ts";
+import { Journal } from "../../recording/journal.ts";
+import type { LoadServer } from "./load-servers.ts";
+
+const SEED = 1;
+
+export class RecordedTarget implements AsyncDisposable {
+  readonly loadTarget: LoadTarget;
+  readonly #path: string;
+
+  private constructor(loadTarget: LoadTarget, path: string) {
+    this.loadTarget = loadTarget;
+    this.#path = path;
+  }
+
+  static async open(server: LoadServer, path: string, timeoutMs: number): Promise<RecordedTarget> {
+    const operation = measuredOperationOf(server.target, { again: false });
+    const { target } = operation;
+    const secrets = secretsOf(target.file);
+    const { signal } = new AbortController();
+    const lab = await Lab.open(target, {
+      stage: "calm",
+      usesLinks: false,
+      logs: "",
+      secrets,
+      signal,
+      onStep: () => undefined,
+    });
+    const began = performance.now();
+    const stage = openStage({
+      name: "calm",
+      runId: newRunId(),
+      target,
+      running: lab.target,
+      journal: new Journal(path),
+      secrets,
+      now: () => Math.round((performance.now() - began) * 1000),
+      signal,
+      timeoutMs,
+    });
+    const traffic = new Traffic(operation, stage, { keyed: [0], baseline: [] }, SEED);
+    const loadTarget = { stage, traffic, measurements: new Map([["first-use", newMeasurement()] as const]) };
+    const run = runFactsOf(stage, { seed: SEED, version: "0.0.0", command: "npm run bench:load" });
+    stage.journal.record({ type: "run", format: 1, at: stage.now(), run });
+    stage.journal.record({
+      type: "scenario",
+      at: stage.now(),
+      id: BENCH_SCENARIO,
+      state: "started",
+      title: "Load",
+      requirement: "Every attempt is recorded",
+      exercises: [],
+    });
+    return new RecordedTarget(loadTarget, path);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const { journal, now } = this.loadTarget.stage;
+    journal.record({ type: "scenario", at: now(), id: BENCH_SCENARIO, state: "finished" });
+    journal.record({ type: "ended", at: now(), ending: "done", message: null });
+    await journal[Symbol.asyncDispose]();
+  }
+
+  /** How many attempts and how many outcomes the history contains. Call it after closing. */
+  async recorded(): Promise<{ readonly invoked: number; readonly completed: number }> {
+    const counts = { invoked: 0, completed: 0 };
+    for await (const line of createInterface({ input: createReadStream(this.#path) })) {
+      const { type } = JSON.parse(line) as { readonly type: string };
+      if (type === "invoked" || type === "completed") counts[type] += 1;
+    }
+    return counts;
+  }
+}

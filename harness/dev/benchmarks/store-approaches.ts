@@ -1,0 +1,89 @@
+/** The ways to keep the promise of "once" that `npm run bench:stores` compares, and the situations in which it looks. */
+import type { Situation } from "../../model/target/harm.ts";
+
+export interface Approach {
+  /** The name in its target file. */
+  readonly name: string;
+  /** From the root of the project. */
+  readonly path: string;
+  readonly how: string;
+  readonly promise: string;
+  readonly fits: string;
+  /** Where its key records are. */
+  readonly keptIn: string;
+  /** PostgreSQL is its only store, and crashes in a scenario of its own. */
+  readonly isInPostgres?: true;
+}
+
+const EVERYTHING = "once, whatever fails";
+
+export const APPROACHES: readonly Approach[] = [
+  {
+    name: "reference",
+    path: "targets/reference",
+    how: "a table of keys in PostgreSQL, completed in the transaction of the effect",
+    promise: EVERYTHING,
+    fits: "the effect is in PostgreSQL",
+    keptIn: "disk",
+    isInPostgres: true,
+  },
+  {
+    name: "mysql",
+    path: "targets/stores/mysql",
+    how: "the same in MySQL or MariaDB",
+    promise: EVERYTHING,
+    fits: "the effect is in MySQL",
+    keptIn: "disk",
+  },
+  {
+    name: "redis-before-postgres",
+    path: "targets/stores/redis-before-postgres",
+    how: "the table of keys decides, and Redis has copies of the answers",
+    promise: EVERYTHING,
+    fits: "replays are so frequent that PostgreSQL feels them",
+    keptIn: "disk, and a copy of each answer in the memory of Redis",
+  },
+  {
+    name: "redis-expiry",
+    path: "targets/stores/redis-expiry",
+    how: "`SET NX PX` claims a key in Redis, and the effect is in PostgreSQL",
+    promise: "once while nothing fails",
+    fits: "a second effect now and then does no harm, such as a second e-mail",
+    keptIn: "memory of Redis",
+  },
+  {
+    name: "sharded",
+    path: "targets/stores/sharded",
+    how: "two databases; all requests for a key go to one of them",
+    promise: "once, whatever fails; the keys of a database that is down wait for it",
+    fits: "one database is not enough, or regions need their own",
+    keptIn: "disk, spread over the databases",
+    isInPostgres: true,
+  },
+  {
+    name: "put-to-client-id",
+    path: "targets/stores/put-to-client-id",
+    how: "no keys: `PUT` to an id that the client makes, and a primary key",
+    promise: "one effect for each id",
+    fits: "the client can name what it creates, and nothing else happens",
+    keptIn: "nothing beside the order itself",
+    isInPostgres: true,
+  },
+];
+
+export interface Observed {
+  readonly title: string;
+  readonly when: Situation;
+  /** Any of them shows it. A target plays those that it can. */
+  readonly scenarios: readonly string[];
+}
+
+export const DATABASE_CRASH = "database-crash";
+
+export const OBSERVED: readonly Observed[] = [
+  { title: "duplicates at once", when: "concurrent", scenarios: ["duplicates-at-once"] },
+  { title: "a process dies after the effect", when: "after-crash", scenarios: ["fault-after-commit"] },
+  { title: "the store removes keys early", when: "after-eviction", scenarios: ["store-evicts"] },
+  { title: "the store restarts", when: "after-restart", scenarios: ["store-restarts", DATABASE_CRASH] },
+  { title: "the store fails over", when: "after-failover", scenarios: ["store-fails-over"] },
+];

@@ -1,0 +1,80 @@
+/**
+ * `npm run bench:stores`: writes `reports/stores/`, the page that compares the ways to keep the promise of "once". Each of
+ * them is run with the faults of its store, and all are measured side by side in one bench. Both are the ordinary commands.
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { benchSchema } from "../../report/bench-report.ts";
+import { type Report, reportSchema } from "../../report/report.ts";
+import { APPROACHES, type Approach, DATABASE_CRASH, OBSERVED } from "./store-approaches.ts";
+import { type Played, storesPage } from "./stores-page.ts";
+
+const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
+const MAIN = join(ROOT, "dist", "harness", "cli", "main.js");
+const BENCH_FILES = ["bench.md", "percentiles.svg", "differences.svg", "storage.svg"];
+
+const WHOLE_SECONDS = 300;
+/** A bench of all approaches takes this much longer than its load. */
+const BESIDE_LOAD_SECONDS = 110;
+/** Fewer requests would give no p90, and more would say little more. */
+const LOAD_SECONDS = { min: 30, max: 60 };
+
+const { values } = parseArgs({
+  options: {
+    rate: { type: "string", default: "60" },
+    /** Seconds of load. Default: what is left of the time for the whole command. */
+    duration: { type: "string" },
+    seed: { type: "string", default: "1" },
+    to: { type: "string", default: join(ROOT, "reports", "stores") },
+  },
+});
+
+/** A run that finds a violation has a report too, and so does a bench without a result. */
+async function idemproof(...args: readonly string[]): Promise<void> {
+  const child = spawn(process.execPath, [MAIN, ...args], { cwd: ROOT, stdio: ["ignore", "ignore", "inherit"] });
+  await once(child, "close");
+}
+
+async function play({ name, path, isInPostgres }: Approach): Promise<Played> {
+  const scenarios = OBSERVED.flatMap((one) => one.scenarios).filter((id) => id !== DATABASE_CRASH);
+  // A quick run plays one long scenario only.
+  const parts = [scenarios, ...(isInPostgres ? [[DATABASE_CRASH]] : [])];
+  const reports: Report[] = [];
+  for (const [index, only] of parts.entries()) {
+    const place = join(folder, `${name}-${index}`);
+    await idemproof("run", path, "--quick", "--seed", values.seed, "--only", only.join(","), "--report-dir", place);
+    reports.push(reportSchema.parse(JSON.parse(await readFile(join(place, "report.json"), "utf8"))));
+  }
+  return {
+    scenarios: reports.flatMap((report) => report.scenarios),
+    limits: reports.flatMap(({ limits = [] }) => limits),
+  };
+}
+
+/** A busy machine needs longer for the faults, and then gets less load. */
+function loadSeconds(): string {
+  const left = WHOLE_SECONDS - performance.now() / 1000 - BESIDE_LOAD_SECONDS;
+  return String(Math.round(Math.min(LOAD_SECONDS.max, Math.max(LOAD_SECONDS.min, left))));
+}
+
+const folder = await mkdtemp(join(tmpdir(), "idemproof-stores-"));
+try {
+  const runs = new Map<string, Played>();
+  for (const approach of APPROACHES) runs.set(approach.name, await play(approach));
+  const load = ["--rate", values.rate, "--duration", values.duration ?? loadSeconds(), "--seed", values.seed];
+  const benched = join(folder, "bench");
+  await idemproof("bench", ...APPROACHES.map(({ path }) => path), ...load, "--report-dir", benched);
+  const bench = benchSchema.parse(JSON.parse(await readFile(join(benched, "bench.json"), "utf8")));
+  await mkdir(values.to, { recursive: true });
+  for (const file of BENCH_FILES) await copyFile(join(benched, file), join(values.to, file));
+  const page = storesPage({ command: "npm run bench:stores", runs, bench });
+  await writeFile(join(values.to, "README.md"), page);
+  process.stdout.write(`${page}\nwritten to ${join(values.to, "README.md")}\n`);
+} finally {
+  await rm(folder, { recursive: true, force: true });
+}

@@ -1,0 +1,77 @@
+/** Runs wrk with one thread. Each request has a new key and a new reference. */
+import { execFile, execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { promisify } from "node:util";
+import { SPREAD } from "../../bench/traffic.ts";
+import { Failure } from "../../core/fail.ts";
+import type { HttpRequest } from "../../model/target/operation.ts";
+
+export interface WrkOptions {
+  readonly connections: number;
+  readonly seconds: number;
+  /** Path for its script, which is written here. */
+  readonly script: string;
+}
+
+/** A request, and the two texts in it that differ in every request. */
+export interface Pattern {
+  readonly request: HttpRequest;
+  readonly key: string;
+  readonly reference: string;
+}
+
+export function checkWrk(): void {
+  try {
+    // wrk itself has no option that exits with 0.
+    execFileSync("sh", ["-c", "command -v wrk"], { stdio: "ignore" });
+  } catch (error) {
+    throw new Failure("usage", "wrk was not found: install it, for example by `apt-get install wrk`", { cause: error });
+  }
+}
+
+/** Returns how many requests a second were answered. Throws if any answer was not 2xx. */
+export async function wrk(base: URL, pattern: Pattern, options: WrkOptions): Promise<number> {
+  const { connections, seconds, script } = options;
+  writeFileSync(script, scriptOf(pattern));
+  const url = new URL(pattern.request.path, base).href;
+  const size = ["-t1", `-c${connections}`, `-d${seconds}s`, "--timeout", "10s"];
+  const { stdout } = await promisify(execFile)("wrk", [...size, "-s", script, url]);
+  const [, requests, micros, errors] = /^counted (\d+) (\d+) (\d+)$/m.exec(stdout) ?? [];
+  if (requests === undefined || errors !== "0") throw new Error(`wrk got answers that are not successes:\n${stdout}`);
+  return Number(requests) / (Number(micros) / 1_000_000);
+}
+
+/** This many hex digits of a key or reference are replaced by a number. All requests then have the same length. */
+const NUMBER_DIGITS = 8;
+
+/**
+ * Spreads the keys over the whole index, as the harness does (traffic.ts). Keys in ascending order cost a database
+ * less.
+ */
+function scriptOf({ request, key, reference }: Pattern): string {
+  const withNumber = (text: string): string =>
+    literal(text)
+      .replaceAll(key, `@${key.slice(NUMBER_DIGITS)}`)
+      .replaceAll(reference, `${reference.slice(0, -NUMBER_DIGITS)}@`);
+  const headers = Object.entries(request.headers).map(([name, value]) => `["${name}"] = ${joined(withNumber(value))}`);
+  return `local count = 0
+request = function()
+  count = count + 1
+  local number = string.format("%0${NUMBER_DIGITS}x", count * ${SPREAD} % 2 ^ 32)
+  return wrk.format("${request.method}", nil, { ${headers.join(", ")} }, ${joined(withNumber(request.body))})
+end
+done = function(summary)
+  local e = summary.errors
+  io.write(string.format("counted %d %d %d\\n", summary.requests, summary.duration, e.connect + e.read + e.write + e.status + e.timeout))
+end
+`;
+}
+
+/** A Lua string. For keys and plain bodies, JSON and Lua escape the same characters in the same way. */
+function literal(text: string): string {
+  return JSON.stringify(text);
+}
+
+function joined(text: string): string {
+  return text.replaceAll("@", '" .. number .. "');
+}

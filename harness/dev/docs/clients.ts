@@ -1,0 +1,37 @@
+/** The reference for clients: the keys of a client file, the scenarios, the invariants, and the faults of the mock. */
+
+import { strict } from "../../contracts/strict.ts";
+import { clientInvariants } from "../../judge/client/invariants/list.ts";
+import { clientSchema } from "../../model/client/client.ts";
+import { MISHAPS } from "../../model/client/mishap.ts";
+import { clientScenarios } from "../../play/client/scenarios.ts";
+import { formOf } from "../../target-file/form.ts";
+import { code, table, text } from "./markdown.ts";
+import { HEAD, rowsOf } from "./target-file.ts";
+
+export function clientsPage(): string {
+  const links = { contract: "the id of a profile, or [a contract](contracts.md)", operation: "a map like `key`" };
+  return [
+    "# Reference for clients",
+    "[The guide to clients](clients.md) has examples, and says how a client is judged.",
+    "## The keys of a client file",
+    table(HEAD, rowsOf(formOf(clientSchema), "", links)),
+    "## Scenarios",
+    table(
+      ["scenario", "what happens", "what must hold"],
+      clientScenarios(strict).map(({ id, title, requirement }) => [code(id), text(title), text(requirement)]),
+    ),
+    ...Object.entries(clientInvariants).flatMap(([mode, invariants]) => [
+      `## Invariants of ${code(mode)}`,
+      table(
+        ["invariant", "what must hold"],
+        invariants.map(({ id, statement }) => [code(id), text(statement)]),
+      ),
+    ]),
+    "## Faults of `serve`",
+    table(
+      ["fault", "what happens"],
+      Object.entries(MISHAPS).map(([name, words]) => [code(name), text(words)]),
+    ),
+  ].join("\n\n");
+}

@@ -1,0 +1,48 @@
+import { cp, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { PROJECT, runProcess } from "../testing/command.ts";
+
+const UNSHIPPED = ["dev"];
+
+/** Folders, each with something that it must not import. */
+const FORBIDDEN = [
+  ["scenarios", "pg"],
+  ["scenarios", "node:fs"],
+  ["harness/core", "../model/run/event.ts"],
+  ["harness/model/run", "../../lab/lab.ts"],
+  ["harness/api", "../cli/exit.ts"],
+  ["harness/judge/invariants", "../../lab/lab.ts"],
+  ["harness/judge", "../../lab/lab.ts"],
+  ["harness/play", "../../judge/judge.ts"],
+  ["harness/play", "../../judge/evidence/answers.ts"],
+  ["harness/lab/postgres", "pg"],
+  ["harness/bench", "./sender/llhttp.ts"],
+  ["harness/recording", "./attempts/attempt-row.ts"],
+  ["harness/report/reporters/html", "../../../judge/judge.ts"],
+  ["harness/a-folder-without-a-rule", "../../lab/lab.ts"],
+] as const;
+
+test("the check refuses a forbidden import in every folder, and names the rule", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-imports-"));
+  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  for (const name of ["biome.json", ".gitignore", "harness/import-rules.json"]) {
+    await cp(join(PROJECT, name), join(directory, name));
+  }
+  const everyFolder = (await readdir(join(PROJECT, "harness"), { withFileTypes: true }))
+    .filter((entry) => entry.isDirectory() && !UNSHIPPED.includes(entry.name))
+    .map(({ name }) => [`harness/${name}`, "../dev/testing/command.ts"] as const);
+  const files = await Promise.all(
+    [...FORBIDDEN, ...everyFolder].map(async ([folder, imported], number) => {
+      const file = `${folder}/wrong-${number}.ts`;
+      await mkdir(dirname(join(directory, file)), { recursive: true });
+      await writeFile(join(directory, file), `export { thing } from "${imported}";\n`);
+      return file;
+    }),
+  );
+  const biome = join(PROJECT, "node_modules", ".bin", "biome");
+  const { stdout } = await runProcess(biome, ["lint", "--reporter=github", "--max-diagnostics=none"], { directory });
+  const refusals = stdout.split("\n").filter((line) => line.includes("What may import what"));
+  expect(files.filter((file) => !refusals.some((line) => line.includes(file)))).toEqual([]);
+});

@@ -1,0 +1,36 @@
+/** The reference pages, made from the code. `npm run docs` writes them. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { packageRoot } from "../../api/package.ts";
+import { loadScenarios } from "../../api/scenarios.ts";
+import { clientsPage } from "./clients.ts";
+import { contractPage } from "./contract.ts";
+import { invariantsPage } from "./invariants.ts";
+import { scenariosPage } from "./scenarios.ts";
+import { targetFilePage } from "./target-file.ts";
+
+export interface Page {
+  /** From the project's folder. */
+  readonly path: string;
+  readonly text: string;
+}
+
+export async function referencePages(): Promise<readonly Page[]> {
+  return [
+    page("docs/target-file.md", "harness/model/target/target.ts", targetFilePage()),
+    page("docs/contracts.md", "harness/model/target/contract.ts and harness/contracts", contractPage()),
+    page("docs/client-file.md", "harness/model/client/client.ts, play/client, and judge/client", clientsPage()),
+    page("docs/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
+    page("docs/invariants.md", "harness/judge/invariants/*.ts", invariantsPage()),
+  ];
+}
+
+function page(path: string, source: string, markdown: string): Page {
+  const head = `<!-- Do not edit this page. \`npm run docs\` writes it from ${source}. -->`;
+  return { path, text: `${head}\n\n${markdown}\n` };
+}
+
+if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+  for (const { path, text } of await referencePages()) writeFileSync(join(packageRoot, path), text);
+}

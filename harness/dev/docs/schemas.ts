@@ -1,0 +1,36 @@
+/** Makes the published JSON Schemas from the schemas that the harness itself uses. `npm run schemas` writes them. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { z } from "zod";
+import { packageRoot } from "../../api/package.ts";
+import { clientSchema } from "../../model/client/client.ts";
+import { targetSchema } from "../../model/target/target.ts";
+import { benchSchema } from "../../report/bench-report.ts";
+import { reportSchema } from "../../report/report.ts";
+
+export interface PublishedSchema {
+  /** From the project's folder. */
+  readonly path: string;
+  readonly text: string;
+}
+
+export function publishedSchemas(): readonly PublishedSchema[] {
+  return [
+    published("target", targetSchema, "input", "A target of Idemproof: an API under test"),
+    published("client", clientSchema, "input", "A client of Idemproof: a program that calls an API"),
+    published("report", reportSchema, "output", "A report of Idemproof"),
+    published("bench", benchSchema, "output", "A bench of Idemproof"),
+  ];
+}
+
+/** In draft 7, which editors support. `input` describes a file before defaults are filled in. */
+function published(name: string, schema: z.ZodType, io: "input" | "output", title: string): PublishedSchema {
+  const { $schema, title: _, ...rest } = z.toJSONSchema(schema, { io, target: "draft-7" });
+  const document = { $schema, title, ...rest };
+  return { path: `harness/${name}.schema.json`, text: `${JSON.stringify(document, null, 2)}\n` };
+}
+
+if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+  for (const { path, text } of publishedSchemas()) writeFileSync(join(packageRoot, path), text);
+}

@@ -1,0 +1,61 @@
+/** The reference of the target file, made from its schema. */
+import { targetSchema } from "../../model/target/target.ts";
+import { type Form, formOf, isList } from "../../target-file/form.ts";
+import { allowedBy, code, sentence, table, text } from "./markdown.ts";
+
+/** These keys hold so much that each has a section of its own. */
+const SECTIONS = ["start", "callers", "operations", "effects", "records"];
+export const HEAD = ["key", "value", "default", "meaning"];
+
+export function targetFilePage(): string {
+  const form = formOf(targetSchema);
+  const links = {
+    contract: "[a contract](contracts.md)",
+    ...Object.fromEntries(SECTIONS.map((key) => [key, `[a map](#${key})`])),
+  };
+  return [
+    "# The keys of a target file",
+    "[The guide to targets](targets.md) has an example, and says how the keys work together.",
+    table(HEAD, rowsOf(form, "", links)),
+    ...SECTIONS.map((key) => sectionOf(key, form.properties?.[key] ?? {})),
+  ].join("\n\n");
+}
+
+function sectionOf(key: string, form: Form): string {
+  return [`## ${code(key)}`, sentence(form.description), ...tablesOf(form)].join("\n\n");
+}
+
+function tablesOf(form: Form): readonly string[] {
+  const { anyOf, additionalProperties: named } = form;
+  // Books are read in one of two ways, which are known by the keys that they need.
+  if (anyOf) return anyOf.flatMap((way) => [`With ${(way.required ?? []).map(code).join(" and ")}:`, ...tablesOf(way)]);
+  if (typeof named === "object") return ["Under each name:", ...tablesOf(named)];
+  return [table(HEAD, rowsOf(form))];
+}
+
+type Row = readonly string[];
+
+/** `links`: what stands in the place of a key's own rows, by its name. */
+export function rowsOf(form: Form, path = "", links: Readonly<Record<string, string>> = {}): readonly Row[] {
+  const { properties = {}, required = [] } = form;
+  return Object.entries(properties).flatMap(([name, inner]): readonly Row[] => {
+    const preset = inner.default === undefined ? "" : code(JSON.stringify(inner.default));
+    const row = (value: string): Row => {
+      return [code(path + name), value, required.includes(name) ? "required" : preset, text(inner.description ?? "")];
+    };
+    const link = links[name];
+    const element = elementOf(inner);
+    if (link !== undefined) return [row(link)];
+    if (isMap(inner)) return [row("a map"), ...rowsOf(inner, `${path}${name}.`)];
+    if (isMap(element)) return [row("a list of maps"), ...rowsOf(element, `${path}${name}[].`)];
+    return [row(allowedBy(inner))];
+  });
+}
+
+function isMap({ title, properties }: Form): boolean {
+  return title === undefined && properties !== undefined;
+}
+
+function elementOf({ title, items = {} }: Form): Form {
+  return title === undefined && !isList(items) ? items : {};
+}

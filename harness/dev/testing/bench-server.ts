@@ -1,0 +1,154 @@
+/** A small order API with a key layer, and with a path that avoids it, for tests of the bench. */
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Target } from "../../model/target/target.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+
+export interface BenchServerOptions {
+  readonly name?: string;
+  /** How long slow requests take. Default: 800 ms. */
+  readonly slowMs?: number;
+  /** It acknowledges every n-th order, but does not execute it. */
+  readonly losesEvery?: number;
+  /** At this order it stops answering all clients once, for this time. */
+  readonly stalls?: { readonly atOrder: number; readonly ms: number };
+  /** It handles orders one after another, and each takes this time. */
+  readonly oneByOneMs?: number;
+  readonly hasBaseline?: boolean;
+  /** It cuts the connection of every n-th request instead of answering. */
+  readonly cutsEvery?: number;
+  /** It refuses every n-th first use, after this time. */
+  readonly refuses?: { readonly every: number; readonly afterMs: number };
+  /** It answers every n-th conflict only when the key holder has its answer. */
+  readonly delaysConflictEvery?: number;
+  /** It writes the effect of every n-th order a second time, this long after the answer. */
+  readonly doubles?: { readonly every: number; readonly afterMs: number };
+  /** It ignores the header of slow requests. */
+  readonly ignoresSlow?: boolean;
+}
+
+const SLOW_MS = 800;
+
+export class BenchServer implements AsyncDisposable {
+  readonly #server: Server;
+  readonly #options: BenchServerOptions;
+  readonly #ledger: { readonly operation: string }[] = [];
+  readonly #answers = new Map<string, { readonly text: string; answer: string | null }>();
+  #orders = 0;
+  #requests = 0;
+  #conflicts = 0;
+  #firstUses = 0;
+  #queue: Promise<unknown> = Promise.resolve();
+  #stalled: Promise<unknown> = Promise.resolve();
+
+  private constructor(options: BenchServerOptions) {
+    this.#options = options;
+    this.#server = createServer((request, response) => void this.#serve(request, response));
+  }
+
+  static async start(options: BenchServerOptions = {}): Promise<BenchServer> {
+    const server = new BenchServer(options);
+    server.#server.listen(0, "127.0.0.1");
+    await once(server.#server, "listening");
+    return server;
+  }
+
+  get #slowMs(): number {
+    return this.#options.slowMs ?? SLOW_MS;
+  }
+
+  /** The target file, as an object. */
+  get file(): object {
+    const { name = "tested", hasBaseline = true } = this.#options;
+    const { port } = this.#server.address() as AddressInfo;
+    return {
+      name,
+      urls: [`http://127.0.0.1:${port}`],
+      operations: {
+        create: {
+          request: { method: "POST", path: "/orders", body: { amount: 1, reference: "${operation}" } },
+          success: [201],
+          outcome: ["/amount"],
+          slow: { headers: { "x-slow": "yes" }, ms: this.#slowMs },
+          ...(hasBaseline ? { baseline: { path: "/plain" } } : {}),
+        },
+      },
+      contract: { inFlight: { retryAfter: "optional" } },
+      effects: { http: "GET /ledger", rows: "/rows", columns: { operation: "/operation" } },
+    };
+  }
+
+  get target(): Target {
+    return parseTarget(
+      this.file,
+      ".",
+      (complaints) => new Error(complaints.map(({ message }) => message).join()) as never,
+    );
+  }
+
+  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (request.method !== "POST") return send(response, 200, JSON.stringify({ rows: this.#ledger }));
+    let text = "";
+    for await (const chunk of request.setEncoding("utf8")) text += chunk;
+    await this.#stalled;
+    this.#requests += 1;
+    if (this.#requests % (this.#options.cutsEvery ?? Infinity) === 0) {
+      request.socket.destroy();
+      return;
+    }
+    const key = request.headers["idempotency-key"];
+    if (request.url === "/plain") return send(response, 201, await this.#order(text));
+    if (typeof key !== "string") return send(response, 400, "{}");
+    const known = this.#answers.get(key);
+    if (known !== undefined && known.text !== text) return send(response, 422, "{}");
+    if (known?.answer === null) {
+      this.#conflicts += 1;
+      if (this.#conflicts % (this.#options.delaysConflictEvery ?? Infinity) !== 0) return send(response, 409, "{}");
+      await sleep(this.#slowMs);
+    }
+    if (known !== undefined) return send(response, 201, known.answer ?? "", { "idempotency-replayed": "true" });
+    this.#firstUses += 1;
+    const { refuses } = this.#options;
+    if (refuses !== undefined && this.#firstUses % refuses.every === 0) {
+      await sleep(refuses.afterMs);
+      return send(response, 400, "{}");
+    }
+    const record: { text: string; answer: string | null } = { text, answer: null };
+    this.#answers.set(key, record);
+    if (request.headers["x-slow"] === "yes" && !this.#options.ignoresSlow) await sleep(this.#slowMs);
+    record.answer = await this.#order(text);
+    send(response, 201, record.answer);
+  }
+
+  async #order(text: string): Promise<string> {
+    const { losesEvery, stalls, oneByOneMs, doubles } = this.#options;
+    this.#orders += 1;
+    const number = this.#orders;
+    if (stalls?.atOrder === number) this.#stalled = sleep(stalls.ms);
+    await this.#stalled;
+    if (oneByOneMs !== undefined) {
+      this.#queue = this.#queue.then(() => sleep(oneByOneMs));
+      await this.#queue;
+    }
+    const isLost = losesEvery !== undefined && number % losesEvery === 0;
+    const effect = { operation: (JSON.parse(text) as { reference: string }).reference };
+    if (!isLost) this.#ledger.push(effect);
+    if (doubles !== undefined && number % doubles.every === 0) {
+      setTimeout(() => this.#ledger.push(effect), doubles.afterMs);
+    }
+    return JSON.stringify({ id: number });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#server.closeAllConnections();
+    this.#server.close();
+    await once(this.#server, "close");
+  }
+}
+
+function send(response: ServerResponse, status: number, text: string, headers: Record<string, string> = {}): void {
+  response.writeHead(status, { "content-type": "application/json", ...headers });
+  response.end(text);
+}

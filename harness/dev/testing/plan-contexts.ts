@@ -1,0 +1,193 @@
+/** What plans may know of three typical targets, as data: one that offers everything, a small one, and a bare URL. */
+import { ietf07 } from "../../contracts/ietf-07.ts";
+import { strict } from "../../contracts/strict.ts";
+import { randomOf } from "../../core/random.ts";
+import type { Endpoint, PlanContext, Scenario } from "../../model/run/scenario.ts";
+
+/** Everything that a plan may know, except the random numbers, which each scenario draws for itself. */
+export type TargetFacts = Omit<PlanContext, "random">;
+
+export function contextFor(facts: TargetFacts, { id }: Scenario): PlanContext {
+  return { ...facts, random: randomOf(facts.seed).fork(id) };
+}
+
+const order: Endpoint = {
+  name: "create-order",
+  fields: ["/amount", "/currency", "/item", "/reference"],
+  variations: [
+    { field: "/amount", names: ["fraction", "sign", "scale", "size"] },
+    { field: "/item", names: ["case", "accent", "space-after", "space-inside", "long", "longer", "very-long"] },
+  ],
+  texts: ["/item"],
+  spellings: [
+    { name: "reordered" },
+    { name: "spaced" },
+    ...[0, 1, 2, 3].map((listed) => ({ name: `equal-${listed + 1}`, listed })),
+  ],
+  pairs: 1,
+  hasInvalid: true,
+  delivery: "webhook",
+  hasBody: true,
+  query: "channel=phone",
+  slowMs: 250,
+  canFail: true,
+  hasLarge: true,
+  isSigned: true,
+  phases: [
+    "before-claim",
+    "taking-over",
+    "claimed",
+    "before-effect",
+    "before-completion",
+    "before-commit",
+    "committed",
+    "replaying",
+  ],
+  isDownstream: false,
+};
+
+const charge: Endpoint = {
+  ...order,
+  name: "create-charge",
+  delivery: null,
+  phases: [
+    "before-claim",
+    "taking-over",
+    "claimed",
+    "intent-recorded",
+    "downstream-called",
+    "outcome-recorded",
+    "before-completion",
+    "before-commit",
+    "committed",
+    "replaying",
+    "reconciling",
+  ],
+  isDownstream: true,
+};
+
+/** The reference target with everything that the lab can add to it, in a run of ordinary length with few rounds. */
+export const richTarget: TargetFacts = {
+  seed: 1,
+  rounds: 2,
+  samples: 3,
+  takesTurns: false,
+  repeatsReference: true,
+  bursts: [2, 10],
+  gates: ["last-body-byte", "last-header-byte", "http2"],
+  replicas: 2,
+  canPause: true,
+  canKill: true,
+  canSkewClock: true,
+  canRedeploy: true,
+  hasDatabase: true,
+  canCrashDatabase: true,
+  canRestartStore: true,
+  canEvict: true,
+  canFailOver: true,
+  hasProcessor: true,
+  links: { client: "there", database: "there", processor: "there" },
+  seesStatements: false,
+  orders: { switchesMax: 2, ms: 4_000, isWhole: false },
+  callers: ["alice", "bob"],
+  credentials: { alice: 1 },
+  endpoints: [order, { ...order, name: "create-refund", delivery: "queue" }, charge],
+  contract: { ...strict, retentionMs: 7_000, leaseMs: 1_000 },
+};
+
+/** A service of one operation that the harness starts, with a database and a slow handler, in a quick run. */
+export const smallTarget: TargetFacts = {
+  ...richTarget,
+  seesStatements: true,
+  samples: 2,
+  takesTurns: true,
+  bursts: [2, 10],
+  gates: ["last-body-byte", "last-header-byte"],
+  canSkewClock: false,
+  canRedeploy: false,
+  canCrashDatabase: false,
+  canRestartStore: false,
+  canEvict: false,
+  canFailOver: false,
+  hasProcessor: false,
+  links: { client: "there", database: "there", processor: "absent" },
+  callers: ["alice"],
+  credentials: {},
+  endpoints: [
+    {
+      ...order,
+      spellings: [{ name: "reordered" }, { name: "spaced" }],
+      pairs: 0,
+      query: null,
+      canFail: false,
+      hasLarge: false,
+      isSigned: false,
+      phases: [],
+    },
+  ],
+  contract: { ...strict, leaseMs: 1_000 },
+};
+
+/** A running service of which the command line names the URL and one request, on a machine without Toxiproxy. */
+export const poorTarget: TargetFacts = {
+  ...smallTarget,
+  seesStatements: false,
+  takesTurns: false,
+  replicas: 1,
+  canPause: false,
+  canKill: false,
+  hasDatabase: false,
+  links: { client: { lacking: "this machine has no Toxiproxy" }, database: "absent", processor: "absent" },
+  callers: ["caller"],
+  credentials: {},
+  endpoints: [
+    {
+      name: "request",
+      fields: [],
+      variations: [],
+      texts: [],
+      spellings: [{ name: "reordered" }, { name: "spaced" }],
+      pairs: 0,
+      hasInvalid: false,
+      delivery: null,
+      hasBody: true,
+      query: null,
+      slowMs: null,
+      canFail: false,
+      hasLarge: false,
+      isSigned: false,
+      phases: [],
+      isDownstream: false,
+    },
+  ],
+  contract: strict,
+};
+
+function withEndpoints(change: Partial<Endpoint>): TargetFacts {
+  const [first, ...others] = richTarget.endpoints;
+  return { ...richTarget, endpoints: [{ ...first, ...change }, ...others.map((one) => ({ ...one, ...change }))] };
+}
+
+/** The rich target, each time without one thing that plans ask for. */
+export const poorerTargets = {
+  /** Random numbers choose which faults strike. */
+  quickRun: { ...richTarget, takesTurns: true, samples: 2 },
+  oneReplica: { ...richTarget, replicas: 1 },
+  oneCaller: { ...richTarget, callers: ["alice"] },
+  oneCredential: { ...richTarget, credentials: {} },
+  noLongAnswers: withEndpoints({ hasLarge: false, isSigned: false, texts: [] }),
+  oneEndpoint: { ...richTarget, endpoints: [order] },
+  uniqueReferences: { ...richTarget, repeatsReference: false },
+  noPause: { ...richTarget, canPause: false },
+  noKill: { ...richTarget, canKill: false },
+  noDatabase: { ...richTarget, hasDatabase: false, canCrashDatabase: false },
+  noDatabaseCrash: { ...richTarget, canCrashDatabase: false },
+  noProcessor: { ...richTarget, hasProcessor: false },
+  noLinks: { ...richTarget, links: { client: "absent", database: "absent", processor: "absent" } },
+  noFailpoints: withEndpoints({ phases: [] }),
+  noSlowHandler: withEndpoints({ slowMs: null }),
+  noFailingHandler: withEndpoints({ canFail: false }),
+  noFields: withEndpoints({ fields: [], variations: [], pairs: 0 }),
+  noInvalidPayload: withEndpoints({ hasInvalid: false }),
+  silentContract: { ...richTarget, contract: ietf07 },
+} satisfies Readonly<Record<string, TargetFacts>>;

@@ -1,0 +1,178 @@
+/** What is wrong with a plan, whatever its scenario is about: rules that the player relies on and does not check. */
+import type { FaultStep } from "../../model/run/fault.ts";
+import type { AttemptPlan, Endpoint, Step } from "../../model/run/scenario.ts";
+import type { VariationName } from "../../model/target/payload-variation.ts";
+import type { TargetFacts } from "./plan-contexts.ts";
+
+type During = Extract<Step, { do: "during" }>;
+
+/** What these end or remove is felt afterwards, so they may have no steps. */
+const RESTARTS: readonly FaultStep["fault"][] = [
+  "kill-replica",
+  "stop-replica",
+  "database-crash",
+  "store-evicts",
+  "store-restarts",
+  "store-fails-over",
+];
+
+/** One sentence for each mistake; the same mistake is named once. */
+export function mistakesIn(steps: readonly Step[], facts: TargetFacts): readonly string[] {
+  const attempts = attemptsIn(steps);
+  return [
+    ...new Set([
+      ...attempts.flatMap((attempt) => notOffered(attempt, facts)),
+      ...withSeveralMeanings(attempts),
+      ...sentBeforeTheirRace(steps),
+      ...emptySteps(steps),
+      ...faultMistakes(steps, facts, []),
+    ]),
+  ];
+}
+
+function attemptsIn(steps: readonly Step[]): readonly AttemptPlan[] {
+  return steps.flatMap((step) => ("attempts" in step ? step.attempts : attemptsIn(innerSteps(step))));
+}
+
+function innerSteps(step: Step): readonly Step[] {
+  if (step.do === "during") return step.steps;
+  return step.do === "while-struck" ? [...step.strikes, ...(step.inTime ?? [])] : [];
+}
+
+/** What an attempt asks of the target that the target does not offer. */
+function notOffered(attempt: AttemptPlan, facts: TargetFacts): readonly string[] {
+  const { operation, payload, condition, replica = 0 } = attempt;
+  const endpoint = facts.endpoints.find(({ name }) => name === attempt.endpoint);
+  if (endpoint === undefined) return [`${operation}: there is no endpoint ${attempt.endpoint}`];
+  const offers: Readonly<Record<string, boolean>> = {
+    [`caller ${attempt.caller}`]: facts.callers.includes(attempt.caller),
+    [`replica ${replica}`]: replica < facts.replicas,
+    "slow handler": condition !== "slow" || endpoint.slowMs !== null,
+    "failing handler": condition !== "fails" || endpoint.canFail || endpoint.delivery !== null,
+    "other query": !attempt.withQuery || endpoint.query !== null,
+    "large answer": !attempt.large || endpoint.hasLarge,
+    "other credential": (attempt.credential ?? -1) < (facts.credentials[attempt.caller] ?? 0),
+    "client link": !attempt.throughLink || facts.links.client === "there",
+    [`payload ${JSON.stringify(payload)}`]: payload === undefined || offersPayload(endpoint, payload),
+  };
+  return Object.entries(offers).flatMap(([what, isOffered]) =>
+    isOffered ? [] : [`${operation}: ${endpoint.name} has no ${what}`],
+  );
+}
+
+function offersPayload(endpoint: Endpoint, payload: NonNullable<AttemptPlan["payload"]>): boolean {
+  switch (payload.kind) {
+    case "original":
+      return true;
+    case "spelling":
+      return endpoint.spellings.some(({ name }) => name === payload.name);
+    case "changed":
+      if (payload.variation === undefined) return endpoint.fields.includes(payload.field);
+      return offersVariation(endpoint, payload.field, payload.variation);
+    case "other":
+      return endpoint.fields.length > 0;
+    case "invalid":
+      return endpoint.hasInvalid || endpoint.delivery !== null;
+    case "pair":
+      return payload.index < endpoint.pairs;
+  }
+}
+
+function offersVariation({ variations, texts }: Endpoint, field: string, name: VariationName): boolean {
+  const isNamed = variations.some((one) => one.field === field && one.names.includes(name));
+  return isNamed || (texts.includes(field) && /long/.test(name));
+}
+
+/** An operation is one thing that one client wants: its attempts share endpoint, caller, reference, and query. */
+function withSeveralMeanings(attempts: readonly AttemptPlan[]): readonly string[] {
+  const meanings = new Map<string, string>();
+  return attempts.flatMap(({ operation, endpoint, caller, reference, withQuery }) => {
+    const meaning = JSON.stringify([endpoint, caller, reference, withQuery]);
+    const first = meanings.get(operation) ?? meaning;
+    meanings.set(operation, first);
+    return first === meaning ? [] : [`${operation}: the name stands for two operations`];
+  });
+}
+
+/**
+ * A burst that has to overlap is repeated under fresh names, which works only if nothing in it was sent before. Once a
+ * fault was at work, a race for a key that its holder left is worth something too.
+ */
+function sentBeforeTheirRace(steps: readonly Step[]): readonly string[] {
+  const sent = new Set<string>();
+  const firstFault = steps.findIndex(({ do: kind }) => kind === "during" || kind === "while-struck");
+  return steps.slice(0, firstFault < 0 ? steps.length : firstFault).flatMap((step) => {
+    const names = new Set(attemptsIn([step]).map(({ operation }) => operation));
+    const known = step.do === "burst" && !step.mayMiss ? [...names].filter((name) => sent.has(name)) : [];
+    for (const name of names) sent.add(name);
+    return known.map((name) => `${name}: was sent before its race`);
+  });
+}
+
+function emptySteps(steps: readonly Step[]): readonly string[] {
+  return steps.flatMap((step) => {
+    if ("attempts" in step) return step.attempts.length === 0 ? [`a step ${step.do} has no attempts`] : [];
+    return emptySteps(innerSteps(step));
+  });
+}
+
+/** `around`: the faults that are already at work or armed. */
+function faultMistakes(steps: readonly Step[], facts: TargetFacts, around: readonly FaultStep[]): readonly string[] {
+  return steps.flatMap((step) => {
+    const inside = step.do === "during" ? [...around, step.fault] : around;
+    return [
+      ...(step.do === "during" ? mistakesOf(step, facts, around) : []),
+      ...faultMistakes(innerSteps(step), facts, inside),
+    ];
+  });
+}
+
+function mistakesOf({ fault, steps }: During, facts: TargetFacts, around: readonly FaultStep[]): readonly string[] {
+  const { at } = fault;
+  const place = at === undefined ? fault.fault : `${fault.fault} at ${at.phase}`;
+  const struck = at?.operation ?? ("operation" in fault ? fault.operation : null);
+  const attempt = attemptsIn(steps).find(({ operation }) => operation === struck);
+  const endpoint = facts.endpoints.find(({ name }) => name === attempt?.endpoint);
+  return [
+    ...(steps.length === 0 && !RESTARTS.includes(fault.fault) ? [`${place}: has no steps`] : []),
+    ...(struck !== null && attempt === undefined ? [`${place}: no attempt of ${struck} in its steps`] : []),
+    ...(at && endpoint && !endpoint.phases.includes(at.phase) ? [`${place}: ${endpoint.name} has no such phase`] : []),
+    // At one pass of a phase the target is told one thing.
+    ...(at && around.some((other) => JSON.stringify(other.at) === JSON.stringify(at))
+      ? [`${place}: another fault waits at the same place of ${struck}`]
+      : []),
+    ...(canStrike(fault, facts) ? [] : [`${place}: cannot strike this target`]),
+  ];
+}
+
+function canStrike(step: FaultStep, facts: TargetFacts): boolean {
+  if ((step.replica ?? 0) >= facts.replicas) return false;
+  if ("link" in step) return facts.links[step.link] === "there";
+  switch (step.fault) {
+    case "pause-replica":
+      return facts.canPause;
+    case "kill-replica":
+    case "stop-replica":
+      return facts.canKill;
+    case "redeploy":
+      return facts.canRedeploy;
+    case "skewed-clock":
+      return facts.canSkewClock;
+    case "processor":
+      return facts.hasProcessor;
+    case "store-evicts":
+      return facts.canEvict;
+    case "store-restarts":
+      return facts.canRestartStore;
+    case "store-fails-over":
+      return facts.canFailOver;
+    case "database-crash":
+      return facts.canCrashDatabase;
+    case "delay":
+    case "throw":
+    case "hang":
+      return step.at !== undefined;
+    default:
+      return facts.hasDatabase;
+  }
+}

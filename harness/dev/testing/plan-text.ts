@@ -1,0 +1,191 @@
+/**
+ * A plan as text, one line for each step, so that a review shows what a change does to plans. What is usual is left
+ * out: the target's first operation, its first caller, replicas in turn, a key and a reference of the operation's own.
+ */
+import type { FaultStep } from "../../model/run/fault.ts";
+import type { AttemptPlan, Plan, Step } from "../../model/run/scenario.ts";
+import type { Payload } from "../../model/target/operation.ts";
+import { abridged } from "./abridged.ts";
+import type { TargetFacts } from "./plan-contexts.ts";
+
+const UUID_KEY = /^\$\{uuid:([^}]+)\}$/;
+
+export function planText(plan: Plan, facts: TargetFacts): string {
+  if ("skip" in plan) return `skipped: ${plan.skip}`;
+  if ("lacking" in plan) return `lacking: ${plan.lacking}`;
+  return stepsText(plan, facts);
+}
+
+function stepsText(steps: readonly Step[], facts: TargetFacts): string {
+  const lines = steps.map((step) => stepText(step, facts));
+  return abridged(lines, "\n…\n").join("\n");
+}
+
+function stepText(step: Step, facts: TargetFacts): string {
+  switch (step.do) {
+    case "send":
+    case "persist":
+      return sendingText(step.do, step, [step.only && `only ${step.only}`], facts);
+    case "start":
+      return sendingText("start", step, [step.until && `until ${step.until}`], facts);
+    case "burst":
+      return sendingText(
+        "burst",
+        step,
+        [step.gate, step.only && `only ${step.only}`, step.mayMiss && "may miss", step.meetsHolders && "meets holders"],
+        facts,
+      );
+    case "orders":
+      return step.cases
+        .map(({ start, pair }) => {
+          const [first, second] = pair.map((one) => `${one.operation}${aboutText(one, facts)}`);
+          return `orders from a ${start} key: ${first} and ${second}`;
+        })
+        .join("\n");
+    case "during":
+      return duringText(step, facts);
+    case "while-struck":
+      return [
+        `while-struck:\n${indented(stepsText(step.strikes, facts))}`,
+        ...(step.inTime ? [`in time:\n${indented(stepsText(step.inTime, facts))}`] : []),
+      ].join("\n");
+    case "wait":
+      return `wait ${step.ms} ms`;
+    case "join":
+    case "until-struck":
+    case "observe":
+      return step.do;
+  }
+}
+
+function sendingText(
+  verb: string,
+  { attempts }: { readonly attempts: readonly AttemptPlan[] },
+  options: readonly (string | false | undefined)[],
+  facts: TargetFacts,
+): string {
+  const given = options.filter(Boolean).join(", ");
+  const named = attempts.map((attempt) => ({ name: attempt.operation, after: aboutText(attempt, facts) }));
+  return `${verb}${given && ` [${given}]`} ${grouped(named)}`;
+}
+
+/** Faults around the same steps stand on lines of their own, the outermost first. */
+function duringText(step: Extract<Step, { do: "during" }>, facts: TargetFacts): string {
+  const faults = [step.fault];
+  let { steps } = step;
+  for (let [inner] = steps; steps.length === 1 && inner?.do === "during"; [inner] = steps) {
+    faults.push(inner.fault);
+    steps = inner.steps;
+  }
+  const lines = faultLines(faults).join("\n   and ");
+  return steps.length === 0 ? `during ${lines}` : `during ${lines}:\n${indented(stepsText(steps, facts))}`;
+}
+
+/** One line for each kind of fault, with all operations that it is placed at. */
+function faultLines(faults: readonly FaultStep[]): readonly string[] {
+  const named = faults.map((fault) => ({
+    before: `${faultText(fault)} `,
+    name: fault.at?.operation ?? ("operation" in fault ? fault.operation : ""),
+  }));
+  const kinds = [...new Set(named.map(({ before }) => before))];
+  return kinds.map((kind) => {
+    const names = named.flatMap(({ before, name }) => (before === kind ? [{ name }] : []));
+    return `${kind}${grouped(names)}`.trimEnd();
+  });
+}
+
+function faultText(step: FaultStep): string {
+  const behaviours = "behaviours" in step ? step.behaviours : [];
+  const parts = [
+    step.fault,
+    "ms" in step && `${step.ms} ms`,
+    "moment" in step && `moment ${step.moment}`,
+    "link" in step && `on the ${step.link} link`,
+    behaviours.map((one) => ("ms" in one ? `${one.do} ${one.ms} ms` : one.do)).join(", then "),
+    step.replica !== undefined && `on replica ${step.replica}`,
+    step.at && `at ${step.at.phase}${step.at.pass === 1 ? "" : ` (pass ${step.at.pass})`}`,
+    (step.at || "operation" in step) && "of",
+  ];
+  return parts.filter(Boolean).join(" ");
+}
+
+interface Named {
+  readonly name: string;
+  /** What is said after the name. */
+  readonly after?: string;
+}
+
+/** Says once what neighbours have in common: the text after their names, and the beginning of a name up to a colon. */
+function grouped(all: readonly Named[]): string {
+  const groups: { readonly after: string; readonly names: string[] }[] = [];
+  for (const { name, after = "" } of all) {
+    const last = groups.at(-1);
+    if (last?.after === after) last.names.push(name);
+    else groups.push({ after, names: [name] });
+  }
+  return abridged(groups.map(({ after, names }) => namesText(names) + after)).join(", ");
+}
+
+function namesText(names: readonly string[]): string {
+  const short = abridged(names);
+  const beginnings = short.map((name) => /^.*?: /.exec(name)?.[0] ?? "");
+  return short
+    .map((name, index) => {
+      const beginning = beginnings[index] ?? "";
+      const isRepeated = beginning !== "" && beginnings[index - 1] === beginning;
+      return isRepeated ? ` / ${name.slice(beginning.length)}` : `${index === 0 ? "" : ", "}${name}`;
+    })
+    .join("");
+}
+
+function aboutText(attempt: AttemptPlan, { endpoints, callers }: TargetFacts): string {
+  const { endpoint, caller, key, reference, payload, replica, condition, malformed, abortAfterMs } = attempt;
+  const parts = [
+    ...(endpoint === endpoints[0].name ? [] : [endpoint]),
+    ...(caller === callers[0] ? [] : [`by ${caller}`]),
+    ...(key === undefined ? [] : [keyText(key)]),
+    ...(malformed === undefined ? [] : [`malformed: ${malformed}`]),
+    ...(reference === undefined ? [] : [`reference of ${reference}`]),
+    ...(payload === undefined ? [] : [payloadText(payload)]),
+    ...(attempt.withQuery ? ["with query"] : []),
+    ...(attempt.forged ? [`forged ${attempt.forged.join(", ")}`] : []),
+    ...(attempt.credential === undefined ? [] : [`credential ${attempt.credential + 2}`]),
+    ...(attempt.large ? ["large answer"] : []),
+    ...(condition === undefined ? [] : [condition]),
+    ...(replica === undefined ? [] : [`replica ${replica}`]),
+    ...(attempt.afterJob ? ["after its job"] : []),
+    ...(attempt.throughLink ? ["through link"] : []),
+    ...(abortAfterMs === undefined ? [] : [`aborts after ${abortAfterMs} ms`]),
+    ...(attempt.patientUntilStruck ? ["once struck"] : []),
+  ];
+  return parts.length === 0 ? "" : ` (${parts.join(", ")})`;
+}
+
+const KEY_CHARACTERS_MAX = 40;
+
+function keyText(key: string | null): string {
+  if (key === null) return "no key";
+  const [, operation] = UUID_KEY.exec(key) ?? [];
+  if (operation !== undefined) return `key of ${operation}`;
+  if (key.length <= KEY_CHARACTERS_MAX) return `key ${JSON.stringify(key)}`;
+  return `key ${JSON.stringify(key.slice(0, KEY_CHARACTERS_MAX / 2))} … ${JSON.stringify(key.slice(-1))}, ${key.length} characters`;
+}
+
+function payloadText(payload: Payload): string {
+  switch (payload.kind) {
+    case "spelling":
+      return `${payload.name} spelling`;
+    case "changed":
+      return `${payload.field} changed${payload.variation === undefined ? "" : `: ${payload.variation}`}`;
+    case "pair":
+      return `${payload.side} of pair ${payload.index}`;
+    case "original":
+    case "other":
+    case "invalid":
+      return `${payload.kind} payload`;
+  }
+}
+
+function indented(text: string): string {
+  return text.replace(/^/gm, "  ");
+}

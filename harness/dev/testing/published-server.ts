@@ -1,0 +1,131 @@
+/**
+ * An order API that keeps its keys as a publisher's page says. The page is given as rules, so that one server stands for
+ * all publishers, and a changed rule is a broken promise. It shows its books at GET /ledger.
+ */
+import { once } from "node:events";
+import { createServer, type IncomingHttpHeaders, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { valueAt } from "../../core/json.ts";
+
+export interface Answer {
+  readonly status: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body: object;
+}
+
+/** What a publisher's page says. */
+export interface Page {
+  /** The header of the key, or a path to it through the body, such as `/variables/key`. */
+  readonly header: string;
+  /** The key is a string of a structured field. */
+  readonly isQuoted?: boolean;
+  /** Longer keys are refused. */
+  readonly longest?: number;
+  /** The answer to a request without a key. Default: it is executed. */
+  readonly missing?: Answer;
+  /** The key as the store knows it. Default: as sent. */
+  readonly storedKey?: (key: string) => string;
+  /** What of a request must be the same. Default: nothing. */
+  readonly compares?: "payload" | "bytes";
+  /** The answer to another payload, or to another route. */
+  readonly mismatch?: Answer;
+  /** The answer while the first request is at work. Default: the duplicate waits. */
+  readonly inFlight?: Answer;
+  /** Which first answers are kept. Others leave the key free. Default: successes. */
+  readonly keeps?: (status: number) => boolean;
+  /** The answer to a retry, made from the first answer. Default: the same. */
+  readonly replay?: (first: Answer) => Answer;
+}
+
+interface Entry {
+  readonly request: string;
+  readonly answer: Promise<Answer>;
+  isFinished: boolean;
+}
+
+export async function publishedServer(page: Page): Promise<{ readonly url: string } & AsyncDisposable> {
+  const orders = new Orders(page);
+  const server = createServer(async (request, response) => {
+    const { method, url = "", headers } = request;
+    if (method === "GET") return send(response, { status: 200, body: orders.ledger });
+    send(response, await orders.receive(url, headers, await text(request)));
+  });
+  server.listen(0, "127.0.0.1");
+  await once(server, "listening");
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    [Symbol.asyncDispose]: async () => {
+      server.closeAllConnections();
+      await once(server.close(), "close");
+    },
+  };
+}
+
+function send(response: ServerResponse, { status, headers, body }: Answer): void {
+  response.writeHead(status, { "content-type": "application/json", ...headers }).end(JSON.stringify(body));
+}
+
+class Orders {
+  readonly ledger: { readonly operation: string; readonly amount: number }[] = [];
+  readonly #page: Page;
+  readonly #entries = new Map<string, Entry>();
+
+  constructor(page: Page) {
+    this.#page = page;
+  }
+
+  async receive(route: string, headers: IncomingHttpHeaders, body: string): Promise<Answer> {
+    const { missing, longest = Infinity, storedKey = (key) => key, isQuoted = false } = this.#page;
+    const { header } = this.#page;
+    const sent = header.startsWith("/") ? valueAt(JSON.parse(body), header) : headers[header.toLowerCase()];
+    if (typeof sent !== "string") return missing ?? this.#execute(headers, body);
+    if (isQuoted && !/^"[ -~]*"$/.test(sent)) return refusal("the key is not a string");
+    const key = isQuoted ? sent.slice(1, -1) : sent;
+    if (key.length > longest) return refusal("the key is too long");
+    return this.#once(`${headers.authorization} ${storedKey(key)}`, route, headers, body);
+  }
+
+  async #once(key: string, route: string, headers: IncomingHttpHeaders, body: string): Promise<Answer> {
+    const { compares, mismatch, inFlight, keeps = isSuccess, replay = (first) => first } = this.#page;
+    const payload = compares === "bytes" ? body : canonical(body);
+    const request = compares === undefined ? "" : `${route} ${payload}`;
+    const known = this.#entries.get(key);
+    if (known === undefined) {
+      const entry: Entry = { request, answer: this.#execute(headers, body), isFinished: false };
+      this.#entries.set(key, entry);
+      const answer = await entry.answer;
+      entry.isFinished = true;
+      if (!keeps(answer.status)) this.#entries.delete(key);
+      return answer;
+    }
+    if (known.request !== request && mismatch !== undefined) return mismatch;
+    if (!known.isFinished && inFlight !== undefined) return inFlight;
+    const first = await known.answer;
+    return keeps(first.status) ? replay(first) : this.#once(key, route, headers, body);
+  }
+
+  async #execute(headers: IncomingHttpHeaders, body: string): Promise<Answer> {
+    await sleep(Number(headers["work-ms"] ?? 1));
+    const { reference, amount } = JSON.parse(body) as { reference: string; amount: number };
+    if (amount < 0) return refusal("the amount is negative");
+    if (headers["work-fails"] !== undefined) return { status: 500, body: { error: "out of order" } };
+    this.ledger.push({ operation: reference, amount });
+    return { status: 201, body: { id: this.ledger.length, reference, amount, state: "new" } };
+  }
+}
+
+export function isSuccess(status: number): boolean {
+  return status < 300;
+}
+
+function refusal(error: string): Answer {
+  return { status: 400, body: { error } };
+}
+
+/** The same text for bodies with the same fields. */
+function canonical(body: string): string {
+  const fields = JSON.parse(body) as Readonly<Record<string, unknown>>;
+  return JSON.stringify(Object.entries(fields).sort(([one], [other]) => (one < other ? -1 : 1)));
+}

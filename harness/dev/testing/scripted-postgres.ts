@@ -1,0 +1,68 @@
+/** A server that speaks PostgreSQL's protocol and answers as a script says, and a client that reaches it through a gate. */
+import { once } from "node:events";
+import { connect, createServer, type Socket } from "node:net";
+import { Gate } from "../../gate/gate.ts";
+import { type Message, MessageReader, message } from "../../gate/messages.ts";
+
+export const READY = message("Z", Buffer.from("I"));
+const STARTUP = message("", Buffer.from([0, 3, 0, 0, 0]));
+
+export class ScriptedPostgres implements AsyncDisposable {
+  readonly gate = new Gate();
+  readonly #server = createServer((socket) => this.#serve(socket));
+  readonly #sockets = new Set<Socket>();
+  readonly #clients: Socket[] = [];
+  readonly #answers: (one: Message) => readonly Buffer[];
+  #port = 0;
+
+  private constructor(answers: (one: Message) => readonly Buffer[]) {
+    this.#answers = answers;
+  }
+
+  static async start(answers: (one: Message) => readonly Buffer[]): Promise<ScriptedPostgres> {
+    const postgres = new ScriptedPostgres(answers);
+    postgres.#server.listen(0, "127.0.0.1");
+    await once(postgres.#server, "listening");
+    const address = postgres.#server.address();
+    const port = typeof address === "object" ? (address?.port ?? 0) : 0;
+    postgres.#port = await postgres.gate.addDoor("postgres", { host: "127.0.0.1", port });
+    return postgres;
+  }
+
+  /** A client that has its first ReadyForQuery. */
+  async client(): Promise<Socket> {
+    const client = connect({ host: "127.0.0.1", port: this.#port });
+    this.#clients.push(client);
+    client.write(STARTUP);
+    await once(client, "data");
+    return client;
+  }
+
+  /** Ends every session on the server's side. */
+  endSessions(): void {
+    for (const socket of this.#sockets) socket.end();
+  }
+
+  /** The same without a farewell, as after a statement that came too late. */
+  resetSessions(): void {
+    for (const socket of this.#sockets) socket.resetAndDestroy();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const client of this.#clients) client.destroy();
+    await this.gate[Symbol.asyncDispose]();
+    await once(this.#server.close(), "close");
+  }
+
+  #serve(socket: Socket): void {
+    const reader = new MessageReader(false);
+    this.#sockets.add(socket);
+    socket.on("error", () => undefined);
+    socket.on("data", (bytes) => {
+      for (const one of reader.read(bytes)) {
+        if (one.type === "") reader.beginTyped();
+        socket.write(Buffer.concat(one.type === "" ? [READY] : this.#answers(one)));
+      }
+    });
+  }
+}

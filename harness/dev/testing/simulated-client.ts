@@ -1,0 +1,102 @@
+/**
+ * The clients, and the network between them and the replicas. Messages take time, and some are lost. A client stops
+ * waiting at its time limit, or when the plan says so. The server is not told why.
+ */
+
+import type { Random } from "../../core/random.ts";
+import type { Micros, Outcome, Responded } from "../../model/target/operation.ts";
+import type { BuiltAttempt } from "../../play/attempt-builder.ts";
+import type { Pace } from "./simulated-pace.ts";
+import type { SimulatedServer } from "./simulated-server.ts";
+import { type Process, Task, type VirtualTime } from "./virtual-time.ts";
+
+const TIMEOUT_MS = 10_000;
+/** Between the gate and the release, as in `burst.ts`. */
+const SETTLE_MS = 3;
+
+export interface TimedOutcome {
+  readonly releasedAt: Micros;
+  readonly completedAt: Micros;
+  readonly outcome: Outcome;
+}
+
+export interface ClientOptions {
+  readonly time: VirtualTime;
+  readonly pace: Pace;
+  readonly server: SimulatedServer;
+  readonly random: Random;
+  readonly loss: number;
+}
+
+export class SimulatedClient {
+  readonly #options: ClientOptions;
+
+  constructor(options: ClientOptions) {
+    this.#options = options;
+  }
+
+  /** Sends all attempts together, and calls `onOutcome` for each outcome at its time. */
+  *send(
+    built: readonly BuiltAttempt[],
+    isGated: boolean,
+    onOutcome: (index: number, outcome: TimedOutcome) => void,
+  ): Process<readonly TimedOutcome[]> {
+    const { time, pace } = this.#options;
+    yield pace.network() + (isGated ? SETTLE_MS * 1000 : 0);
+    const tasks: Task<TimedOutcome>[] = [];
+    for (const [index, one] of built.entries()) {
+      tasks.push(time.start(this.#sendOne(one, time.now, (outcome) => onOutcome(index, outcome))));
+      if (built.length > 1) yield pace.turn();
+    }
+    const outcomes: TimedOutcome[] = [];
+    for (const task of tasks) outcomes.push(yield* task.join());
+    return outcomes;
+  }
+
+  *#sendOne(
+    built: BuiltAttempt,
+    releasedAt: Micros,
+    onOutcome: (outcome: TimedOutcome) => void,
+  ): Process<TimedOutcome> {
+    const { time } = this.#options;
+    const outcome = yield* this.#outcomeOf(built).join();
+    const timed = { releasedAt, completedAt: time.now, outcome };
+    onOutcome(timed);
+    return timed;
+  }
+
+  /** The first of these counts: an answer, a lost message, the time limit, or the end that the plan asks for. */
+  #outcomeOf({ attempt, request, abortAfterMs }: BuiltAttempt): Task<Outcome> {
+    const { time, server } = this.#options;
+    const outcome = new Task<Outcome>();
+    time.start(this.#exchange(outcome, () => server.handle(attempt.replica, request, () => outcome.isDone)));
+    time.start(after(TIMEOUT_MS * 1000, () => outcome.settle({ kind: "indeterminate", reason: "timeout" })));
+    if (abortAfterMs !== null) {
+      time.start(after(abortAfterMs * 1000, () => outcome.settle({ kind: "indeterminate", reason: "aborted" })));
+    }
+    return outcome;
+  }
+
+  *#exchange(outcome: Task<Outcome>, handle: () => Process<Responded | null>): Process {
+    const { pace } = this.#options;
+    yield pace.network();
+    if (this.#isLost()) return outcome.settle(this.#lost());
+    const answer = yield* handle();
+    if (answer === null) return;
+    yield pace.network();
+    outcome.settle(this.#isLost() ? this.#lost() : answer);
+  }
+
+  #isLost(): boolean {
+    return this.#options.random.next() < this.#options.loss;
+  }
+
+  #lost(): Outcome {
+    return { kind: "indeterminate", reason: this.#options.random.pick(["reset", "closed", "truncated"]) };
+  }
+}
+
+function* after(delay: Micros, run: () => void): Process {
+  yield delay;
+  run();
+}

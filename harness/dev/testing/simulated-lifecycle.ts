@@ -1,0 +1,182 @@
+/**
+ * The lifecycle of a request at the simulated server, like that of the reference. Each phase has the defects that can
+ * occur in it.
+ *
+ *   key → fingerprint → claim → decide → (execute → complete | replay | refuse)
+ */
+
+import type { Random } from "../../core/random.ts";
+import type { Effect } from "../../model/run/event.ts";
+import type { HttpRequest, Micros } from "../../model/target/operation.ts";
+import { accepted, invalidOrder, problem, REPLAYED_HEADER, unavailable, withHeader } from "./simulated-answers.ts";
+import { type ClaimOptions, SimulatedClaims } from "./simulated-claims.ts";
+import type { Defect } from "./simulated-defects.ts";
+import { orderOf } from "./simulated-order.ts";
+import type { Pace } from "./simulated-pace.ts";
+import type { SimulatedReplica } from "./simulated-replica.ts";
+import { extraWorkMs, failsOnPurpose, isWellFormed, sentKeyOf, type Work, workOf } from "./simulated-request.ts";
+import type { Claim, StoredAnswer } from "./simulated-store.ts";
+import { Condition, type Process } from "./virtual-time.ts";
+
+const WORK_MS = 20;
+
+/** With these defects, a holder completes its operation even if it has lost its claim. */
+const UNFENCED: readonly Defect[] = ["check-then-act", "takeover-without-fencing", "cleanup-deletes-live-claim"];
+
+export interface LifecycleOptions extends ClaimOptions {
+  readonly random: Random;
+  readonly pace: Pace;
+}
+
+export class SimulatedLifecycle {
+  readonly #options: LifecycleOptions;
+  readonly #claims: SimulatedClaims;
+  readonly #lockFreed = new Condition();
+  #isLockTaken = false;
+
+  constructor(options: LifecycleOptions) {
+    this.#options = options;
+    this.#claims = new SimulatedClaims(options);
+  }
+
+  /** Returns null if the client has hung up and the handler has stopped. */
+  *answer(at: SimulatedReplica, request: HttpRequest, isHungUp: () => boolean): Process<StoredAnswer | null> {
+    const key = sentKeyOf(request);
+    if (key === null && !this.#has("missing-key-executes")) return problem(400, "key-missing");
+    const avoidsKeyLayer = this.#has("marker-skips-key-layer") && isMarked(request);
+    if (key === null || avoidsKeyLayer) return yield* this.#executeWithoutKey(at, request);
+    if (!isWellFormed(key) && !this.#has("malformed-key-accepted")) return problem(400, "key-malformed");
+    const work = workOf(request, key, isHungUp, this.#options.behaviour);
+    if (work.order === null && this.#options.choices.invalid === "refused-first") return invalidOrder();
+    if (!this.#has("one-lock-for-all")) return yield* this.#claimAndExecute(at, work);
+    yield* this.#takeLock();
+    const answer = yield* this.#claimAndExecute(at, work);
+    this.#freeLock();
+    return answer;
+  }
+
+  *#claimAndExecute(at: SimulatedReplica, work: Work): Process<StoredAnswer | null> {
+    const result = yield* this.#claims.claimOrAnswer(at, work);
+    const answer = "answer" in result ? result.answer : yield* this.#execute(at, work, result.claim);
+    if (answer === null || !this.#has("marker-echoed") || !isMarked(work.request)) return answer;
+    return withHeader(answer, REPLAYED_HEADER, "true");
+  }
+
+  *#execute(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredAnswer | null> {
+    const { ledger } = this.#options;
+    const { order, request } = work;
+    if (order === null) return yield* this.#settle(at, work, claim);
+    if (failsOnPurpose(request)) {
+      if (this.#has("failure-after-effect")) yield* at.statement(() => ledger.add(ledger.effectOf(order)));
+      yield* at.rowStatement(claim, () => this.#release(at, claim));
+      return unavailable();
+    }
+    yield* this.#work(at, request);
+    if (this.#claims.isDropped(work)) return null;
+    return yield* this.#settle(at, work, claim);
+  }
+
+  /** After a failure before any effect, the holder releases its key. */
+  #release({ store }: SimulatedReplica, claim: Claim): void {
+    if (!store.isHeldBy(claim)) return;
+    if (this.#has("server-error-stored")) store.change(claim, { state: "completed", answer: unavailable() });
+    else if (this.#options.choices.released === "forgets") store.remove(claim);
+    else store.change(claim, { state: "failed_retryable" });
+  }
+
+  *#settle(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredAnswer | null> {
+    const answer = yield* this.#complete(at, work, claim);
+    if (answer !== null) return answer;
+    // The new holder has finished, or soon will. This client gets the answer that a retry would get.
+    const again = yield* this.#claims.claimOrAnswer(at, work);
+    if ("answer" in again) return again.answer;
+    yield* at.rowStatement(work, () => this.#release(at, again.claim));
+    return this.#claims.conflict(0);
+  }
+
+  /**
+   * The effect and the answer become durable together, in one transaction. Returns null if another attempt has taken
+   * over the claim meanwhile.
+   */
+  *#complete(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredAnswer | null> {
+    const { ledger } = this.#options;
+    const { order } = work;
+    const effect = yield* at.statement(() => (order === null ? null : ledger.effectOf(order)));
+    const answer = effect === null ? invalidOrder() : this.#accepted(effect);
+    const isHeld = yield* at.rowStatement(claim, () => this.#lockHeld(at, claim));
+    if (!isHeld && !this.#has("zombie-overwrites-answer")) return null;
+    if (!isHeld) return yield* at.rowStatement(claim, () => this.#overwrite(at, claim, answer));
+    yield* at.statement(() => {
+      if (effect !== null && !this.#has("lost-effect")) ledger.add(effect);
+      this.#finish(at, work, claim, answer);
+      at.store.unlock(claim);
+    });
+    return answer;
+  }
+
+  #lockHeld({ store }: SimulatedReplica, claim: Claim): boolean {
+    const isUnfenced = UNFENCED.some((defect) => this.#has(defect));
+    const hasToken = this.#has("takeover-unconditional") && store.find(claim)?.token === claim.token;
+    const isHeld = isUnfenced || hasToken || store.isHeldBy(claim);
+    if (isHeld) store.lock(claim);
+    return isHeld;
+  }
+
+  #overwrite({ store }: SimulatedReplica, claim: Claim, answer: StoredAnswer): StoredAnswer {
+    store.change(claim, { answer });
+    return answer;
+  }
+
+  #finish({ store }: SimulatedReplica, work: Work, claim: Claim, answer: StoredAnswer): void {
+    if (this.#has("record-left-in-progress") && work.order !== null) return;
+    if (this.#has("validation-error-released") && work.order === null) {
+      store.remove(claim);
+      return;
+    }
+    store.change(claim, { state: "completed", answer, completedAt: this.#now });
+  }
+
+  *#executeWithoutKey(at: SimulatedReplica, request: HttpRequest): Process<StoredAnswer> {
+    const { ledger } = this.#options;
+    const order = orderOf(request.body);
+    if (order === null) return invalidOrder();
+    if (failsOnPurpose(request)) return unavailable();
+    yield* this.#work(at, request);
+    const effect = ledger.effectOf(order);
+    yield* at.statement(() => ledger.add(effect));
+    return this.#accepted(effect);
+  }
+
+  *#work(at: SimulatedReplica, request: HttpRequest): Process {
+    yield* at.work(this.#options.pace.work(WORK_MS + extraWorkMs(request)));
+  }
+
+  #accepted({ operation, columns }: Effect): StoredAnswer {
+    const isWrong = this.#has("wrong-amount-answered");
+    const shown = isWrong ? { ...columns, amount: `${columns["amount"]}0` } : columns;
+    return accepted({ operation, columns: shown }, this.#options.random.below(2 ** 32));
+  }
+
+  *#takeLock(): Process {
+    while (this.#isLockTaken) yield this.#lockFreed;
+    this.#isLockTaken = true;
+  }
+
+  #freeLock(): void {
+    this.#isLockTaken = false;
+    this.#lockFreed.notifyAll();
+  }
+
+  get #now(): Micros {
+    return this.#options.time.now;
+  }
+
+  #has(defect: Defect): boolean {
+    return this.#options.behaviour.has(defect);
+  }
+}
+
+/** Does the request carry the header that marks a replay? */
+function isMarked({ headers }: HttpRequest): boolean {
+  return headers[REPLAYED_HEADER] !== undefined;
+}

@@ -1,0 +1,133 @@
+/**
+ * A run without a target, a network, or a clock. It plays scenarios with the simulated server in virtual time, and
+ * returns the events that a history would contain. The same options always give the same events.
+ */
+
+import { randomOf } from "../../core/random.ts";
+import type { RunningTarget } from "../../lab/running-target.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import type { ContractOverrides } from "../../model/target/contract.ts";
+import { secretsOf } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import { planContextOf, type RunSize } from "../../play/plan-context.ts";
+import { SentNames } from "../../play/sent-names.ts";
+import { sessionsFor } from "./sessions.ts";
+import { SimulatedBooks } from "./simulated-books.ts";
+import { referenceChoices, type ServerChoices } from "./simulated-choices.ts";
+import { SimulatedClient } from "./simulated-client.ts";
+import type { Behaviour } from "./simulated-defects.ts";
+import { Pace } from "./simulated-pace.ts";
+import { SimulatedPlayer, type SimulatedStage } from "./simulated-player.ts";
+import { SimulatedServer } from "./simulated-server.ts";
+import { RUN_ID, simulatedRunFacts, simulatedTarget } from "./simulated-target.ts";
+import { type Process, VirtualTime } from "./virtual-time.ts";
+
+export interface SimulationOptions {
+  readonly scenarios: readonly Scenario[];
+  readonly size: RunSize;
+  readonly replicas: number;
+  readonly behaviour: Behaviour;
+  /** Default: those of the reference. */
+  readonly choices?: ServerChoices;
+  readonly contract?: ContractOverrides;
+  /** Probability that a request is lost, and that an answer is. */
+  readonly loss?: number;
+  /** The harness's clock moves in such steps. Within one step, the order of events is unknown. */
+  readonly clockStepMicros?: number;
+}
+
+export function simulate(options: SimulationOptions): readonly Event[] {
+  const events: Event[] = [];
+  const { clockStepMicros = 1 } = options;
+  const stage = setStage(options, (event) => events.push({ ...event, at: event.at - (event.at % clockStepMicros) }));
+  stage.time.run(run(stage, options));
+  return events;
+}
+
+function setStage(options: SimulationOptions, record: (event: Event) => void): SimulatedStage {
+  const { replicas, behaviour, choices = referenceChoices, contract = {}, loss = 0 } = options;
+  const random = randomOf(options.size.seed).fork("simulation");
+  const time = new VirtualTime(random.fork("ties"));
+  const pace = new Pace(random.fork("pace"));
+  const target = simulatedTarget(replicas, contract);
+  const serverOptions = { time, pace, replicas, behaviour, choices, contract: target.contract };
+  const server = new SimulatedServer({ ...serverOptions, random: random.fork("server") });
+  const keys = new SentNames();
+  return {
+    runId: RUN_ID,
+    target,
+    running: runningOf(target),
+    secrets: secretsOf(target.file),
+    keys,
+    sessions: sessionsFor(target),
+    time,
+    pace,
+    server,
+    client: new SimulatedClient({ time, pace, server, loss, random: random.fork("client") }),
+    books: new SimulatedBooks(time, server, (key) => keys.has(key)),
+    record,
+  };
+}
+
+function runningOf({ file }: Target): RunningTarget {
+  const nothing = async (): Promise<void> => undefined;
+  return {
+    urls: (file.urls ?? []).map((url) => new URL(url)),
+    http2Urls: [],
+    databases: {},
+    postgres: null,
+    redis: null,
+    supervision: null,
+    powers: { pause: nothing, resume: nothing },
+    processor: null,
+    failpoints: null,
+    broker: null,
+    statements: null,
+    baselineUrls: [],
+    counted: null,
+    clientLinks: [],
+    gates: [],
+    links: { client: "absent", database: "absent", processor: "absent" },
+    ended: () => null,
+    labEnded: () => null,
+  };
+}
+
+function* run(stage: SimulatedStage, { scenarios, size }: SimulationOptions): Process {
+  const { time, target, record } = stage;
+  record({ type: "run", format: 1, at: time.now, run: simulatedRunFacts(target, size.seed) });
+  yield* playAll(stage, scenarios, size);
+  const books = yield* stage.books.readWhenQuiet();
+  record({ type: "observed", at: time.now, scenario: null, books });
+  record({ type: "ended", at: time.now, ending: "done", message: null });
+}
+
+/** In the same order as `running-order.ts`. */
+function* playAll(stage: SimulatedStage, scenarios: readonly Scenario[], size: RunSize): Process {
+  const background = scenarios.filter((scenario) => scenario.isBackground);
+  const faulty = scenarios.filter((scenario) => scenario.faulty);
+  const others = scenarios.filter((scenario) => !scenario.isBackground && !scenario.faulty);
+  const groups = [...background.map((scenario) => [scenario]), others];
+  const tasks = groups.map((group) => stage.time.start(playEach(stage, group, size)));
+  for (const task of tasks) yield* task.join();
+  yield* playEach(stage, faulty, size);
+}
+
+function* playEach(stage: SimulatedStage, scenarios: readonly Scenario[], size: RunSize): Process {
+  const { time, record } = stage;
+  for (const scenario of scenarios) {
+    const { id, title, requirement, exercises } = scenario;
+    const plan = scenario.plan(planContextOf(stage.target, stage.running, size, scenario));
+    if ("skip" in plan || "lacking" in plan) {
+      const reason = "skip" in plan ? plan.skip : plan.lacking;
+      record({ type: "scenario", at: time.now, id, state: "skipped", title, reason });
+      continue;
+    }
+    record({ type: "scenario", at: time.now, id, state: "started", title, requirement, exercises });
+    const player = new SimulatedPlayer(stage, id);
+    yield* player.play(plan);
+    yield* player.join();
+    record({ type: "scenario", at: time.now, id, state: "finished" });
+  }
+}

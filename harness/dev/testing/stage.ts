@@ -1,0 +1,84 @@
+/** A stage for playing plans at a small server of a test. */
+import { once } from "node:events";
+import { createServer, type IncomingMessage } from "node:http";
+import type { AddressInfo } from "node:net";
+import { Failure } from "../../core/fail.ts";
+import type { Failpoints } from "../../lab/failpoints.ts";
+import { Lab } from "../../lab/lab.ts";
+import { runFactsOf } from "../../play/run-facts.ts";
+import { openStage, type Stage } from "../../play/stage.ts";
+import { Journal } from "../../recording/journal.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+
+/**
+ * `answer` is called for each request, and calls `respond` with the headers of the answer when it likes. Its status is
+ * 201, or that of the header `status`.
+ */
+export async function serving(
+  answer: (
+    key: string,
+    respond: (headers: Readonly<Record<string, string>>) => void,
+    request: IncomingMessage,
+  ) => unknown,
+): Promise<{ readonly url: URL } & AsyncDisposable> {
+  const server = createServer((request, response) => {
+    request.resume().on("end", () =>
+      answer(
+        String(request.headers["idempotency-key"]),
+        (headers) => {
+          const { status = "201", ...others } = headers;
+          response.writeHead(Number(status), { "content-type": "application/json", ...others }).end("{}");
+        },
+        request,
+      ),
+    );
+  });
+  server.listen(0, "127.0.0.1");
+  await once(server, "listening");
+  return {
+    url: new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`),
+    [Symbol.asyncDispose]: () => new Promise<void>((resolve) => server.close(() => resolve())),
+  };
+}
+
+/** A stage for a target that runs at this URL. `path`: that of its history. */
+export async function stageAt(
+  url: URL,
+  failpoints: Failpoints | null,
+  path: string,
+  operation: object = {},
+): Promise<Stage & AsyncDisposable> {
+  const request = { method: "POST", path: "/orders", body: { reference: "${operation}" } };
+  const file = {
+    name: "tested",
+    urls: [url.href],
+    arrival: { header: "arrived", answered: "answered" },
+    callers: { alice: { headers: {} } },
+    operations: { create: { request, success: [201], outcome: [], ...operation } },
+  };
+  const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
+  const { signal } = new AbortController();
+  const lab = await Lab.open(target, {
+    stage: "calm",
+    usesLinks: false,
+    logs: "",
+    secrets: [],
+    signal,
+    onStep: () => undefined,
+  });
+  const journal = new Journal(path);
+  const stage = openStage({
+    name: "calm",
+    runId: "ip00000000",
+    target,
+    running: { ...lab.target, failpoints },
+    journal,
+    secrets: [],
+    now: () => Math.round(performance.now() * 1000),
+    signal,
+    timeoutMs: 5_000,
+  });
+  const run = runFactsOf(stage, { seed: 1, version: "0.0.0", command: "" });
+  journal.record({ type: "run", format: 1, at: stage.now(), run });
+  return { ...stage, [Symbol.asyncDispose]: () => journal[Symbol.asyncDispose]() };
+}

@@ -1,0 +1,36 @@
+/** What the invariants of clients share: their type, and the words of a violation. */
+import type { Place } from "../../model/client/client.ts";
+import type { ClientRequest } from "../../model/client/client-history.ts";
+import type { Invariant, Proof, Violation } from "../../model/run/invariant.ts";
+import type { Conduct } from "./operations.ts";
+
+export interface ClientInvariant extends Invariant<Conduct> {
+  /** It compares several scenarios, so one alone may not show its violation again. */
+  readonly needsWholeRun?: true;
+}
+
+/** The violation belongs to the scenario of its last witness. */
+export function shownBy(witnesses: readonly ClientRequest[], proof: Proof & { readonly repair: string }): Violation {
+  return { ...proof, key: witnesses[0]?.key ?? null, attempts: witnesses.map(({ id }) => id) };
+}
+
+/** What the client got, to complete "after …". */
+export function answerText({ disturbance, answer, status, retryAfterMs }: ClientRequest): string {
+  if (disturbance?.startsWith("kill")) return "SIGKILL";
+  if (disturbance === "reset") return "a reset connection";
+  if (disturbance === "truncated") return "a truncated answer";
+  if (disturbance === "lost") return "a lost answer";
+  if (answer === "unanswered") return "no answer in time";
+  const wait = retryAfterMs === null ? "" : ` with Retry-After: ${retryAfterMs / 1000}`;
+  return `${status}${answer === "conflict" ? " (in progress)" : ""}${wait}`;
+}
+
+/** As it stands in a client file. */
+export function placeText(place: Place): string {
+  const parts = Object.entries(place).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
+  return `{ ${parts.join(", ")} }`;
+}
+
+export function secondsText(ms: number): string {
+  return `${(ms / 1000).toFixed(3)} s`;
+}

@@ -1,0 +1,46 @@
+/** A refused request is refused again, or it takes effect after the customer saw the refusal. */
+import { type ClientRequest, UNDISTURBED } from "../../../model/client/client-history.ts";
+import { verdictOf } from "../../../model/run/invariant.ts";
+import { type ClientInvariant, shownBy } from "../client-invariant.ts";
+import { type ClientOperation, isFinal, retriesOf } from "../operations.ts";
+
+export const finalAnswersAreFinal: ClientInvariant = {
+  id: "final-answers-are-final",
+  level: "must",
+  statement: "After a success or a final refusal, the client does not send the same request again.",
+  check({ rounds, operations }) {
+    const answered = operations.filter(({ requests }) => requests.some(isFinal));
+    // A timeout can cross a success on its way. Only a repeat in every undisturbed start is the client's habit.
+    const calm = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
+    const isHabit = calm.every((round) => answered.some((one) => one.round === round && repeatIn(one, "success")));
+    const violations = answered.flatMap((operation) => {
+      const found = repeatIn(operation, "refusal") ?? (isHabit ? repeatIn(operation, "success") : undefined);
+      if (found === undefined) return [];
+      const [{ status, answer }, retry] = found;
+      return shownBy(found, {
+        message: `the client sent the same request again after the final answer ${status}`,
+        expected: "no further attempt",
+        actual: `another attempt, ${retry.id}`,
+        repair:
+          answer === "refusal"
+            ? "Retry only without an answer, and after 429, 5xx, and the conflict of the contract."
+            : "Stop at a success. A second, equal purchase needs a key of its own. If the client expects another answer, write `success` or `answers` into the client file.",
+      });
+    });
+    return verdictOf(answered.length, violations, "the client got no final answer");
+  },
+};
+
+/** A client that was killed may not have stored the answer. */
+function repeatIn(
+  operation: ClientOperation,
+  answer: ClientRequest["answer"],
+): readonly [ClientRequest, ClientRequest] | undefined {
+  return retriesOf(operation).find(
+    ([before, retry]) =>
+      before.answer === answer &&
+      isFinal(before) &&
+      before.life === retry.life &&
+      before.fingerprint === retry.fingerprint,
+  );
+}

@@ -1,0 +1,32 @@
+/** "Still in progress" says that the operation will probably take effect. */
+import { undocumented, verdictOf } from "../../../model/run/invariant.ts";
+import { answerText, type ClientInvariant, shownBy } from "../client-invariant.ts";
+import { lastOf } from "../operations.ts";
+
+export const inProgressIsNotFailure: ClientInvariant = {
+  id: "in-progress-is-not-failure",
+  level: "must",
+  statement: "A client that hears that its operation is still in progress asks again, or reports an unknown outcome.",
+  check({ run, operations }) {
+    if (run.contract.inFlight.answers === "undocumented") return undocumented("inFlight.answers");
+    const told = operations.filter(
+      ({ round, requests }) => round.end?.how === "exited" && requests.some(({ answer }) => answer === "conflict"),
+    );
+    // A client that calls a final refusal unknown too does not tell the two apart.
+    const knowsUnknown = !operations.some(
+      ({ round, requests }) => round.end?.told === "unknown" && lastOf(requests).answer === "refusal",
+    );
+    const violations = told.flatMap(({ round: { end }, requests }) => {
+      const last = lastOf(requests);
+      if (last.answer !== "conflict" || end?.lookUp !== undefined || (end?.told === "unknown" && knowsUnknown))
+        return [];
+      return shownBy(requests, {
+        message: `the client took ${answerText(last)} for a final answer, and never learned that the operation took effect`,
+        expected: "another attempt with the same key",
+        actual: `it ${end?.words}`,
+        repair: `Retry ${last.status} like a 503. If your API promises no such answer, name its contract, or write \`contract: { inFlight: { answers: undocumented } }\` into the client file.`,
+      });
+    });
+    return verdictOf(told.length, violations, "the client never got this answer");
+  },
+};

@@ -1,0 +1,30 @@
+/** RFC 9110 section 10.2.3. A client that comes back early adds to the load that made the API refuse it. */
+import { verdictOf } from "../../../model/run/invariant.ts";
+import { answerText, type ClientInvariant, secondsText, shownBy } from "../client-invariant.ts";
+import { retriesOf } from "../operations.ts";
+
+/** Timers may end a little early. A slow machine only makes waits longer. */
+const EARLY_MS = 50;
+
+export const retryAfterIsObeyed: ClientInvariant = {
+  id: "retry-after-is-obeyed",
+  level: "must",
+  statement: "A retry comes no earlier than Retry-After says.",
+  check({ operations }) {
+    const told = operations
+      .flatMap(retriesOf)
+      .filter(([before, retry]) => before.retryAfterMs && before.life === retry.life);
+    const violations = told.flatMap(([before, retry]) => {
+      const waitedMs = (retry.arrivedAt - before.answeredAt) / 1000;
+      const toldMs = before.retryAfterMs ?? 0;
+      if (waitedMs >= toldMs - EARLY_MS) return [];
+      return shownBy([before, retry], {
+        message: `after ${answerText(before)}, the client came back too early`,
+        expected: `a wait of at least ${secondsText(toldMs)}`,
+        actual: `a wait of ${secondsText(waitedMs)}`,
+        repair: "Wait for the longer of Retry-After and your own backoff. The header counts seconds, not milliseconds.",
+      });
+    });
+    return verdictOf(told.length, violations, "the client retried no answer with Retry-After");
+  },
+};

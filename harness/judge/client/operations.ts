@@ -1,0 +1,113 @@
+/** Finds out which requests of a client belong to one operation. Keys alone cannot say it: they are what is judged. */
+
+import { grouped } from "../../core/grouped.ts";
+import {
+  type ClientHistory,
+  type ClientRequest,
+  identityOf,
+  type Round,
+  usualCounts,
+} from "../../model/client/client-history.ts";
+
+export interface ClientOperation {
+  readonly round: Round;
+  /** In order of arrival. */
+  readonly requests: readonly [ClientRequest, ...ClientRequest[]];
+  /** An earlier start left it without a final answer, and this one took it up again. */
+  readonly isResumed: boolean;
+}
+
+/** What the invariants of a client read. */
+export interface Conduct extends ClientHistory {
+  readonly operations: readonly ClientOperation[];
+  /** Rounds with more keys than usual, which may be retries or further operations. */
+  readonly unclear: readonly Round[];
+}
+
+type Attempts = [ClientRequest, ...ClientRequest[]];
+
+export function conductOf(history: ClientHistory): Conduct {
+  const usual = usualCounts(history.rounds);
+  const operations: ClientOperation[] = [];
+  const unclear = new Set<Round>();
+  const unfinished = new Set<string>();
+  for (const round of history.rounds) {
+    const isResumed = (request: ClientRequest): boolean => unfinished.has(identityOf(request));
+    const resumed = [...grouped(round.requests.filter(isResumed), identityOf).values()];
+    const fresh = round.requests.filter((request) => !isResumed(request));
+    const own = [...grouped(fresh, ({ route }) => route)].flatMap(([route, sent]) => {
+      // The first start may also finish what an earlier run has left.
+      const count = round === history.rounds[0] ? Infinity : (usual.get(route) ?? Infinity);
+      const found = onOneRoute(sent, count);
+      if (found.length > count && found.some(isUnfinished)) unclear.add(round);
+      return found;
+    });
+    for (const requests of resumed) operations.push({ round, requests, isResumed: true });
+    for (const requests of own) operations.push({ round, requests, isResumed: false });
+    for (const requests of [...resumed, ...own]) {
+      if (isUnfinished(requests) || round.end?.how !== "exited") unfinished.add(identityOf(lastOf(requests)));
+      else unfinished.delete(identityOf(lastOf(requests)));
+    }
+  }
+  return { ...history, operations, unclear: [...unclear] };
+}
+
+function onOneRoute(sent: Attempts, usualCount: number): readonly Attempts[] {
+  const isNamed = sent.every(({ reference }) => reference !== null);
+  const found = isNamed ? [...grouped(sent, ({ reference }) => reference).values()] : byKeyAndBody(sent, usualCount);
+  if (usualCount !== 1) return found;
+  // Each start is one operation, unless its requests show the opposite.
+  const areOtherPurchases =
+    found.every((one) => !isUnfinished(one) && lastOf(one).answer === "success") &&
+    grouped(found, ([first]) => first.fingerprint).size === found.length;
+  return areOtherPurchases || (isNamed && lastOf(sent).life > 0) ? found : [sent];
+}
+
+/**
+ * An equal body under a new key is a retry only if the earlier key never comes again and has no final answer, or was
+ * sent before a kill. The start must also have more keys than usual. Otherwise it is a second, equal purchase.
+ */
+function byKeyAndBody(sent: readonly ClientRequest[], usualCount: number): readonly Attempts[] {
+  const byKey = [...grouped(sent, identityOf).values()];
+  let surplus = byKey.length - usualCount;
+  const operations: Attempts[] = [];
+  const byBody = new Map<string, Attempts[]>();
+  for (const attempts of byKey) {
+    const [{ fingerprint, arrivedAt, life }] = attempts;
+    const equal = byBody.get(fingerprint) ?? [];
+    const isRetried = (one: Attempts): boolean =>
+      lastOf(one).arrivedAt < arrivedAt && (isUnfinished(one) || lastOf(one).life < life);
+    const earlier = surplus > 0 ? equal.findLast(isRetried) : undefined;
+    if (earlier === undefined) {
+      operations.push(attempts);
+      equal.push(attempts);
+      byBody.set(fingerprint, equal);
+    } else {
+      earlier.push(...attempts);
+      surplus -= 1;
+    }
+  }
+  return operations;
+}
+
+function isUnfinished(requests: ClientOperation["requests"]): boolean {
+  return !isFinal(lastOf(requests));
+}
+
+/** A slow answer may have come in the moment in which the client gave up. */
+export function isFinal({ answer, disturbance }: ClientRequest): boolean {
+  return (answer === "success" || answer === "refusal") && disturbance !== "slow";
+}
+
+export function lastOf(requests: ClientOperation["requests"]): ClientRequest {
+  return requests.at(-1) ?? requests[0];
+}
+
+export function effectsOf({ requests }: ClientOperation): number {
+  return requests.filter(({ hasEffect }) => hasEffect).length;
+}
+
+/** Each attempt with the one after it. */
+export function retriesOf({ requests }: ClientOperation): readonly (readonly [ClientRequest, ClientRequest])[] {
+  return requests.slice(1).map((retry, index) => [requests[index] ?? retry, retry]);
+}

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { answer, HistorySketch } from "../../dev/testing/history-builder.ts";
+import type { Contract } from "../../model/target/contract.ts";
+import { abandonedNotes } from "./abandoned-keys.ts";
+
+const notes = (leaseMs: Contract["leaseMs"], last: number) =>
+  abandonedNotes(
+    new HistorySketch()
+      .contract({ leaseMs })
+      .attempt({ persistent: true }, 0, 10, answer(500))
+      .attempt({ persistent: true }, 4_000, 4_010, answer(last))
+      .build(),
+  );
+
+test("keys without a final answer are noted where no lease is documented", () => {
+  expect(notes("undocumented", 409)).toEqual([
+    "tested: 1 key had no final answer when the clients stopped after up to 4.0 s, such as a2 (409). The contract documents no lease, so this is not decided",
+  ]);
+  expect(notes("undocumented", 201)).toEqual([]);
+  expect(notes(1_000, 409)).toEqual([]);
+});

@@ -1,0 +1,72 @@
+/** Operations that were acknowledged, and how many effects there must be of them. */
+
+import type { Recorded } from "../../model/run/history.ts";
+import type { Contract } from "../../model/target/contract.ts";
+import type { Attempt, Micros } from "../../model/target/operation.ts";
+import { AFTER_RETENTION_MS, isAlwaysNewAgain, isSuccess } from "./answers.ts";
+import { promisesEffect } from "./jobs.ts";
+import { operationIdentity } from "./key-scope.ts";
+import { oncePerHistory } from "./once.ts";
+
+export interface Acknowledged {
+  /** The first acknowledgement of each operation that must have taken effect on its own. */
+  readonly witnesses: Recorded[];
+  /** By any of which the books may name the effects. */
+  readonly references: Set<string>;
+}
+
+/** What was acknowledged under one key, and when the last of it ended. */
+interface Use {
+  readonly acknowledged: Acknowledged;
+  usedUntil: Micros;
+}
+
+/**
+ * Operations with one key that the contract does not promise to keep apart count as one, since the target may
+ * rightly take the second for a retry of the first: callers that may share a scope, requests that differ in their
+ * reference alone, which need not be fingerprinted, and, where only the key counts or a mismatch is undocumented, other
+ * payloads too. Not where the key has to be a new one by then.
+ */
+export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap<string, Acknowledged> => {
+  const { contract } = history;
+  const byReference = new Map<string, Acknowledged>();
+  const uses = new Map<string, Use>();
+  for (const { reference, attempts, lastAt } of history.operations) {
+    // With a changed field it may be the reference that was changed, and the effect has another name.
+    const first = attempts.find(
+      (one) => one.attempt.payload.kind !== "changed" && isSuccess(history, one) && promisesEffect(history, one),
+    );
+    if (first === undefined) continue;
+    const asked = askedBy(contract, first.attempt);
+    const before = uses.get(asked);
+    if (before !== undefined && !isNewAgain(contract, before.usedUntil, first)) {
+      before.acknowledged.references.add(reference);
+      before.usedUntil = Math.max(before.usedUntil, lastAt);
+      continue;
+    }
+    const known = byReference.get(reference) ?? { witnesses: [], references: new Set([reference]) };
+    known.witnesses.push(first);
+    byReference.set(reference, known);
+    uses.set(asked, { acknowledged: known, usedUntil: lastAt });
+  }
+  return byReference;
+});
+
+/** Equal for two attempts that the target may take for one request under one key. */
+function askedBy(contract: Contract, attempt: Attempt): string {
+  const identity = operationIdentity(contract, attempt);
+  const { payload } = attempt;
+  const isPlain = payload.kind === "original" || payload.kind === "spelling";
+  return isPlain || !tellsPayloadsApart(contract) ? identity : `${identity} ${JSON.stringify(payload)}`;
+}
+
+function tellsPayloadsApart({ fingerprint, mismatch }: Contract): boolean {
+  return fingerprint !== "none" && fingerprint !== "undocumented" && mismatch !== "undocumented";
+}
+
+/** Its key was left alone until it had to be forgotten. */
+function isNewAgain(contract: Contract, usedUntil: Micros, { invokedAt }: Recorded): boolean {
+  const { retentionMs } = contract;
+  if (retentionMs === "undocumented" || !isAlwaysNewAgain(contract)) return false;
+  return invokedAt > usedUntil + (retentionMs + AFTER_RETENTION_MS) * 1000;
+}

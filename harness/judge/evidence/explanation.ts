@@ -1,0 +1,64 @@
+/**
+ * What can explain an attempt that did not end as promised, although the target keeps its promises. An invariant lists the
+ * explanations that it accepts, so a new one excuses nothing until an invariant names it.
+ */
+import type { History, Recorded } from "../../model/run/history.ts";
+import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { isConflict, isMismatch, isServerError } from "./answers.ts";
+import { mayBeOfDeadConnection } from "./dead-connections.ts";
+import { wasDeclined } from "./declines.ts";
+import { faultReach } from "./fault-reach.ts";
+import { hasLeftItsKey, mayBeSlowness, mayHaveMissedProcessor } from "./slow-machine.ts";
+import { isThrottledForAWhile } from "./throttled.ts";
+
+const EXPLAINS = {
+  /** A fault reached it. What each fault can reach stands in `fault-nature.ts`. */
+  fault: (history, recorded) => faultReach(history).lastTouching(recorded) !== null,
+  /** A fault reached it while it waited for its key. That the holder of the key was lost explains nothing here. */
+  "fault-while-waiting": (history, recorded) => faultReach(history).lastTouchingWaiter(recorded) !== null,
+  /** An earlier fault had cut a connection that a pool still held. */
+  "cut-connection": (history, recorded) => isServerError(recorded) && mayBeOfDeadConnection(history, recorded),
+  /** On a slow machine its lease ended, or the target stopped waiting for the processor. */
+  "missed-deadline": (history, recorded) =>
+    hasLeftItsKey(history.contract, recorded) || mayHaveMissedProcessor(history, recorded),
+  /** It got no answer, or a server error after its lease, and other requests waited for long too. */
+  "slow-machine": (history, recorded) => hasRunOutOfTime(history, recorded) && mayBeSlowness(history, recorded),
+  /** The client sent too much. */
+  throttled: (history, recorded) => hasUnpromised(history, recorded, [429]),
+  /** The service limits its load, and says when to come back. */
+  overloaded: (history, recorded) => isThrottledForAWhile(history, recorded),
+  /** The credentials were refused, for example because they had expired. */
+  credentials: (history, recorded) => hasUnpromised(history, recorded, [401, 403]),
+  /** The processor declined the operation. */
+  decline: (history, { attempt }) => wasDeclined(history, attempt.reference),
+} as const satisfies Readonly<Record<string, (history: History, recorded: Recorded) => boolean>>;
+
+export type Explanation = keyof typeof EXPLAINS;
+
+/** The answer speaks of the caller and says nothing about the key. */
+export const ABOUT_THE_CALLER = ["throttled", "credentials"] as const satisfies readonly Explanation[];
+
+/** The first of the accepted explanations that holds, or null. */
+export function explanationOf(
+  history: History,
+  recorded: Recorded,
+  accepted: readonly Explanation[],
+): Explanation | null {
+  return accepted.find((one) => EXPLAINS[one](history, recorded)) ?? null;
+}
+
+/** Where the lease is a time limit of the database, its end is an error in the middle of the request. */
+function hasRunOutOfTime({ contract }: History, recorded: Recorded): boolean {
+  return recorded.outcome.kind === "indeterminate" || (isServerError(recorded) && hasOutlivedLease(contract, recorded));
+}
+
+/** One of these statuses, in an answer that the contract gives no other meaning. */
+function hasUnpromised({ contract }: History, recorded: Recorded, statuses: readonly number[]): boolean {
+  const { outcome } = recorded;
+  return (
+    outcome.kind === "responded" &&
+    statuses.includes(outcome.status) &&
+    !isConflict(contract, recorded) &&
+    !isMismatch(contract, recorded)
+  );
+}

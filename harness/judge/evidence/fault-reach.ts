@@ -1,0 +1,184 @@
+/**
+ * Which attempts a fault can explain. One that strikes a single operation explains nothing of others, one that
+ * strikes a replica explains what went through that replica; an excuse that reaches further hides defects.
+ */
+import { type FaultName, type FaultNature, natureOf } from "../../model/run/fault-nature.ts";
+import type { FaultWindow, History, OperationRecord, Recorded } from "../../model/run/history.ts";
+import type { Attempt, Micros } from "../../model/target/operation.ts";
+import { keyText } from "./key-scope.ts";
+import { countUntil, lastTouching, type Span, type Spans, spansOf } from "./spans.ts";
+
+export interface FaultReach {
+  /** The last time, touching the attempt's own, in which a fault could reach it or had not been over for long. */
+  lastTouching(recorded: Recorded): Span | null;
+  /**
+   * The same for somebody who waits for the key: that its holder was killed, failed or stands still explains nothing,
+   * since that is what a lease is for.
+   */
+  lastTouchingWaiter(recorded: Recorded): Span | null;
+  /**
+   * The last moment, between two attempts of one operation, at which a fault may have taken away the holder of
+   * their key; null where none can have. From then on the key is bound to resolve.
+   */
+  lastHolderLostAt(first: Recorded, last: Recorded): Micros | null;
+}
+
+/** What a fault did to a target is not over at the moment when it is healed. */
+const AFTERMATH_MS = 2_000;
+
+/** Null: it excuses nothing. A fault that lacks the place it belongs to reaches everybody. */
+function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach"] | null {
+  const nature = natureOf(fault);
+  if (nature === null) return null;
+  const hasPlace = nature.reach === "operation" ? operation !== null : replica !== null;
+  return hasPlace ? nature.reach : "everybody";
+}
+
+/** It takes away the holders of its first moment. Requests that get a key later are not touched by it. */
+function strikesOnce(fault: string): boolean {
+  return natureOf(fault)?.strikesOnce === true;
+}
+
+const known = new WeakMap<History, FaultReach>();
+
+/** Arranged once for each history. */
+export function faultReach(history: History): FaultReach {
+  const reach = known.get(history) ?? arranged(history);
+  known.set(history, reach);
+  return reach;
+}
+
+interface Struck {
+  readonly everybody: FaultWindow[];
+  readonly byReplica: Map<number, FaultWindow[]>;
+  /** By the key, or the operation of attempts without one. */
+  readonly bySubject: Map<string, FaultWindow[]>;
+  /** The same, where what was struck is who was at work on it. */
+  readonly byHeld: Map<string, FaultWindow[]>;
+}
+
+function arranged(history: History): FaultReach {
+  if (history.faults.length + history.otherFaults.length === 0)
+    return { lastTouching: () => null, lastTouchingWaiter: () => null, lastHolderLostAt: () => null };
+  const struck = arrangedWindows(history);
+  const excused = { everybody: spans(struck.everybody, atWork), ...mapsOf(struck, atWork) };
+  const losing = { everybody: spans(struck.everybody, takesHolders), ...mapsOf(struck, takesHolders) };
+  const lastingOn = mapOf(struck.byHeld, (window) => (strikesOnce(window.fault) ? [] : atWork(window)));
+  const subject = (one: Recorded): string => subjectOf(history, one.attempt);
+  const lastReaching = (recorded: Recorded, held: ReadonlyMap<string, Spans>): Span | null =>
+    lastOf([
+      lastTouching(excused.everybody, recorded),
+      lastTouching(excused.byReplica.get(recorded.attempt.replica) ?? [], recorded),
+      lastTouching(excused.bySubject.get(subject(recorded)) ?? [], recorded),
+      lastTouching(held.get(subject(recorded)) ?? [], recorded),
+    ]);
+  return {
+    lastTouching: (recorded) => lastReaching(recorded, excused.byHeld),
+    lastTouchingWaiter: (recorded) => lastReaching(recorded, lastingOn),
+    lastHolderLostAt(first, last) {
+      const between = { invokedAt: first.invokedAt, completedAt: last.invokedAt };
+      const found = lastOf([
+        lastTouching(losing.everybody, between),
+        lastTouching(losing.byReplica.get(first.attempt.replica) ?? [], between),
+        lastTouching(losing.byReplica.get(last.attempt.replica) ?? [], between),
+        lastTouching(losing.bySubject.get(subject(first)) ?? [], between),
+        lastTouching(losing.byHeld.get(subject(first)) ?? [], between),
+      ]);
+      return found === null ? null : found.until;
+    },
+  };
+}
+
+function atWork({ from, until }: FaultWindow): readonly Span[] {
+  return [{ from, until: until + AFTERMATH_MS * 1000 }];
+}
+
+function takesHolders({ fault, from, struckAt, until }: FaultWindow): readonly Span[] {
+  return [{ from, until: strikesOnce(fault) ? struckAt : until }];
+}
+
+function spans(windows: readonly FaultWindow[], spanOf: SpanOf): Spans {
+  return spansOf(windows.flatMap(spanOf));
+}
+
+type SpanOf = (window: FaultWindow) => readonly Span[];
+
+function mapOf<Name>(lists: ReadonlyMap<Name, readonly FaultWindow[]>, spanOf: SpanOf): ReadonlyMap<Name, Spans> {
+  return new Map([...lists].map(([name, windows]) => [name, spans(windows, spanOf)]));
+}
+
+function mapsOf({ byReplica, bySubject, byHeld }: Struck, spanOf: SpanOf) {
+  // A key that is used on a replica after that was struck is not the one that was held there.
+  const ofReplica: SpanOf = (window) => (spanOf === takesHolders && strikesOnce(window.fault) ? [] : spanOf(window));
+  return {
+    byReplica: mapOf(byReplica, ofReplica),
+    bySubject: mapOf(bySubject, spanOf),
+    byHeld: mapOf(byHeld, spanOf),
+  };
+}
+
+function arrangedWindows(history: History): Struck {
+  const struck: Struck = { everybody: [], byReplica: new Map(), bySubject: new Map(), byHeld: new Map() };
+  const operations = new Map(history.operations.map((one) => [one.operation, one]));
+  for (const window of [...history.otherFaults, ...history.faults].sort((one, other) => one.from - other.from)) {
+    const reach = reachOf(window);
+    if (reach === "everybody") struck.everybody.push(window);
+    if (reach === "replica" && window.replica !== null) add(struck.byReplica, window.replica, window);
+    const own = window.operation === null ? undefined : operations.get(window.operation);
+    if (reach !== "everybody" && own !== undefined) {
+      const list = strikesOnce(window.fault) ? struck.byHeld : struck.bySubject;
+      for (const subject of subjectsOf(history, own)) add(list, subject, window);
+    }
+  }
+  for (const { attempt, invokedAt, completedAt } of history.attempts) {
+    const windows = struck.byReplica.get(attempt.replica) ?? [];
+    for (let next = countUntil(windows, invokedAt, ({ struckAt }) => struckAt); next < windows.length; next += 1) {
+      const window = windows[next];
+      if (window === undefined || window.from >= completedAt) break;
+      add(struck.byHeld, subjectOf(history, attempt), window);
+    }
+  }
+  return struck;
+}
+
+function subjectsOf(history: History, { attempts }: OperationRecord): ReadonlySet<string> {
+  return new Set(attempts.map(({ attempt }) => subjectOf(history, attempt)));
+}
+
+function subjectOf({ contract }: History, { key, operation }: Attempt): string {
+  return key === null ? `operation ${operation}` : `key ${keyText(contract, key)}`;
+}
+
+function add<Name>(lists: Map<Name, FaultWindow[]>, name: Name, window: FaultWindow): void {
+  const known = lists.get(name);
+  if (known) known.push(window);
+  else lists.set(name, [window]);
+}
+
+function lastOf(found: readonly (Span | null)[]): Span | null {
+  let last: Span | null = null;
+  for (const span of found) if (span !== null && (last === null || span.until > last.until)) last = span;
+  return last;
+}
+
+const ENDINGS: readonly string[] = ["kill-replica", "replica-ended"] satisfies readonly FaultName[];
+
+/** The moment at which the attempt's process was killed, or null. Whatever the attempt did was done by then. */
+export function killedAt(history: History, { attempt, invokedAt }: Recorded): Micros | null {
+  const kills = killsOf(history).get(attempt.replica) ?? [];
+  return kills[countUntil(kills, invokedAt, ({ struckAt }) => struckAt)]?.struckAt ?? null;
+}
+
+const kills = new WeakMap<History, ReadonlyMap<number, readonly FaultWindow[]>>();
+
+function killsOf(history: History): ReadonlyMap<number, readonly FaultWindow[]> {
+  const arrangedBefore = kills.get(history);
+  if (arrangedBefore !== undefined) return arrangedBefore;
+  const byReplica = new Map<number, FaultWindow[]>();
+  for (const window of history.faults) {
+    if (ENDINGS.includes(window.fault) && window.replica !== null) add(byReplica, window.replica, window);
+  }
+  for (const windows of byReplica.values()) windows.sort((one, other) => one.struckAt - other.struckAt);
+  kills.set(history, byReplica);
+  return byReplica;
+}

@@ -1,0 +1,106 @@
+/**
+ * The books name effects by reference. Operations that share one on purpose (equal bodies under distinct keys)
+ * may take effect once each, and are judged together.
+ */
+
+import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
+import type { Contract } from "../../model/target/contract.ts";
+import { withinRetention } from "./answers.ts";
+import { keyIdentity, requestOf, separatesEverything, surelyOneKey } from "./key-scope.ts";
+import { oncePerHistory } from "./once.ts";
+import { refusesOtherPayloads, takesOnePayload } from "./other-payload.ts";
+
+export interface ReferenceUse {
+  readonly reference: string;
+  readonly operations: readonly OperationRecord[];
+  readonly attempts: readonly Recorded[];
+  /** So many requests stand behind it, as the contract tells requests apart. Each may take effect once. */
+  readonly requests: number;
+}
+
+/** References of which no key can have been forgotten: afterwards a retry rightly executes again. */
+export const rememberedReferences = oncePerHistory((history): readonly ReferenceUse[] =>
+  referenceUses(history).filter(
+    ({ operations, attempts, requests }) =>
+      !operations.some((operation) => outlivesRetention(history.contract, operation)) &&
+      // Operations under one key have one retention.
+      !(requests < operations.length && outlivesRetention(history.contract, { attempts })),
+  ),
+);
+
+/** The others. */
+export function forgottenReferences(history: History): readonly ReferenceUse[] {
+  const remembered = new Set(rememberedReferences(history));
+  return referenceUses(history).filter((use) => !remembered.has(use));
+}
+
+/** Why a judge of the remembered references looked at nothing: none is left, or `otherwise`. */
+export function nothingRemembered(history: History, otherwise: string): string {
+  const { retentionMs } = history.contract;
+  const isForgotten = referenceUses(history).length > 0 && rememberedReferences(history).length === 0;
+  return isForgotten
+    ? `every key outlived its retention of ${retentionMs} ms, and may rightly have executed again; start the target with a longer one (contract.retentionMs)`
+    : otherwise;
+}
+
+export const referenceUses = oncePerHistory((history): readonly ReferenceUse[] => {
+  const groups = new Map<string, OperationRecord[]>();
+  for (const operation of history.operations) {
+    const known = groups.get(operation.reference);
+    if (known) known.push(operation);
+    else groups.set(operation.reference, [operation]);
+  }
+  return [...groups].map(([reference, operations]) => ({
+    reference,
+    operations,
+    attempts: attemptsOf(operations),
+    requests: requestsOf(history.contract, operations),
+  }));
+});
+
+function attemptsOf(operations: readonly OperationRecord[]): readonly Recorded[] {
+  const [only, ...others] = operations;
+  return only !== undefined && others.length === 0 ? only.attempts : operations.flatMap(({ attempts }) => attempts);
+}
+
+/** References whose requests may rightly get the answer of another that was sent with their key. */
+export const mayShowOthers = oncePerHistory(({ contract, groups }): ReadonlySet<string> => {
+  if (refusesOtherPayloads(contract) && separatesEverything(contract)) return new Set();
+  const byKey = new Map<string, { groups: number; readonly references: Set<string> }>();
+  for (const group of groups) {
+    const key = keyIdentity(contract, group);
+    const use = byKey.get(key) ?? { groups: 0, references: new Set() };
+    byKey.set(key, use);
+    use.groups += 1;
+    for (const { reference } of group.kinds) use.references.add(reference);
+  }
+  const others = [...byKey.values()].filter(
+    (use) => use.references.size > 1 && (use.groups > 1 || !refusesOtherPayloads(contract)),
+  );
+  return new Set(others.flatMap(({ references }) => [...references]));
+});
+
+/**
+ * Where the contract is silent on other payloads under a used key, each of them may be a request of its own, unless it was
+ * refused.
+ */
+function requestsOf(contract: Contract, operations: readonly OperationRecord[]): number {
+  if (operations.length === 1 && takesOnePayload(contract)) return 1;
+  const byKey = new Map<string, Set<string>>();
+  for (const { operation, kinds, attempts } of operations) {
+    const key = surelyOneKey(contract, kinds) ?? `operation ${operation}`;
+    const requests = byKey.get(key) ?? new Set();
+    byKey.set(key, requests);
+    if (takesOnePayload(contract)) requests.add("");
+    else for (const one of attempts) if (!isRefused(one)) requests.add(requestOf(contract, one.attempt));
+  }
+  return [...byKey.values()].reduce((sum, { size }) => sum + Math.max(1, size), 0);
+}
+
+function isRefused({ outcome }: Recorded): boolean {
+  return outcome.kind === "responded" && outcome.status >= 400 && outcome.status < 500;
+}
+
+function outlivesRetention(contract: Contract, operation: Pick<OperationRecord, "attempts">): boolean {
+  return withinRetention(contract, operation).length < operation.attempts.length;
+}

@@ -1,0 +1,25 @@
+/** Keys that were sent with several payloads, under a contract by which only one of these can take effect. */
+import type { History, KeyGroup } from "../../model/run/history.ts";
+import { withinRetention } from "./answers.ts";
+import { takesOnePayload } from "./other-payload.ts";
+import { subjectsOf } from "./record-and-effect.ts";
+
+export interface SeveralPayloads {
+  readonly group: KeyGroup;
+  /** References of those that the books hold effects of. */
+  readonly executed: readonly string[];
+}
+
+export function severalPayloads(history: History): readonly SeveralPayloads[] {
+  const { contract, effects } = history;
+  if (!effects.known || !takesOnePayload(contract)) return [];
+  return subjectsOf(history)
+    .filter(
+      ({ group, references }) =>
+        references.length > 1 && withinRetention(contract, group).length === group.attempts.length,
+    )
+    .map(({ group, references }) => ({
+      group,
+      executed: references.filter((reference) => effects.value.has(reference)),
+    }));
+}

@@ -1,0 +1,56 @@
+/**
+ * The situation in which a violation happened, in the words by which a publisher can document a harm. A documented limit
+ * covers only its own situation: a service that may execute twice after a crash may not do so for two plain duplicates.
+ */
+
+import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import type { Situation } from "../../model/target/harm.ts";
+
+const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
+  "kill-replica": "after-crash",
+  "pause-replica": "after-crash",
+  "stop-replica": "after-restart",
+  redeploy: "after-restart",
+  "database-crash": "after-restart",
+  "store-evicts": "after-eviction",
+  "store-restarts": "after-restart",
+  "store-fails-over": "after-failover",
+};
+
+/** Null: a plain retry, one after the other, with nothing wrong. No limit can excuse what happens then. */
+export function situationOf(history: History, { key, attempts: ids }: Violation): Situation | null {
+  const witnesses = history.attempts.filter(({ attempt }) => ids.includes(attempt.id));
+  const attempts = key === null ? witnesses : history.attempts.filter(({ attempt }) => attempt.key === key);
+  const struck = history.faults.filter(
+    (window) => attempts.some((one) => wasStruck(window, one)) || liesBetween(window, attempts),
+  );
+  const [fault] = struck;
+  if (fault !== undefined) return SITUATION_OF_FAULT[fault.fault] ?? "after-failure";
+  if (attempts.some(hasFailed)) return "after-failure";
+  return attempts.some((one) => attempts.some((other) => overlap(one, other))) ? "concurrent" : null;
+}
+
+function wasStruck({ from, until, replica, operation }: FaultWindow, { attempt, invokedAt, completedAt }: Recorded) {
+  const isThere =
+    operation === null ? replica === null || replica === attempt.replica : operation === attempt.operation;
+  return isThere && from <= completedAt && until >= invokedAt;
+}
+
+/** What struck the store itself after one attempt is felt by the next, however much later that comes. */
+function liesBetween({ from, until, replica, operation }: FaultWindow, attempts: readonly Recorded[]): boolean {
+  const isOfStore = replica === null && operation === null;
+  return (
+    isOfStore &&
+    attempts.some(({ completedAt }) => completedAt <= from) &&
+    attempts.some(({ invokedAt }) => invokedAt >= until)
+  );
+}
+
+function hasFailed({ attempt, outcome }: Recorded): boolean {
+  return attempt.condition === "fails" || (outcome.kind === "responded" && outcome.status >= 500);
+}
+
+function overlap(one: Recorded, other: Recorded): boolean {
+  return one !== other && one.invokedAt < other.completedAt && other.invokedAt < one.completedAt;
+}

@@ -1,0 +1,52 @@
+/** Whether equal bodies prove that two requests got one answer, or whether this target always answers the same. */
+import type { History } from "../../model/run/history.ts";
+import { plainText } from "./answer-difference.ts";
+import type { Answered } from "./answers.ts";
+import { hasOrdinaryKey, ownerOf } from "./key-group.ts";
+
+/**
+ * Do bodies tell executions apart? They do where requests that differed in nothing but key and reference all
+ * got different ones, key and reference themselves set aside: a body may only repeat what it was sent.
+ */
+export class TellingBodies {
+  readonly #history: History;
+  #byRequest: ReadonlyMap<string, Executions> | null = null;
+
+  constructor(history: History) {
+    this.#history = history;
+  }
+
+  tellsExecutionsApart(owner: Answered): boolean {
+    this.#byRequest ??= executionsByRequest(this.#history);
+    const known = this.#byRequest.get(requestOf(owner));
+    return known !== undefined && known.owners >= 2 && known.bodies.size === known.owners;
+  }
+}
+
+interface Executions {
+  owners: number;
+  readonly bodies: Set<string>;
+}
+
+function executionsByRequest(history: History): ReadonlyMap<string, Executions> {
+  const byRequest = new Map<string, Executions>();
+  for (const group of history.groups) {
+    const owner = hasOrdinaryKey(group) ? ownerOf(history, group) : null;
+    if (owner === null) continue;
+    const id = requestOf(owner);
+    const known = byRequest.get(id) ?? { owners: 0, bodies: new Set() };
+    byRequest.set(id, known);
+    known.owners += 1;
+    known.bodies.add(withoutEcho(owner));
+  }
+  return byRequest;
+}
+
+/** Within one of these, groups differ in their key alone. */
+function requestOf({ attempt: { caller, endpoint, query, payload } }: Answered): string {
+  return JSON.stringify([caller, endpoint, query, payload]);
+}
+
+function withoutEcho({ attempt: { key, reference }, outcome: { body } }: Answered): string {
+  return plainText(body.text.replaceAll(reference, "").replaceAll(key ?? "", ""));
+}

@@ -1,0 +1,43 @@
+/**
+ * Keys that are told to wait again and again (429 or 503 with `Retry-After`), although their clients do. A limit of rate or
+ * load does that to every key for a while. If new keys are served meanwhile, and no key that was told to wait ever gets
+ * anything else, the target has stored the refusal as the answer to these keys.
+ */
+import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
+import { isFinal, isThrottled } from "../../model/run/patience.ts";
+import { isSuccess, withinRetention } from "./answers.ts";
+import { oncePerHistory } from "./once.ts";
+
+/** Fewer answers may be bad luck. */
+const TRIES_MIN = 3;
+
+/** Was it told to wait by a limit that ends? Then the answer says nothing of its key. */
+export function isThrottledForAWhile(history: History, { attempt, outcome }: Recorded): boolean {
+  if (!isThrottled(outcome)) return false;
+  return ![...throttledForGood(history)].some(({ operation }) => operation === attempt.operation);
+}
+
+/** The operations whose keys keep their refusal. */
+export const throttledForGood = oncePerHistory((history): ReadonlySet<OperationRecord> => {
+  const throttled = history.operations.filter(({ attempts }) => attempts.some(({ outcome }) => isThrottled(outcome)));
+  const isServedLater = throttled.some((operation) => {
+    // A stored 429 is forgotten after the retention.
+    const attempts = withinRetention(history.contract, operation);
+    const first = attempts.findIndex(({ outcome }) => isThrottled(outcome));
+    return attempts.slice(first).some(({ outcome }) => isFinal(history.contract, outcome));
+  });
+  if (throttled.length === 0 || isServedLater) return new Set();
+  const stuck = throttled.filter(
+    ({ attempts }) => attempts.filter(({ outcome }) => isThrottled(outcome)).length >= TRIES_MIN,
+  );
+  return new Set(stuck.filter((operation) => areOthersServed(history, operation)));
+});
+
+/** Was a new key served after this one had been told to wait, and come back? */
+function areOthersServed(history: History, { attempts }: OperationRecord): boolean {
+  const second = attempts.filter(({ outcome }) => isThrottled(outcome))[1];
+  if (second === undefined) return false;
+  return history.operations.some(({ attempts: [first] }) => {
+    return first !== undefined && first.invokedAt > second.completedAt && isSuccess(history, first);
+  });
+}

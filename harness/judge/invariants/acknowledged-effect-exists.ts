@@ -1,0 +1,41 @@
+/**
+ * Finds lost operations: the client was told of a success that the books do not hold, or that the processor, where
+ * one had to be called for it, knows nothing of.
+ */
+import { counted } from "../../core/counted.ts";
+import type { History } from "../../model/run/history.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
+import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
+import { name } from "../evidence/answers.ts";
+import { heldOf } from "../evidence/took-effect.ts";
+
+export const acknowledgedEffectExists = {
+  id: "acknowledged-effect-exists",
+  level: "must",
+  statement: "An operation that was answered with a success took effect",
+
+  check(history: History) {
+    const { effects } = history;
+    if (!effects.known && !effects.absent) return withoutBooks(effects);
+    const violations: Violation[] = [];
+    let checked = 0;
+    for (const [reference, { witnesses, references }] of acknowledgementsByReference(history)) {
+      const held = heldOf(history, witnesses, references);
+      if (held.length === 0) continue;
+      checked += 1;
+      const lacking = held.find(({ count }) => count < witnesses.length);
+      if (lacking === undefined) continue;
+      const { count, what, where } = lacking;
+      violations.push(
+        violation(witnesses, {
+          harm: "lost",
+          message: `${reference} was acknowledged by ${witnesses.map(name).join(", ")}, and ${where} hold ${counted(count, what)} of it`,
+          expected: counted(witnesses.length, what),
+          actual: `${counted(count, what)} in ${where}`,
+        }),
+      );
+    }
+    if (checked === 0 && !effects.known) return withoutBooks(effects);
+    return verdictOf(checked, violations, "no operation was acknowledged");
+  },
+} as const satisfies Invariant;

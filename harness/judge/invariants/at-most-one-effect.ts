@@ -1,0 +1,92 @@
+/** The promise itself: however often a client retries, the operation takes effect at most once. */
+import { counted } from "../../core/counted.ts";
+import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
+import {
+  type Invariant,
+  type Verdict,
+  type Violation,
+  verdictOf,
+  violation,
+  withoutBooks,
+} from "../../model/run/invariant.ts";
+import { isServerError, isSuccess, name } from "../evidence/answers.ts";
+import {
+  forgottenReferences,
+  nothingRemembered,
+  type ReferenceUse,
+  rememberedReferences,
+} from "../evidence/reference-use.ts";
+import { severalPayloads } from "../evidence/several-payloads.ts";
+
+export const atMostOneEffect = {
+  id: "at-most-one-effect",
+  level: "must",
+  statement: "An operation takes effect at most once, however often it is attempted",
+
+  check(history: History) {
+    if (!history.effects.known) return withoutBooks(history.effects);
+    const effects = history.effects.value;
+    const violations: Violation[] = [];
+    let checked = 0;
+    for (const { reference, attempts, requests } of rememberedReferences(history)) {
+      checked += 1;
+      const found = effects.get(reference)?.length ?? 0;
+      if (found <= requests) continue;
+      violations.push(
+        violation(attempts, {
+          harm: "twice",
+          message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${mostTelling(history, attempts).map(name).join(", ")}`,
+          expected: `at most ${counted(requests, "effect")}`,
+          actual: `${found} effects in the books`,
+        }),
+      );
+    }
+    for (const { group, executed } of severalPayloads(history)) {
+      checked += 1;
+      // Several effects of one of them alone were told above.
+      const found = executed.reduce((sum, reference) => sum + (effects.get(reference)?.length ?? 0), 0);
+      if (executed.length > 1) violations.push(perKey(history, group, executed, found));
+    }
+    const late = forgottenReferences(history).find(
+      ({ reference, requests }) => (effects.get(reference)?.length ?? 0) > requests,
+    );
+    if (violations.length === 0 && late !== undefined) return retriedTooLate(history, late);
+    return verdictOf(checked, violations, nothingRemembered(history, "no operation was attempted"));
+  },
+} as const satisfies Invariant;
+
+/** A target that forgot the key is right to execute the operation again, and one that did not know it is wrong. */
+function retriedTooLate({ contract, effects }: History, { reference, attempts }: ReferenceUse): Verdict {
+  const found = effects.known ? effects.value.get(reference)?.length : 0;
+  const last = attempts.at(-1);
+  return {
+    result: "inconclusive",
+    reason: `${found} effects of ${reference}, and ${last === undefined ? "a retry" : name(last)} came after the retention of ${contract.retentionMs} ms, when a second effect is right: run it again on a machine that is less busy, or start the target with a longer retention and set \`contract.retentionMs\``,
+  };
+}
+
+function perKey(
+  history: History,
+  { key, attempts }: KeyGroup,
+  references: readonly string[],
+  found: number,
+): Violation {
+  return violation(attempts, {
+    harm: "twice",
+    message: `${found} effects of ${references.join(" and ")}, which were all sent with the key ${key}: ${mostTelling(history, attempts).map(name).join(", ")}`,
+    expected: "at most 1 effect under the key",
+    actual: `${found} effects in the books`,
+  });
+}
+
+const NAMED_MAX = 8;
+
+/** In their order, those that can have taken effect before those that were told that they have not. */
+function mostTelling(history: History, attempts: readonly Recorded[]): readonly Recorded[] {
+  const rankOf = (one: Recorded): number => {
+    if (isSuccess(history, one)) return 0;
+    return one.outcome.kind !== "responded" || isServerError(one) ? 1 : 2;
+  };
+  const chosen = new Set([...attempts].sort((one, other) => rankOf(one) - rankOf(other)).slice(0, NAMED_MAX));
+  return attempts.filter((one) => chosen.has(one));
+}

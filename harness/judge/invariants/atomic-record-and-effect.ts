@@ -1,0 +1,126 @@
+/**
+ * White box: whenever the books are read, a key's effect is there if and only if its record is completed. A
+ * moment in which only one of them is there is the moment at which a crash loses or doubles the operation, and
+ * right after a crash it has happened.
+ */
+import { counted } from "../../core/counted.ts";
+import type { History, KeyGroup } from "../../model/run/history.ts";
+import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { name } from "../evidence/answers.ts";
+import {
+  endedBefore,
+  lastReading,
+  type Reading,
+  readingsOf,
+  type Sight,
+  type Subject,
+  sightOf,
+  subjectsOf,
+} from "../evidence/record-and-effect.ts";
+
+export const atomicRecordAndEffect = {
+  id: "atomic-record-and-effect",
+  level: "must",
+  statement: "At any moment a key's effect is in the books if and only if its record is completed",
+
+  check(history: History) {
+    const { effects, records } = history.run.books;
+    if (!records) return notNamed("key records");
+    if (!effects) return notNamed("effects");
+    const accused = new Map<KeyGroup, Violation>();
+    let checked = 0;
+    // The record of such an operation is written with its job, and the effect later.
+    const hasJob = ({ endpoint }: KeyGroup): boolean => history.run.endpoints[endpoint]?.pending !== undefined;
+    const subjects = subjectsOf(history).filter(({ group }) => !hasJob(group));
+    if (subjects.length === 0 && history.groups.some(hasJob)) {
+      return { result: "skip", reason: "the operation finishes after its answer (pending)", excused: true };
+    }
+    const readings = readingsOf(history);
+    // Where none of them holds any record, it may be the reading that is at fault.
+    const areRecordsRead = readings.some(({ states }) => states.size > 0);
+    const finished = new Set<KeyGroup>();
+    for (const reading of readings) {
+      for (const subject of subjects) {
+        if (accused.has(subject.group)) continue;
+        const sight = sightOf(history, subject, reading);
+        const isUnread = sight?.states === undefined && !areRecordsRead;
+        const wasFinished = finished.has(subject.group);
+        const judged = sight === null || isUnread ? "nothing" : judge(history, subject, reading, sight, wasFinished);
+        if (isFinished(history, sight)) finished.add(subject.group);
+        if (judged === "nothing") continue;
+        checked += 1;
+        if (judged !== "together") accused.set(subject.group, judged);
+      }
+    }
+    return verdictOf(checked, [...accused.values()], "the books were never read with a finished key in them");
+  },
+} as const satisfies Invariant;
+
+function notNamed(books: string): Verdict {
+  return { result: "skip", reason: `the target file names no ${books}`, excused: true };
+}
+
+function isFinished({ run }: History, sight: Sight | null): boolean {
+  return sight?.states?.some((state) => run.completedStates.includes(state)) ?? false;
+}
+
+function judge(
+  history: History,
+  subject: Subject,
+  reading: Reading,
+  sight: Sight,
+  wasFinished: boolean,
+): "nothing" | "together" | Violation {
+  const { effects, states } = sight;
+  if (states === undefined) {
+    // Where retention is unknown, the record may have been forgotten.
+    if (effects === 0 || subject.forgottenAt === Infinity) return "nothing";
+    const found = wasFinished ? "no record any more, though its retention is not over" : "no record";
+    return accuse(history, subject, reading, sight, found, "a completed record");
+  }
+  const completed = states.filter((state) => history.run.completedStates.includes(state));
+  if (effects > 0 && completed.length === 0) {
+    return accuse(history, subject, reading, sight, "an unfinished record", "a completed record");
+  }
+  if (effects > 0 || completed.length < states.length) return "together";
+  if (sight.success === null && !(reading.isLast && isCharged(history, subject))) return "nothing";
+  if (!reading.isLast && cameLater(history, subject)) return "nothing";
+  return accuse(history, subject, reading, sight, "a completed record", "an effect");
+}
+
+/** An effect may be written a moment after the answer, and was. */
+function cameLater(history: History, { references }: Subject): boolean {
+  const effects = lastReading(history)?.effects;
+  return references.some((reference) => (effects?.get(reference)?.length ?? 0) > 0);
+}
+
+/** A completed record of a charge is no stored refusal. */
+function isCharged({ downstream }: History, { references }: Subject): boolean {
+  if (!downstream.known) return false;
+  return references.some((reference) =>
+    downstream.value.get(reference)?.charges.some(({ status }) => status === "succeeded"),
+  );
+}
+
+function accuse(
+  history: History,
+  subject: Subject,
+  reading: Reading,
+  sight: Sight,
+  record: string,
+  expected: string,
+): Violation {
+  const { effects, states, first, success } = sight;
+  const endedAt = endedBefore(history, subject, sight);
+  const witness = success ?? first;
+  const seen = effects === 0 ? `${record} and no effect` : `${counted(effects, "effect")} and ${record}`;
+  const after = Number.isFinite(endedAt) && endedAt <= reading.at;
+  const when = after
+    ? `${Math.round((reading.at - endedAt) / 1000)} ms after the last answer to key ${subject.group.key}`
+    : `when nothing moved any more`;
+  return violation([witness], {
+    message: `${name(witness)}: the books, read ${when}, held ${seen}`,
+    expected,
+    actual: states === undefined ? "no record" : `${counted(effects, "effect")}, record ${states.join(", ")}`,
+  });
+}

@@ -1,0 +1,245 @@
+/**
+ * What the answer says happened is what the books hold. Values are compared as values: decimals by amount,
+ * text without regard to case. Not compared: times, which books and answers write in their own ways, and
+ * numbers with more digits than JSON.parse keeps.
+ */
+
+import { fieldIn, isPattern } from "../../core/field.ts";
+import { parseJson, valueAt } from "../../core/json.ts";
+import type { Effect } from "../../model/run/event.ts";
+import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
+import { endpointOf, isSuccess, name } from "../evidence/answers.ts";
+import { mayShowOthers, nothingRemembered, rememberedReferences } from "../evidence/reference-use.ts";
+
+export const effectMatchesAnswer = {
+  id: "effect-matches-answer",
+  level: "must",
+  statement: "The values in the answer to an operation are those of its effect in the books",
+
+  check(history: History) {
+    if (!history.effects.known) return withoutBooks(history.effects);
+    if (history.contract.replay.body === "current-state" && !namesAnyColumn(history)) {
+      return {
+        result: "skip",
+        reason: "by the contract an answer may have moved on, and no operation says what it shows for good (answer)",
+        excused: true,
+      };
+    }
+    const effects = history.effects.value;
+    const violations: Violation[] = [];
+    let checked = 0;
+    let isSilent = false;
+    for (const { reference, operations } of rememberedReferences(history)) {
+      const found = effects.get(reference);
+      if (found === undefined || mayShowOthers(history).has(reference)) continue;
+      const [first] = operations[0]?.attempts ?? [];
+      const index = new EffectIndex(found, first && endpointOf(history, first).foreignColumns);
+      for (const operation of operations) {
+        const result = compared(history, operation, index);
+        checked += result.checked;
+        isSilent ||= result.isSilent;
+        if (result.violation) violations.push(result.violation);
+      }
+    }
+    // Many a service answers with no more than a status or the number of a job.
+    if (checked === 0 && isSilent) return { result: "skip", reason: NOTHING_SHOWN, excused: true };
+    return verdictOf(
+      checked,
+      violations,
+      nothingRemembered(history, "no success showed values that the books hold too"),
+    );
+  },
+} as const satisfies Invariant;
+
+const NOTHING_SHOWN =
+  "no success showed a value under the name of a column of the effects; where it does under another, operations.<name>.answer says so";
+
+function namesAnyColumn({ run }: History): boolean {
+  return Object.values(run.endpoints).some(({ answer }) => answer !== null);
+}
+
+interface Comparison {
+  readonly checked: number;
+  /** An answer showed nothing of an effect, and the target file does not say that it would. */
+  readonly isSilent: boolean;
+  readonly violation: Violation | null;
+}
+
+/** Compares each distinct answer of an operation once, up to the first that matches no effect. */
+function compared(history: History, { reference, attempts }: OperationRecord, index: EffectIndex): Comparison {
+  const seen = new Set<string>();
+  let checked = 0;
+  let isSilent = false;
+  for (const recorded of attempts) {
+    if (!isSuccess(history, recorded) || mayBearAnotherReference(recorded)) continue;
+    const { text, digest } = recorded.outcome.body;
+    if (digest !== undefined || seen.has(text)) continue;
+    seen.add(text);
+    const document = parseJson(text) ?? text;
+    const mapping = endpointOf(history, recorded).answer;
+    if (mapping === null && history.contract.replay.body === "current-state") continue;
+    if (index.isPlainly(document, mapping)) {
+      checked += 1;
+      continue;
+    }
+    const shown = valuesShown(document, mapping, index);
+    if (shown.size === 0) {
+      isSilent ||= mapping === null;
+      continue;
+    }
+    checked += 1;
+    if (index.holds(shown)) continue;
+    const proof = {
+      message: `${name(recorded)} showed ${words(shown)}, and no effect of ${reference} in the books has these values`,
+      expected: `an effect with ${words(shown)}${mapping === null ? SAME_NAMES : ""}`,
+      actual: index.excerpt([...shown.keys()]),
+    };
+    return { checked, isSilent, violation: violation([recorded], proof) };
+  }
+  return { checked, isSilent, violation: null };
+}
+
+/** The `id` of a ledger may be a row's, and that of an answer an order's. */
+const SAME_NAMES = " (compared by their names, unless `operations.*.answer` says otherwise)";
+
+/** The field that was changed may be the one by which the books name the effect. */
+function mayBearAnotherReference({ attempt: { payload } }: Recorded): boolean {
+  return payload.kind === "changed";
+}
+
+/** The values of an answer that can be compared, by column of the effects. */
+function valuesShown(
+  document: unknown,
+  mapping: Readonly<Record<string, string>> | null,
+  { columns, times }: EffectIndex,
+): ReadonlyMap<string, string> {
+  const shown = new Map<string, string>();
+  for (const column of columns) {
+    if (times.includes(column)) continue;
+    const text = textShown(document, mapping, column);
+    if (text !== null && !TIME.test(text)) shown.set(column, text);
+  }
+  return shown;
+}
+
+/** What an answer shows of a column of the effects, as text; null: nothing that can be compared. */
+function textShown(document: unknown, mapping: Readonly<Record<string, string>> | null, column: string): string | null {
+  return scalarText(mapping === null ? memberOf(document, column) : valueFor(document, mapping[column]));
+}
+
+function valueFor(document: unknown, pointer: string | undefined): unknown {
+  if (pointer === undefined) return undefined;
+  if (!isPattern(pointer)) return valueAt(document, pointer);
+  const found = fieldIn(typeof document === "string" ? document : JSON.stringify(document), pointer);
+  // The books have the character for which an entity of XML stands.
+  return /&#?\w+;/.test(String(found)) ? undefined : found;
+}
+
+function memberOf(document: unknown, name: string): unknown {
+  if (typeof document !== "object" || document === null || !Object.hasOwn(document, name)) return undefined;
+  return (document as Readonly<Record<string, unknown>>)[name];
+}
+
+function scalarText(value: unknown): string | null {
+  switch (typeof value) {
+    case "string":
+      return value;
+    case "boolean":
+      return String(value);
+    case "number":
+      return isKeptByJson(value) ? String(value) : null;
+    default:
+      return null;
+  }
+}
+
+/** A double keeps 15 significant digits of any decimal, and all integers up to 2^53. */
+function isKeptByJson(value: number): boolean {
+  if (Number.isInteger(value)) return Number.isSafeInteger(value);
+  return Number.isFinite(value) && Number(value.toPrecision(15)) === value;
+}
+
+const TIME = /^\s*\d{4}-\d\d-\d\d[T ]\d\d:\d\d/;
+
+/** So many effects are compared faster one by one. */
+const FEW_EFFECTS = 3;
+
+/** Effects of one reference, looked up by their values, so that a hot key with many effects is judged in one pass. */
+class EffectIndex {
+  readonly columns: readonly string[];
+  readonly #effects: readonly Effect[];
+  #times: readonly string[] | null = null;
+  /** Null until it is looked at: of most references there are few effects. */
+  #byColumns: Map<string, ReadonlySet<string>> | null = null;
+
+  constructor(effects: readonly Effect[], foreign: readonly string[] = []) {
+    this.#effects = effects;
+    // All effects of one reading have the same columns.
+    this.columns = Object.keys(effects[0]?.columns ?? {}).filter((column) => !foreign.includes(column));
+  }
+
+  /** Columns that hold a time in some effect. */
+  get times(): readonly string[] {
+    const isTime = (column: string): boolean => this.#effects.some(({ columns }) => TIME.test(columns[column] ?? ""));
+    this.#times ??= this.columns.filter(isTime);
+    return this.#times;
+  }
+
+  /** The usual case, at the least cost: there is one effect, and the answer shows its values to the letter. */
+  isPlainly(document: unknown, mapping: Readonly<Record<string, string>> | null): boolean {
+    const [only, second] = this.#effects;
+    if (only === undefined || second !== undefined) return false;
+    let isShown = false;
+    for (const column of this.columns) {
+      const text = textShown(document, mapping, column);
+      if (text === null) continue;
+      if (text !== only.columns[column]) return false;
+      isShown ||= !TIME.test(text);
+    }
+    return isShown;
+  }
+
+  holds(shown: ReadonlyMap<string, string>): boolean {
+    const columns = [...shown.keys()];
+    if (this.#effects.length <= FEW_EFFECTS) {
+      return this.#effects.some((effect) => columns.every((name) => same(shown.get(name), effect.columns[name])));
+    }
+    const id = JSON.stringify(columns);
+    this.#byColumns ??= new Map();
+    const known = this.#byColumns.get(id) ?? new Set(this.#effects.map((effect) => signature(effect.columns, columns)));
+    this.#byColumns.set(id, known);
+    return known.has(signature(Object.fromEntries(shown), columns));
+  }
+
+  excerpt(columns: readonly string[]): string {
+    const listed = this.#effects.slice(0, 3).map((effect) => columns.map((name) => `${name} ${effect.columns[name]}`));
+    const more = this.#effects.length > listed.length ? ` and ${this.#effects.length - listed.length} more` : "";
+    return `${listed.map((values) => values.join(", ")).join("; ")}${more}`;
+  }
+}
+
+function signature(values: Readonly<Record<string, string>>, columns: readonly string[]): string {
+  return JSON.stringify(columns.map((column) => canonical(values[column] ?? "")));
+}
+
+function same(one = "", other = ""): boolean {
+  return one === other || canonical(one) === canonical(other);
+}
+
+/** The same text for all ways to write a value: `10`, `10.0` and `1e1`; `USD` and `usd `. */
+function canonical(text: string): string {
+  const plain = text.trim().toLowerCase();
+  const decimal = /^([+-]?)(\d+)(?:\.(\d*))?(?:e([+-]?\d{1,4}))?$/.exec(plain);
+  if (decimal === null) return plain;
+  const [, sign = "", whole = "", fraction = "", exponent = "0"] = decimal;
+  const digits = `${whole}${fraction}`.replace(/^0+/, "");
+  const significant = digits.replace(/0+$/, "");
+  if (significant === "") return "0";
+  const power = Number(exponent) - fraction.length + digits.length - significant.length;
+  return `${sign === "-" ? "-" : ""}${significant}e${power}`;
+}
+
+function words(values: ReadonlyMap<string, string>): string {
+  return [...values].map(([column, value]) => `${column} ${value}`).join(", ");
+}

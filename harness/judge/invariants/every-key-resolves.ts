@@ -1,0 +1,215 @@
+/** No key is stuck: a client that obeys Retry-After gets a final answer within lease plus margin. */
+
+import { natureOf } from "../../model/run/fault-nature.ts";
+import type { FaultWindow, History, OperationRecord, Recorded } from "../../model/run/history.ts";
+import {
+  type Invariant,
+  undocumented,
+  type Verdict,
+  type Violation,
+  verdictOf,
+  violation,
+} from "../../model/run/invariant.ts";
+import {
+  isFinal,
+  isThrottled,
+  isToldToWait,
+  OWN_TURNS_MAX,
+  PATIENCE_MS,
+  resolvesWithinMs,
+  wasItsOwnTurn,
+} from "../../model/run/patience.ts";
+import type { Contract } from "../../model/target/contract.ts";
+import { describe, type Micros, sameBody } from "../../model/target/operation.ts";
+import { endpointOf, isConflict, isServerError, name } from "../evidence/answers.ts";
+import { explanationOf } from "../evidence/explanation.ts";
+import { type FaultReach, faultReach } from "../evidence/fault-reach.ts";
+import { jobOf } from "../evidence/jobs.ts";
+import { throttledForGood } from "../evidence/throttled.ts";
+
+export const everyKeyResolves = {
+  id: "every-key-resolves",
+  level: "must",
+  statement: "A client that obeys Retry-After reaches a final answer within lease plus margin",
+
+  check(history: History) {
+    const { contract } = history;
+    const faults = faultReach(history);
+    const violations: Violation[] = endlessJobs(history);
+    const undecided: Recorded[] = [];
+    let checked = violations.length;
+    for (const operation of history.operations) {
+      if (!operation.kinds.some(({ persistent }) => persistent)) continue;
+      const tries = triesOf(history, operation);
+      const last = tries.at(-1);
+      if (last === undefined) continue;
+      if (isFinal(contract, last.outcome) || isStoredFailure(history, operation, last)) {
+        checked += 1;
+        continue;
+      }
+      if (isThrottled(last.outcome) && !isConflict(contract, last)) {
+        if (!throttledForGood(history).has(operation)) continue;
+        checked += 1;
+        violations.push(keepsItsLimit(tries, last));
+        continue;
+      }
+      if (isToldToWait(contract, last.outcome) && history.endlessKeys.has(last.attempt.key ?? "")) {
+        checked += 1;
+        violations.push(neverExpires(history, tries, last));
+        continue;
+      }
+      const first = firstWaiting(contract, tries);
+      const waited = first === null ? 0 : waitedFor(contract, faults, first, last);
+      const limitMs = limitOf(history, last);
+      if (waited < limitMs * 1000) continue;
+      if (isKnownLimit(history)) {
+        checked += 1;
+        violations.push(accuse(history, first ?? last, last, waited, limitMs));
+      } else undecided.push(last);
+    }
+    const [stuck] = undecided;
+    if (violations.length === 0 && stuck !== undefined) return stillInProgress(stuck);
+    if (checked === 0 && contract.leaseMs === "undocumented") return undocumented("the lease");
+    return verdictOf(checked, violations, "no client repeated a request until it had a final answer");
+  },
+} as const satisfies Invariant;
+
+/** The final answer to an operation that finishes later is the end of its job. */
+function endlessJobs(history: History): Violation[] {
+  if (history.jobs.length === 0) return [];
+  return history.attempts.flatMap((accepted) => {
+    const job = jobOf(history, accepted);
+    const { pending } = endpointOf(history, accepted);
+    if (job?.ending !== "open" || job.attempts[0] !== accepted.attempt.id || pending === undefined) return [];
+    return violation([accepted], {
+      harm: "stuck",
+      message: `${name(accepted)} led to the job ${job.path}, which had not ended ${pending.withinMs} ms after the last scenario and the last other job`,
+      expected: `${pending.final.values.join(" or ")} at ${pending.final.pointer}`,
+      actual: job.got,
+    });
+  });
+}
+
+/** A contract may promise to store a 5xx. Then the replay of a failure that the run has caused is the final answer. */
+function isStoredFailure(history: History, { attempts: [first] }: OperationRecord, last: Recorded): boolean {
+  const { failedBeforeEffect } = history.contract.stored;
+  if (failedBeforeEffect === "undocumented" || !failedBeforeEffect.includes("stored")) return false;
+  if (first === undefined || first === last || !isServerError(first) || !isServerError(last)) return false;
+  const isCaused =
+    first.attempt.condition === "fails" || explanationOf(history, first, ["fault-while-waiting"]) !== null;
+  return isCaused && first.outcome.status === last.outcome.status && sameBody(first.outcome.body, last.outcome.body);
+}
+
+/** How long a key may stay in progress, in milliseconds. */
+function limitOf(history: History, last: Recorded): number {
+  const { leaseMs } = history.contract;
+  if (leaseMs !== "undocumented") return resolvesWithinMs(leaseMs, endpointOf(history, last).slowMs);
+  return history.run.patienceMs ?? PATIENCE_MS;
+}
+
+/** Without a lease or a `patienceMs`, a longer wait could still free the key. */
+function isKnownLimit({ contract, run }: History): boolean {
+  return contract.leaseMs !== "undocumented" || run.patienceMs !== undefined;
+}
+
+function stillInProgress(stuck: Recorded): Verdict {
+  return {
+    result: "inconclusive",
+    reason: `${name(stuck)} is still in progress after ${PATIENCE_MS / 1000} s; if your lease is longer, set \`contract.leaseMs\`, and if a key must be free by then, set \`patienceMs\``,
+  };
+}
+
+/** What the client learned about its key, in order. Silence that a fault or the client itself explains is nothing. */
+function triesOf(history: History, { attempts }: OperationRecord): readonly Recorded[] {
+  const { contract } = history;
+  return attempts.filter((one) => {
+    if (!one.attempt.persistent || one.attempt.key === null) return false;
+    if (isFinal(contract, one.outcome) || isToldToWait(contract, one.outcome) || isThrottled(one.outcome)) return true;
+    return !saysNothing(one) && explanationOf(history, one, ["fault-while-waiting"]) === null;
+  });
+}
+
+function saysNothing({ outcome }: Recorded): boolean {
+  if (outcome.kind === "indeterminate") return outcome.reason === "open" || outcome.reason === "aborted";
+  return outcome.kind === "refused";
+}
+
+/**
+ * A client that has its answer is done; a later request starts a new wait. Nor has a client who had
+ * the key itself meanwhile.
+ */
+function firstWaiting(contract: Contract, tries: readonly Recorded[]): Recorded | null {
+  const turns = tries.filter((one) => wasItsOwnTurn(contract, one)).slice(0, OWN_TURNS_MAX);
+  const answers = tries.filter(({ outcome }) => isFinal(contract, outcome));
+  const since = [...turns, ...answers].reduce((last, { completedAt }) => Math.max(last, completedAt), -Infinity);
+  return tries.find(({ invokedAt }) => invokedAt > since) ?? null;
+}
+
+/**
+ * The holder of the key took it before others were told so, which on a busy machine is long after they asked. A lease that
+ * runs since a fault took its holder away began no earlier than that.
+ */
+function waitedFor(contract: Contract, faults: FaultReach, first: Recorded, last: Recorded): Micros {
+  const toldAt = isToldToWait(contract, first.outcome) ? first.completedAt : first.invokedAt;
+  const since = Math.max(toldAt, faults.lastHolderLostAt(first, last) ?? toldAt);
+  return last.invokedAt - since;
+}
+
+/** What took the holder of the key away, as far as the history shows it. */
+function lostHolder({ faults }: History, last: Recorded): FaultWindow | undefined {
+  return faults.findLast(
+    ({ fault, from, operation }) =>
+      natureOf(fault)?.removesHolder === true &&
+      (operation === null || operation === last.attempt.operation) &&
+      from < last.invokedAt,
+  );
+}
+
+/**
+ * Why the key does not resolve. A claim in a table tells the others to wait. A transaction that was left open makes them
+ * wait by themselves, and only the database can end it while its client stands still.
+ */
+function reasonOf(history: History, last: Recorded): string {
+  const found = lostHolder(history, last);
+  if (found === undefined) return "";
+  const where = found.replica === null ? "" : ` on replica ${found.replica}`;
+  const strike = `${found.fault}${where} at ${(found.from / 1_000_000).toFixed(1)} s`;
+  if (isToldToWait(history.contract, last.outcome)) {
+    return `; ${strike} took the holder of the key away, and its claim does not end: give the claim a lease`;
+  }
+  if (found.fault !== "pause-replica") return `; ${strike} may have left the key with its holder`;
+  return `; ${strike} froze the holder of the key inside an open transaction, whose locks block the others: let the database end such transactions (\`idle_in_transaction_session_timeout\` in PostgreSQL)`;
+}
+
+/** The limit is over, and the key still gets the answer from that time. */
+function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
+  return violation([tries[0] ?? last, last], {
+    harm: "fails-for-good",
+    message: `${name(last)}: the key was told to wait ${tries.length} times, its client waited as told, and new keys were served meanwhile: the ${describe(last.outcome)} was stored as the answer to the key`,
+    expected: "an answer to the request when the limit is over",
+    actual: describe(last.outcome),
+  });
+}
+
+/** No wait is long enough, so it does not matter how long the client asked. */
+function neverExpires(history: History, tries: readonly Recorded[], last: Recorded): Violation {
+  return violation([tries[0] ?? last, last], {
+    harm: "stuck",
+    message: `${name(last)}: the key is still in progress, and its record has no expiry, so it never resolves${reasonOf(history, last)}`,
+    expected: "a final answer, or a record that says when it expires",
+    actual: `${describe(last.outcome)}, and \`expires\` is null in the record`,
+  });
+}
+
+function accuse(history: History, first: Recorded, last: Recorded, waited: Micros, limitMs: number): Violation {
+  return violation([first, last], {
+    harm: isServerError(last) ? "fails-for-good" : "stuck",
+    message: `${name(last)}: after ${seconds(waited)} of retries since ${first.attempt.id} the key has no final answer${reasonOf(history, last)}`,
+    expected: `a final answer within ${limitMs} ms`,
+    actual: describe(last.outcome),
+  });
+}
+
+function seconds(micros: Micros): string {
+  return `${(micros / 1_000_000).toFixed(1)} s`;
+}

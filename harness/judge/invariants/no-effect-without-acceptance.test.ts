@@ -1,0 +1,243 @@
+import { expect, test } from "vitest";
+import { strict } from "../../contracts/strict.ts";
+import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
+import { type AttemptSketch, answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
+import { inTime, resultOf, statusOf } from "../../dev/testing/naive.ts";
+import { sameRequest, toldToWait, wasUndisturbed } from "../../dev/testing/naive-answers.ts";
+import type { Recorded } from "../../model/run/history.ts";
+import type { Contract } from "../../model/target/contract.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+import { noEffectWithoutAcceptance } from "./no-effect-without-acceptance.ts";
+
+const check = (sketch: HistorySketch) => noEffectWithoutAcceptance.check(sketch.build());
+
+test("an effect of a rejected operation is a ghost, shown with its first rejection", () => {
+  const sketch = new HistorySketch()
+    .attempt({ operation: "accepted", key: "1" }, 0, 5)
+    .attempt({}, 10, 20, answer(422))
+    .attempt({}, 30, 40, answer(409))
+    .books([effect("accepted"), effect("op")]);
+  expect(check(sketch)).toEqual({
+    result: "fail",
+    checked: 1,
+    violations: [
+      {
+        message: "a2 (422) rejected op, and the books hold 1 effect of it",
+        expected: "at most 0 effects",
+        actual: "1 effect in the books",
+        key: "key",
+        attempts: ["a2"],
+      },
+    ],
+  });
+});
+
+test("a connection that was refused allows no effect either, but alone it is no rejection", () => {
+  const refused = { kind: "refused", reason: "ECONNREFUSED" } as const;
+  const sketch = () => new HistorySketch().attempt({}, 0, 5, refused);
+  expect(check(sketch().books([])).result).toBe("skip");
+  expect(
+    check(
+      sketch()
+        .attempt({}, 10, 15, answer(400))
+        .books([effect("op")]),
+    ).result,
+  ).toBe("fail");
+});
+
+test("where no contract promises a rejection of another payload, none is missed", () => {
+  const accepted = () =>
+    new HistorySketch()
+      .attempt({}, 0, 5)
+      .attempt({ operation: "other", payload: { kind: "other" } }, 10, 20)
+      .books([effect("op")]);
+  expect(check(accepted())).toMatchObject({ result: "skip", excused: false });
+  for (const silent of [{ fingerprint: "none" }, { mismatch: "undocumented" }] as const) {
+    expect(check(accepted().contract(silent))).toMatchObject({ result: "skip", excused: true });
+    expect(
+      check(
+        new HistorySketch()
+          .attempt({}, 0, 5)
+          .books([effect("op")])
+          .contract(silent),
+      ),
+    ).toMatchObject({
+      excused: false,
+    });
+  }
+});
+
+test("of operations that share a reference only those that may have executed allow an effect", () => {
+  const sketch = () =>
+    new HistorySketch()
+      .attempt({ operation: "one", key: "1", reference: "same" }, 0, 5)
+      .attempt({ operation: "two", key: "2", reference: "same" }, 0, 5, answer(422));
+  expect(check(sketch().books([effect("same")]))).toEqual({ result: "pass", checked: 1 });
+  expect(check(sketch().books([effect("same"), effect("same")])).result).toBe("fail");
+});
+
+test.each([
+  ["an answer that was lost", lost],
+  ["a server error", answer(500)],
+  ["a success", answer(201)],
+  ["a status that neither accepts nor rejects", answer(202)],
+])("%s may have executed, so its effect is no ghost", (_, outcome) => {
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 5, answer(409))
+    .attempt({}, 10, 15, outcome)
+    .books([effect("op")]);
+  expect(check(sketch).result).toBe("skip");
+});
+
+test("who asks again when all is over, and is rejected for good, has no effect either", () => {
+  const sketch = (last: Outcome, again: AttemptSketch = {}, contract: Partial<Contract> = {}) =>
+    check(
+      new HistorySketch()
+        .contract(contract)
+        .attempt({}, 0, 5, lost)
+        .attempt({}, 10, 15, answer(409))
+        .attempt(again, 20, 25, last)
+        .books([effect("op")]),
+    );
+  expect(sketch(answer(400))).toMatchObject({ result: "fail", violations: [{ attempts: ["a3"] }] });
+  expect(sketch(answer(409)).result).toBe("skip");
+  expect(sketch(answer(403)).result).toBe("skip");
+  expect(sketch(answer(400), { payload: { kind: "invalid" } }).result).toBe("skip");
+  expect(sketch(answer(400), {}, { retentionMs: 20 }).result).toBe("skip");
+  const racing = new HistorySketch().attempt({}, 0, 25, lost).attempt({}, 20, 30, answer(400));
+  expect(check(racing.books([effect("op")])).result).toBe("skip");
+});
+
+test("a decline that frees the key ends nothing", () => {
+  const sketch = (declined: Contract["stored"]["declined"]) =>
+    new HistorySketch()
+      .contract({ stored: { ...strict.stored, declined } })
+      .attempt({ endpoint: "charge" }, 0, 5, lost)
+      .attempt({ endpoint: "charge" }, 10, 15, answer(402))
+      .account([{ result: "declined" }, { result: "charged", key: "another" }])
+      .books([effect("op")]);
+  expect(check(sketch(["released"])).result).toBe("skip");
+  expect(check(sketch(["stored"])).result).toBe("fail");
+});
+
+test("a 4xx by which the contract replays a success is no rejection", () => {
+  const sketch = new HistorySketch()
+    .contract({ replay: { body: "verbatim", statuses: [409], headers: [], marker: null } })
+    .attempt({}, 10, 15, answer(409))
+    .books([effect("op")]);
+  expect(check(sketch).result).toBe("skip");
+});
+
+test("a 5xx rejects where the contract answers so to a key that is none", () => {
+  const key = { ...strict.key, malformed: [{ status: 500 }] };
+  const answered = (malformed: AttemptSketch["malformed"]) =>
+    check(
+      new HistorySketch()
+        .contract({ key })
+        .attempt({ malformed }, 0, 5, answer(500))
+        .books([effect("op")]),
+    ).result;
+  expect(answered("charset")).toBe("fail");
+  expect(answered(null)).toBe("skip");
+});
+
+test("after retention, and without an ordinary key, each attempt may have had its own effect", () => {
+  const rejected = () =>
+    new HistorySketch().attempt({ operation: "two", key: "2", reference: "same" }, 0, 5, answer(422));
+  const both = [effect("same"), effect("same")];
+  const late = rejected().contract({ retentionMs: 100 });
+  late.attempt({ operation: "one", key: "1", reference: "same" }, 0, 5);
+  late.attempt({ operation: "one", key: "1", reference: "same" }, 200, 205);
+  expect(check(late.books(both)).result).toBe("pass");
+  for (const sketch of [{ key: null }, { key: "", malformed: "empty" as const }]) {
+    const twice = rejected();
+    for (const at of [10, 20]) twice.attempt({ ...sketch, operation: "one", reference: "same" }, at, at + 5);
+    expect(check(twice.books(both)).result).toBe("pass");
+  }
+});
+
+test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
+  const sketch = () => new HistorySketch().attempt({}, 0, 20, answer(422));
+  expect(check(sketch().withoutBooks())).toMatchObject({ result: "skip", excused: true });
+  expect(check(sketch().books([], { quiet: false })).result).toBe("inconclusive");
+});
+
+test("who was refused and charged all the same is a ghost too, also where the target names no books", () => {
+  const refused = (sketch: HistorySketch, result: "charged" | "declined") =>
+    check(sketch.attempt({ endpoint: "charge" }, 0, 5, answer(402)).account([{ result }]).books([]));
+  expect(refused(new HistorySketch(), "charged")).toMatchObject({
+    result: "fail",
+    violations: [{ expected: "at most 0 charges", actual: "1 charge in the processor's books" }],
+  });
+  expect(refused(new HistorySketch(), "declined")).toEqual({ result: "pass", checked: 1 });
+  expect(refused(new HistorySketch().withoutBooks(), "charged").result).toBe("fail");
+});
+
+test("who is told to come back after a lease may have left its operation to another process", () => {
+  const sketch = (completedAt: number, status: number) =>
+    new HistorySketch()
+      .contract({ leaseMs: 100 })
+      .attempt({}, 0, completedAt, answer(status))
+      .books([effect("op")]);
+  expect(check(sketch(99, 409)).result).toBe("fail");
+  expect(check(sketch(100, 409)).result).toBe("skip");
+  expect(check(sketch(100, 422)).result).toBe("fail");
+});
+
+test("who is told to come back to a charge is not rejected: the processor may have made it, and a reconciler finishes", () => {
+  const sketch = (status: number) =>
+    new HistorySketch().attempt({ endpoint: "charge" }, 0, 5, answer(status)).account([{ result: "charged" }]);
+  expect(check(sketch(409).books([])).result).toBe("skip");
+  expect(check(sketch(422).books([])).result).toBe("fail");
+});
+
+test("agrees with a brute-force checker", () => {
+  agreesWith(noEffectWithoutAcceptance, (history) => {
+    const { effects, downstream } = history;
+    if (!effects.known && !effects.absent) return "inconclusive";
+    let checked = 0;
+    let violated = 0;
+    for (const reference of new Set(history.attempts.map(({ attempt }) => attempt.reference))) {
+      let allowed = 0;
+      const rejected: Recorded[] = [];
+      for (const name of new Set(history.attempts.map(({ attempt }) => attempt.operation))) {
+        const all = history.attempts.filter(
+          ({ attempt }) => attempt.operation === name && attempt.reference === reference,
+        );
+        const [first] = all;
+        if (first === undefined) continue;
+        const isRejected = (one: Recorded) =>
+          [400, 403, 404, 409, 422, 429].includes(statusOf(one)) &&
+          !(toldToWait(history.contract, one) && (one.attempt.endpoint === "charge" || !wasUndisturbed(history, one)));
+        const executions = all.filter((one) => one.outcome.kind !== "refused" && !isRejected(one));
+        const isJoined = all.every(
+          (one) => one.attempt.key !== null && one.attempt.malformed === null && inTime(history, first, one),
+        );
+        const last = all.at(-1) ?? first;
+        const { declined } = history.contract.stored;
+        const mayTryAnew =
+          (declined === "undocumented" || declined.includes("released")) &&
+          downstream.known &&
+          downstream.value.get(reference)?.calls.some(({ result }) => result === "declined");
+        const isOver =
+          isJoined &&
+          !mayTryAnew &&
+          [400, 404, 422].includes(statusOf(last)) &&
+          all.every((one) => sameRequest(history.contract, one, last)) &&
+          all.every((one) => one === last || (one.completedAt < last.invokedAt && statusOf(one) !== 201));
+        const own = isOver ? 0 : isJoined ? Math.min(1, executions.length) : executions.length;
+        allowed += own;
+        if (own === 0)
+          rejected.push(...all.filter((one) => statusOf(one) > 0 && !executions.includes(one)).slice(0, 1));
+      }
+      const isCharge = downstream.known && rejected.every(({ attempt }) => attempt.endpoint === "charge");
+      if (rejected.length === 0 || !(effects.known || isCharge)) continue;
+      checked += 1;
+      const rows = effects.known ? (effects.value.get(reference) ?? []) : [];
+      const charges = isCharge ? (downstream.value.get(reference)?.charges ?? []) : [];
+      const paid = charges.filter(({ status }) => status === "succeeded");
+      if (rows.length > allowed || paid.length > allowed) violated += 1;
+    }
+    return resultOf(violated, checked);
+  });
+});

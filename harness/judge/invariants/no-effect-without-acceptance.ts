@@ -1,0 +1,42 @@
+/** Finds ghosts: every attempt of an operation was rejected, and it took effect or was charged nevertheless. */
+
+import { counted } from "../../core/counted.ts";
+import type { History } from "../../model/run/history.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
+import { acceptanceByReference } from "../evidence/acceptance.ts";
+import { name } from "../evidence/answers.ts";
+import { jobOf } from "../evidence/jobs.ts";
+import { withoutPromisedRejection } from "../evidence/other-payload.ts";
+import { heldOf } from "../evidence/took-effect.ts";
+
+export const noEffectWithoutAcceptance = {
+  id: "no-effect-without-acceptance",
+  level: "must",
+  statement: "An operation that was rejected in the end has no effect",
+
+  check(history: History) {
+    const { effects } = history;
+    if (!effects.known && !effects.absent) return withoutBooks(effects);
+    const violations: Violation[] = [];
+    let checked = 0;
+    for (const [reference, { allowed, rejections }] of acceptanceByReference(history)) {
+      const held = rejections.length === 0 ? [] : heldOf(history, rejections, [reference]);
+      if (held.length === 0) continue;
+      checked += 1;
+      const ghost = held.find(({ count }) => count > allowed);
+      if (ghost === undefined) continue;
+      const { count, what, where } = ghost;
+      const hasFailed = rejections.some((one) => jobOf(history, one)?.ending === "failed");
+      violations.push(
+        violation(rejections, {
+          message: `${rejections.slice(0, 8).map(name).join(", ")} ${hasFailed ? "led to a failed job for" : "rejected"} ${reference}, and ${where} hold ${counted(count, what)} of it`,
+          expected: `at most ${counted(allowed, what)}`,
+          actual: `${counted(count, what)} in ${where}`,
+        }),
+      );
+    }
+    if (checked === 0 && !effects.known) return withoutBooks(effects);
+    const excuse = checked === 0 ? withoutPromisedRejection(history) : null;
+    return excuse ?? verdictOf(checked, violations, "no operation was rejected in all its attempts");
+  },
+} as const satisfies Invariant;

@@ -1,0 +1,166 @@
+/** One key, two payloads: the second never passes for the first, and its error tells nothing of it. */
+
+import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
+import {
+  type Invariant,
+  type Proof,
+  undocumented,
+  type Violation,
+  verdictOf,
+  violation,
+} from "../../model/run/invariant.ts";
+import { type Contract, matchesAny, patternsText } from "../../model/target/contract.ts";
+import { excerpt, excerptAround } from "../../model/target/operation.ts";
+import { saySame } from "../evidence/answer-difference.ts";
+import {
+  type Answered,
+  isAnswered,
+  isConflict,
+  isMarkedReplay,
+  isMismatch,
+  isServerError,
+  isSuccess,
+  isTurnedAway,
+  isValidationError,
+  name,
+  withinRetention,
+} from "../evidence/answers.ts";
+import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
+import { TellingBodies } from "../evidence/telling-bodies.ts";
+import { isToldApart } from "../evidence/told-apart.ts";
+
+export const noReplayAcrossMismatch = {
+  id: "no-replay-across-mismatch",
+  level: "must",
+  statement: "A request with another payload is refused as a mismatch and learns nothing of the first",
+
+  check(history: History) {
+    const { fingerprint, mismatch } = history.contract;
+    if (fingerprint === "none") {
+      return { result: "skip", reason: "by the contract only the key counts, not the payload", excused: true };
+    }
+    const telling = new TellingBodies(history);
+    const violations: Violation[] = [];
+    let checked = 0;
+    for (const group of history.groups) {
+      // Attempts of one kind have one payload.
+      if (group.kinds.length < 2 || !hasOrdinaryKey(group)) continue;
+      const owner = ownerOf(history, group);
+      if (owner === null) continue;
+      const result = judged(history, group, owner, telling);
+      checked += result.checked;
+      if (result.violation) violations.push(result.violation);
+    }
+    if (checked === 0 && mismatch === "undocumented") return undocumented("the answer to a mismatch");
+    return verdictOf(checked, violations, "no key was used with another payload than its owner's");
+  },
+} as const satisfies Invariant;
+
+/** Judges the other payloads of one key, up to the first violation. */
+function judged(
+  history: History,
+  group: KeyGroup,
+  owner: Answered,
+  telling: TellingBodies,
+): { readonly checked: number; readonly violation: Violation | null } {
+  let checked = 0;
+  for (const other of withinRetention(history.contract, group)) {
+    if (other.attempt.fingerprint === owner.attempt.fingerprint || !isAnswered(other)) continue;
+    const found = leak(history, owner, other) ?? treatment(history, owner, other, telling);
+    if (found === "unjudged") continue;
+    checked += 1;
+    if (found !== "right") return { checked, violation: violation([owner, other], found) };
+  }
+  return { checked, violation: null };
+}
+
+/** An answer that is no success and shows the owner's reference, which its own request never carried. */
+function leak(history: History, owner: Answered, other: Answered): Proof | null {
+  const { reference } = owner.attempt;
+  const { text } = other.outcome.body;
+  if (history.contract.mismatch === "undocumented") return null;
+  if (isAccepted(history, other) || !text.includes(reference) || carries(other.attempt, reference)) return null;
+  return {
+    message: `${name(other)} was told of ${reference}, which only the other payload of its key, ${name(owner)}, had sent`,
+    expected: "an error that shows nothing of the other payload",
+    actual: excerptAround(text, reference),
+  };
+}
+
+function treatment(
+  history: History,
+  owner: Answered,
+  other: Answered,
+  telling: TellingBodies,
+): "right" | "unjudged" | Proof {
+  const { contract } = history;
+  if (mayBeTheSame(contract, owner, other) || !isToldApart(history, other)) return "unjudged";
+  if (isAccepted(history, other)) {
+    if (isOwnersAnswer(history, owner, other, telling)) return wrongAnswer(owner, other);
+    return contract.mismatch === "undocumented" ? "unjudged" : notRefused(history, owner, other, "was a success");
+  }
+  if (contract.mismatch === "undocumented") return "unjudged";
+  // Before the owner was sent, the key may have stood for anything.
+  if (other.completedAt <= owner.invokedAt) return "unjudged";
+  if (isMismatch(contract, other)) return "right";
+  return isAfter(other, owner) ? treatmentAfter(history, owner, other) : treatmentInFlight(history, owner, other);
+}
+
+/** Did the other payload get the answer to the first one, instead of one of its own? */
+function isOwnersAnswer(history: History, owner: Answered, other: Answered, telling: TellingBodies): boolean {
+  if (!isAfter(other, owner)) return false;
+  if (isMarkedReplay(history.contract, other) === true) return true;
+  return telling.tellsExecutionsApart(owner) && saySame(owner.outcome.body, other.outcome.body);
+}
+
+function wrongAnswer(owner: Answered, other: Answered): Proof {
+  return {
+    harm: "wrong-answer",
+    permit: "contract.fingerprint: none",
+    message: `${name(other)} had another payload than ${name(owner)} under the same key and got the answer to that one`,
+    expected: "an answer of its own, or a refusal",
+    actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
+  };
+}
+
+/** If the contract does not say which fields count, a payload certainly differs only when all of them changed. */
+function mayBeTheSame({ fingerprint }: Contract, ...both: readonly Recorded[]): boolean {
+  return fingerprint === "undocumented" && both.every(({ attempt: { payload } }) => payload.kind !== "other");
+}
+
+function treatmentAfter(history: History, owner: Answered, other: Answered): "unjudged" | Proof {
+  if (isConflict(history.contract, other) || saysNothing(history, other)) return "unjudged";
+  return notRefused(history, owner, other, "was not refused as a mismatch");
+}
+
+function treatmentInFlight(history: History, owner: Answered, other: Answered): "right" | "unjudged" | Proof {
+  const { contract } = history;
+  const { mismatchInFlight } = contract;
+  if (mismatchInFlight !== "undocumented" && matchesAny(mismatchInFlight, other.outcome)) return "right";
+  if (isConflict(contract, other)) return "right";
+  if (mismatchInFlight === "undocumented" || saysNothing(history, other)) return "unjudged";
+  return notRefused(history, owner, other, "was not refused as a mismatch in flight");
+}
+
+/** Failures, limits and the content's own faults come before any look at the fingerprint. */
+function saysNothing(history: History, other: Recorded): boolean {
+  return isServerError(other) || isTurnedAway(other) || isValidationError(history, other);
+}
+
+/** A publisher that reports errors with the status of a success names them by their body. */
+function isAccepted(history: History, answered: Recorded): boolean {
+  return isSuccess(history, answered) && !isMismatch(history.contract, answered);
+}
+
+function notRefused({ contract }: History, owner: Answered, other: Answered, what: string): Proof {
+  const { mismatch, mismatchInFlight } = contract;
+  const patterns = [
+    ...(mismatch === "undocumented" ? [] : mismatch),
+    ...(isAfter(other, owner) || mismatchInFlight === "undocumented" ? [] : mismatchInFlight),
+  ];
+  return {
+    message: `${name(other)} had another payload under the key of ${name(owner)} and ${what}`,
+    expected: patternsText(patterns),
+    actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
+  };
+}

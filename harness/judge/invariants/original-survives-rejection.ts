@@ -1,0 +1,52 @@
+/** A rejection under a used key changes nothing: the original still replays. */
+
+import type { History } from "../../model/run/history.ts";
+import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { type Answered, isRejected, name, withinRetention } from "../evidence/answers.ts";
+import { ownGroups } from "../evidence/key-scope.ts";
+import { withoutPromisedRejection } from "../evidence/other-payload.ts";
+import { deviation, type OwnedKey, ownedKey } from "../evidence/owner.ts";
+
+export const originalSurvivesRejection = {
+  id: "original-survives-rejection",
+  level: "must",
+  statement: "After any rejection under its key the original still gets its answer",
+
+  check(history: History) {
+    const violations: Violation[] = [];
+    let checked = 0;
+    for (const group of ownGroups(history)) {
+      const owned = ownedKey(history, group);
+      const rejection = owned === null ? null : firstRejection(history, owned);
+      if (rejection === null || owned === null) continue;
+      const originals = owned.later.filter(({ invokedAt }) => invokedAt > rejection.completedAt);
+      checked += originals.length;
+      const lost = originals.find((original) => deviation(history, owned.owner, original) !== null);
+      if (lost !== undefined) violations.push(accuse(history, owned.owner, rejection, lost));
+    }
+    const excuse = checked === 0 ? withoutPromisedRejection(history) : null;
+    return excuse ?? verdictOf(checked, violations, "no original was sent again after a rejection under its key");
+  },
+} as const satisfies Invariant;
+
+/**
+ * The rejection that was received first of those that the owner's request can have met: what came after any of them came
+ * after this one.
+ */
+function firstRejection(history: History, { group, owner }: OwnedKey): Answered | null {
+  let first: Answered | null = null;
+  for (const recorded of withinRetention(history.contract, group)) {
+    if (!isRejected(history, recorded) || recorded.completedAt < owner.invokedAt) continue;
+    if (first === null || recorded.completedAt < first.completedAt) first = recorded;
+  }
+  return first;
+}
+
+function accuse(history: History, owner: Answered, rejection: Answered, lost: Answered): Violation {
+  const found = deviation(history, owner, lost);
+  return violation([owner, rejection, lost], {
+    message: `${name(owner)} was acknowledged, ${name(rejection)} was rejected under the same key, and then ${name(lost)} got another ${found?.what} than the original`,
+    expected: found?.expected ?? "",
+    actual: found?.actual ?? "",
+  });
+}

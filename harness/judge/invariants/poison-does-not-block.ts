@@ -1,0 +1,52 @@
+/** A receiver that stops at a message which it cannot process loses all later ones, although nothing is wrong with them. */
+
+import type { History, Recorded } from "../../model/run/history.ts";
+import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { isPoison } from "../../model/target/delivery.ts";
+import { describe } from "../../model/target/operation.ts";
+import { isSuccess, name } from "../evidence/answers.ts";
+import { type Explanation, explanationOf } from "../evidence/explanation.ts";
+
+const ACCEPTED: readonly Explanation[] = ["fault", "cut-connection", "slow-machine", "throttled", "credentials"];
+const NO_POISON = "no message was sent that always fails";
+const NO_OTHER = "no message after the one that always fails was acknowledged, and something else can explain that";
+
+export const poisonDoesNotBlock = {
+  id: "poison-does-not-block",
+  level: "must",
+  statement: "A message that always fails does not keep others from being processed",
+
+  check(history: History) {
+    if (!history.run.isReceiver) return unnamed("deliveries");
+    const poison = history.attempts.find(isPoison);
+    const violations: Violation[] = [];
+    let checked = 0;
+    for (const { attempts } of poison === undefined ? [] : history.operations) {
+      const [first] = attempts;
+      if (poison === undefined || first === undefined || isPoison(first) || first.invokedAt < poison.invokedAt)
+        continue;
+      const isProcessed = attempts.some((one) => isSuccess(history, one));
+      if (!isProcessed && attempts.some((one) => isExcused(history, one))) continue;
+      checked += 1;
+      if (!isProcessed) violations.push(accuse(poison, attempts));
+    }
+    return verdictOf(checked, violations, poison === undefined ? NO_POISON : NO_OTHER);
+  },
+} as const satisfies Invariant;
+
+function isExcused(history: History, recorded: Recorded): boolean {
+  if (explanationOf(history, recorded, ACCEPTED) !== null) return true;
+  // The run ended while a consumer had the message. If it was done with those that fail, it may only be late.
+  const isDone = ({ outcome }: Recorded): boolean => outcome.kind === "responded" && outcome.status < 500;
+  return !Number.isFinite(recorded.completedAt) && history.attempts.filter(isPoison).every(isDone);
+}
+
+function accuse(poison: Recorded, attempts: readonly Recorded[]): Violation {
+  const last = attempts.at(-1) ?? poison;
+  return violation([poison, ...attempts], {
+    harm: "stuck",
+    message: `${name(last)} was never acknowledged while ${name(poison)}, which cannot be processed, was delivered again and again`,
+    expected: "an acknowledgement",
+    actual: describe(last.outcome),
+  });
+}

@@ -1,0 +1,94 @@
+/** Every retry gets the same answer: status, body and promised headers. */
+
+import type { History, Recorded } from "../../model/run/history.ts";
+import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { linkPlace } from "../../model/target/job.ts";
+import { type Difference, difference } from "../evidence/answer-difference.ts";
+import {
+  type Answered,
+  endpointOf,
+  isAnswered,
+  isConflict,
+  isMismatch,
+  isSuccess,
+  name,
+  withinRetention,
+} from "../evidence/answers.ts";
+import { areTwoJobs, jobOf } from "../evidence/jobs.ts";
+import { ownerOf } from "../evidence/key-group.ts";
+import { requestOf } from "../evidence/key-scope.ts";
+import { withoutLongAnswers } from "../evidence/told-apart.ts";
+
+export const replayIsIdentical = {
+  id: "replay-is-identical",
+  level: "must",
+  statement: "All successes of one key are the same answer: status, body and promised headers",
+
+  check(history: History) {
+    const { contract } = history;
+    const violations: Violation[] = [];
+    let checked = 0;
+    for (const group of history.groups) {
+      const attempts = withinRetention(contract, group);
+      const first = ownerOf(history, group);
+      if (first === null) continue;
+      for (const later of attempts) {
+        if (later === first || !isDone(history, first, later)) continue;
+        if (requestOf(contract, later.attempt) !== requestOf(contract, first.attempt)) continue;
+        checked += 1;
+        const found =
+          otherJob(history, first, later) ??
+          difference(first.outcome, later.outcome, contract, headersToCompare(history, first, later));
+        if (found === null) continue;
+        violations.push(
+          violation([first, later], {
+            message: `${name(first)} and ${name(later)} sent the same key and payload, and their answers differ in the ${found.what}`,
+            expected: found.expected,
+            actual: found.actual,
+            ...permitOf(history, first, later, found),
+          }),
+        );
+        break;
+      }
+    }
+    const excuse = checked === 0 ? withoutLongAnswers(history) : null;
+    return excuse ?? verdictOf(checked, violations, "no key was answered with success twice");
+  },
+} as const satisfies Invariant;
+
+/**
+ * Success by whatever status of that kind: another one than the first is what is to be found. While the first was at work
+ * a publisher may have said so by such a status.
+ */
+function isDone(history: History, first: Answered, recorded: Recorded): recorded is Answered {
+  if (isSuccess(history, recorded)) return true;
+  if (recorded.invokedAt <= first.completedAt) return false;
+  const isOfThatKind = isAnswered(recorded) && recorded.outcome.status >= 200 && recorded.outcome.status < 300;
+  return isOfThatKind && !isConflict(history.contract, recorded) && !isMismatch(history.contract, recorded);
+}
+
+/** Also where a replay may show the present state, it is the state of the same job. */
+function otherJob(history: History, first: Answered, later: Answered): Difference | null {
+  const [one, other] = [jobOf(history, first), jobOf(history, later)];
+  return areTwoJobs(one, other)
+    ? { what: "job", expected: `the job ${one?.path}`, actual: `the job ${other?.path}` }
+    : null;
+}
+
+/** The link to a job may name the replica that answers, so the jobs are compared instead. */
+function headersToCompare(history: History, first: Answered, later: Answered): readonly string[] {
+  const { headers } = history.contract.replay;
+  const { pending } = endpointOf(history, first);
+  const isKnown = (one: Answered): boolean =>
+    Boolean(jobOf(history, one)?.path) || one.outcome.status !== pending?.status;
+  if (pending === undefined || !jobOf(history, first) || !isKnown(first) || !isKnown(later)) return headers;
+  const place = linkPlace(pending);
+  return headers.filter((header) => !("header" in place && header.toLowerCase() === place.header));
+}
+
+/** Many APIs answer a retry with what has become of its job. */
+function permitOf(history: History, first: Answered, later: Answered, { what }: Difference): Pick<Violation, "permit"> {
+  if (jobOf(history, first) === undefined || !/^(status|body)/.test(what)) return {};
+  const statuses = what === "status" ? `, statuses: [${later.outcome.status}]` : "";
+  return { permit: `contract.replay: { body: current-state${statuses} }` };
+}

@@ -1,0 +1,56 @@
+/** The control group: while a fault is at work elsewhere, keys that it cannot reach are served as ever. */
+
+import type { History, Recorded } from "../../model/run/history.ts";
+import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { describe } from "../../model/target/operation.ts";
+import { isSuccess, name } from "../evidence/answers.ts";
+import { type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { ownGroups } from "../evidence/key-scope.ts";
+import { lastTouching, spansOf } from "../evidence/spans.ts";
+
+const ACCEPTED: readonly Explanation[] = ["fault", "cut-connection", "missed-deadline", "throttled", "credentials"];
+const NOTHING = "no key of its own was used while a fault was at work elsewhere";
+
+export const unrelatedKeysAreUnaffected = {
+  id: "unrelated-keys-are-unaffected",
+  level: "must",
+  statement:
+    "While a fault strikes one replica or one operation, a request under a key of its own that it does not reach succeeds",
+
+  check(history: History) {
+    if (history.faults.length === 0) return verdictOf(0, [], NOTHING);
+    const atWork = spansOf(history.faults);
+    const violations: Violation[] = [];
+    let checked = 0;
+    for (const { attempts } of ownGroups(history)) {
+      const [only] = attempts;
+      if (only === undefined || attempts.length > 1 || !isPlain(only)) continue;
+      if (lastTouching(atWork, { invokedAt: only.invokedAt, completedAt: only.invokedAt }) === null) continue;
+      if (!isJudged(only) || explanationOf(history, only, ACCEPTED) !== null) continue;
+      checked += 1;
+      if (!isSuccess(history, only)) violations.push(accuse(history, only));
+    }
+    return verdictOf(checked, violations, NOTHING);
+  },
+} as const satisfies Invariant;
+
+/** A request that succeeds when nothing is wrong. */
+function isPlain({ attempt: { payload, condition } }: Recorded): boolean {
+  return payload.kind !== "invalid" && condition !== "fails";
+}
+
+/** An answer about the request, or the wait for one that never came. */
+function isJudged({ outcome }: Recorded): boolean {
+  return outcome.kind === "responded" || (outcome.kind === "indeterminate" && outcome.reason === "timeout");
+}
+
+function accuse({ faults }: History, only: Recorded): Violation {
+  const { invokedAt, attempt } = only;
+  const found = faults.find(({ from, until }) => from <= invokedAt && invokedAt <= until);
+  const where = found?.replica === null || found === undefined ? "elsewhere" : `on replica ${found.replica}`;
+  return violation([only], {
+    message: `${name(only)} had a key of its own on replica ${attempt.replica} and failed while ${found?.fault ?? "a fault"} was at work ${where}: keys that have nothing in common wait for each other, for example for one lock or for a pool of connections`,
+    expected: "a success, as without the fault",
+    actual: describe(only.outcome),
+  });
+}

@@ -1,0 +1,133 @@
+/**
+ * What the waits of a client show. With jitter, a single chain of retries says nothing. So the player plays chains
+ * until these functions can tell, and the judge asks them again.
+ */
+
+import { grouped } from "../../core/grouped.ts";
+import type { ClientRequest, Round } from "./client-history.ts";
+import type { Mishap } from "./mishap.ts";
+
+/** The waits between the attempts of one operation, in milliseconds. */
+export type Waits = readonly number[];
+/** `open`: more chains are needed. `unseen`: the client retries too rarely to show it. */
+export type Sign = "present" | "absent" | "open" | "unseen";
+
+export const CHAINS_MIN = 5;
+export const CHAINS_MAX = 60;
+/** After so many chains, the best guess about jitter counts. */
+const JITTER_CHAINS_MAX = 12;
+/** The smallest growth over a chain that the test must not overlook, as a share of the early wait. */
+const GROWTH_MIN = 0.2;
+/** A machine is busy if work takes this many times as long as on a free core. */
+const BUSY_SLOWDOWN = 2;
+/** On a busy machine, a program may need this long to load code. */
+const BUSY_LOADING_MS = 300;
+/** Equal waits are measured this far apart. */
+const NOISE_MS = 2.5;
+/** A busy machine rarely moves most waits this far apart. */
+const BUSY_NOISE_MS = 10;
+/** A new connection and a request take less than this, without any wait. */
+const AT_ONCE_MS = 25;
+
+/** For each round and route: the requests that met the mishap, and the retry after the last of them. */
+export function chainsOf(rounds: readonly Round[], mishap: Mishap): readonly (readonly ClientRequest[])[] {
+  return rounds.flatMap(({ requests }) =>
+    [...grouped(requests, ({ route }) => route).values()].flatMap((sent) => {
+      const failed = sent.filter(({ disturbance }) => disturbance === mishap);
+      const last = failed.at(-1);
+      if (last === undefined) return [];
+      const later = sent.slice(sent.indexOf(last) + 1);
+      // Under another key it may be the next operation, after the client gave up.
+      return [[...failed, ...later.filter(({ key }) => key && key === last.key).slice(0, 1)]];
+    }),
+  );
+}
+
+export function waitsOf(chain: readonly ClientRequest[]): Waits {
+  return chain.slice(1).map(({ arrivedAt }, index) => (arrivedAt - (chain[index]?.answeredAt ?? 0)) / 1000);
+}
+
+/** On a busy machine, the work of a client around its wait takes tens of milliseconds, and never the same time. */
+export function wasBusy(rounds: readonly Round[]): boolean {
+  return mean(rounds.map(({ end }) => end?.slowdown ?? 1)) > BUSY_SLOWDOWN;
+}
+
+/** Is the last wait of a chain longer than an early one, on average? */
+export function growthIn(all: readonly Waits[], isBusy = false): Sign {
+  const chains = all.filter(({ length }) => length >= 2);
+  if (chains.length === 0) return "unseen";
+  if (chains.length < CHAINS_MIN) return "open";
+  // The first wait also contains the time in which a program loads its code for errors.
+  const hasThree = chains.every(({ length }) => length >= 3);
+  const signs = (hasThree ? [0, 1] : [0]).map((early) => growthFrom(early, chains));
+  if (signs.includes("present")) return "present";
+  const isHidden = !hasThree && isBusy && (meanWaits(chains)[1] ?? 0) < BUSY_LOADING_MS;
+  return signs.includes("open") || isHidden ? "open" : "absent";
+}
+
+function growthFrom(early: number, chains: readonly Waits[]): Sign {
+  const wait = meanWaits(chains)[early] ?? 0;
+  const gains = chains.map((waits) => (waits.at(-1) ?? 0) - (waits[early] ?? 0));
+  const gain = mean(gains);
+  const error = Math.sqrt(mean(gains.map((one) => (one - gain) ** 2)) / (chains.length - 1));
+  // Close to Student's t for 99.9 %, one-sided.
+  const margin = (3 + 16 / (chains.length - 1)) * error;
+  const isLast = chains.length >= CHAINS_MAX;
+  if (gain > wait / 10 + NOISE_MS && gain > (isLast ? 3 * error : margin)) return "present";
+  // Waits that scatter widely can only rule out that they double.
+  if (isLast) return gain < 2 * error + NOISE_MS && gain + margin < wait + NOISE_MS ? "absent" : "open";
+  return gain + margin < wait * GROWTH_MIN + NOISE_MS ? "absent" : "open";
+}
+
+/** Does the same wait differ from chain to chain by more than the noise of the machine? */
+export function jitterIn(all: readonly Waits[], isBusy = false): Sign {
+  const chains = all.filter(({ length }) => length >= 1);
+  if (chains.length === 0) return "unseen";
+  if (chains.length < CHAINS_MIN) return "open";
+  const columns = columnsOf(chains).filter(({ length }) => 2 * length > chains.length);
+  // The first wait is the least exact.
+  const spreads = (columns.length > 1 ? columns.slice(1) : columns).map(spreadOf);
+  if (
+    spreads.some(
+      ({ low, noise }) => low > noise + (isBusy && chains.length < JITTER_CHAINS_MAX ? 2 : 1) * BUSY_NOISE_MS,
+    )
+  )
+    return "present";
+  if (spreads.every(({ high, noise }) => high <= noise)) return "absent";
+  if (chains.length < JITTER_CHAINS_MAX) return "open";
+  if (mean(spreads.map(({ low, noise }) => low / noise)) <= 1) return "absent";
+  return isBusy ? "open" : "present";
+}
+
+/** Does the client wait after a cut connection? One repeat at once is ignored: HTTP libraries do that themselves. */
+export function pauseIn(all: readonly Waits[]): Sign {
+  const chains = all.map((waits) => waits.slice(1)).filter(({ length }) => length > 0);
+  if (chains.length === 0) return "unseen";
+  const paused = chains.filter((waits) => waits.some((ms) => ms > AT_ONCE_MS));
+  if (paused.length * CHAINS_MIN > chains.length) return "present";
+  return chains.length < 2 * CHAINS_MIN ? "open" : "absent";
+}
+
+/** The mean of the first waits, of the second waits, and so on. */
+export function meanWaits(chains: readonly Waits[]): Waits {
+  return columnsOf(chains).map(mean);
+}
+
+function columnsOf(chains: readonly Waits[]): readonly Waits[] {
+  const length = Math.max(0, ...chains.map((waits) => waits.length));
+  return Array.from({ length }, (_, index) => chains.flatMap((waits) => waits[index] ?? []));
+}
+
+/** Quartiles of the distances between any two waits. A few late timers do not move the lower one. */
+function spreadOf(waits: Waits): { low: number; high: number; noise: number } {
+  const distances = waits.flatMap((one, index) => waits.slice(0, index).map((other) => Math.abs(one - other)));
+  distances.sort((one, other) => one - other);
+  const at = (share: number): number => distances[Math.floor(share * distances.length)] ?? 0;
+  const wait = mean(waits);
+  // Short waits have a small jitter, and Linux may end a long wait a thousandth late.
+  return { low: at(0.25), high: at(0.75), noise: Math.min(NOISE_MS, 0.5 + wait / 100) + wait / 1000 };
+}
+
+function mean(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0) / values.length;
+}

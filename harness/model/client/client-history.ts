@@ -1,0 +1,140 @@
+/** The lines of `history.ndjson` for a client. They hold no header and no body, only keys, references, and digests. */
+
+import { grouped } from "../../core/grouped.ts";
+import type { Contract } from "../target/contract.ts";
+import type { Micros } from "../target/operation.ts";
+import type { ClientFile, Place, Told } from "./client.ts";
+import type { AnswerKind, Mishap } from "./mishap.ts";
+
+/** The scenario that every run plays first. It shows what the client does when nothing fails. */
+export const UNDISTURBED = "undisturbed";
+
+/** What a run does to one request. `kill-*` kills the client while it waits. Only `stutter` sends copies. */
+export type Disturbance = Mishap | "kill-before-effect" | "kill-after-effect" | "copy-later" | "copy-at-once";
+
+export interface ClientScenarioFacts {
+  readonly id: string;
+  readonly title: string;
+  readonly requirement: string;
+  /** Why it is not played. */
+  readonly skipped?: string;
+}
+
+export interface ClientFacts {
+  /** The command of Idemproof that made the history. */
+  readonly mode: "client" | "stutter";
+  readonly name: string;
+  /** Since 1970. All other times count from here. */
+  readonly startedAtMs: number;
+  readonly version: string;
+  /** The command line that repeats this run. Further options go between its two parts. */
+  readonly command: readonly [string, string];
+  readonly contract: Contract;
+  readonly key: Place;
+  readonly namesOperations: boolean;
+  readonly namesOutcomes: boolean;
+  readonly levels: ClientFile["levels"];
+  readonly scenarios: readonly ClientScenarioFacts[];
+}
+
+/** What the real API behind `stutter` answered. */
+export interface ApiAnswer {
+  /** Null: no answer. */
+  readonly status: number | null;
+  readonly kind: AnswerKind;
+  readonly digest: string;
+  /** The digest of the field `id`, if there is one. */
+  readonly id?: string;
+}
+
+export interface ClientRequest {
+  readonly id: string;
+  /** 0, or 1 after the client was killed and started again. */
+  readonly life: number;
+  readonly arrivedAt: Micros;
+  /** Taken before the answer is written, so that a wait is never measured too short. */
+  readonly answeredAt: Micros;
+  /** Method and path, with `*` for each id. */
+  readonly route: string;
+  readonly key: string | null;
+  /** The API would not accept this key. */
+  readonly isMalformed?: true;
+  /** For a request without a key: where something stands that looks like one. */
+  readonly keyElsewhere?: Place;
+  readonly reference: string | null;
+  /** Equal for requests that ask for the same thing. */
+  readonly fingerprint: string;
+  /** Digests of the first fields of the body, by their pointers. */
+  readonly fields: Readonly<Record<string, string>>;
+  readonly disturbance: Disturbance | null;
+  readonly answer: AnswerKind;
+  readonly status: number | null;
+  readonly retryAfterMs: number | null;
+  readonly hasEffect: boolean;
+  /** The answers of the real API to this request and to its copies. */
+  readonly apiAnswers?: readonly ApiAnswer[];
+}
+
+export interface RoundEnd {
+  /** `hung`: it sent nothing more. `endless`: it kept sending. `flooded`: it sent too much. The harness ended these. */
+  readonly how: "exited" | "hung" | "endless" | "flooded" | "interrupted";
+  /** Such as `ended with exit code 1`. */
+  readonly words: string;
+  /** `error`: no success, and no claim about the effect. Null: it told nothing. */
+  readonly told: Told | "error" | null;
+  /** The file with its output, from the folder of the history. */
+  readonly log: string;
+  /** What its last GET got, of those that followed an effect without a final answer. */
+  readonly lookUp?: "found" | "not-found";
+  /** How many times as long work took just then, compared with an idle machine. */
+  readonly slowdown?: number;
+}
+
+/** One start of the client, with its restart if it was killed. */
+export interface Round {
+  readonly scenario: string;
+  readonly startedAt: Micros;
+  readonly endedAt: Micros;
+  /** In order of arrival. */
+  readonly requests: readonly ClientRequest[];
+  /** Null: the history ends before the round does. */
+  readonly end: RoundEnd | null;
+}
+
+export type ClientEvent = { readonly at: Micros } & (
+  | { readonly type: "client-run"; readonly format: 1; readonly run: ClientFacts }
+  | { readonly type: "round"; readonly scenario: string }
+  | { readonly type: "request"; readonly request: ClientRequest }
+  | { readonly type: "round-ended"; readonly end: RoundEnd; readonly requests: number }
+  /** `reason`: why the run ended early, or null. */
+  | { readonly type: "client-run-ended"; readonly reason: string | null }
+);
+
+export interface ClientHistory {
+  readonly run: ClientFacts;
+  readonly rounds: readonly Round[];
+  readonly durationMs: number;
+  /** Why the history is not that of a whole run. */
+  readonly reasons: readonly string[];
+  /** Something is missing before the end, and it could have explained a violation. */
+  readonly hasGaps: boolean;
+}
+
+/** Equal for requests with one key and one body. A request without a key is equal to no other. */
+export function identityOf({ id, key, fingerprint }: ClientRequest): string {
+  return `${key || id} ${fingerprint}`;
+}
+
+/** How many operations an undisturbed start makes on each route, at most. */
+export function usualCounts(rounds: readonly Round[]): ReadonlyMap<string, number> {
+  const calm = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
+  const counts = new Map<string, number>();
+  // The first start may also finish what an earlier run has left.
+  for (const { requests } of calm.length > 1 ? calm.slice(1) : calm) {
+    for (const [route, sent] of grouped(requests, (request) => request.route)) {
+      const different = new Set(sent.map(identityOf));
+      counts.set(route, Math.max(different.size, counts.get(route) ?? 0));
+    }
+  }
+  return counts;
+}

@@ -1,0 +1,52 @@
+/** The values in a body by their JSON pointers. Two spellings of one request have the same fields. */
+import { visit } from "jsonc-parser";
+import { parseJson, pointerTo } from "../../core/json.ts";
+
+/** Each value is JSON text. A body that is neither JSON nor a form is one text at the pointer "". */
+export type Fields = ReadonlyMap<string, string>;
+
+export function bodyFields(body: string, contentType: string): Fields {
+  const fields = parseJson(body) === undefined ? null : jsonFields(body);
+  if (fields !== null) return fields;
+  if (/x-www-form-urlencoded/i.test(contentType)) return formFields(body);
+  // Libraries choose another boundary for each attempt.
+  const boundary = /boundary="?([^";]+)/i.exec(contentType)?.[1];
+  return new Map([["", JSON.stringify(boundary === undefined ? body : body.replaceAll(boundary, ""))]]);
+}
+
+/** `a[b]=1` is the field `/a/b`. */
+export function formFields(form: string): Fields {
+  const fields = new Map<string, string>();
+  for (const [name, value] of new URLSearchParams(form)) {
+    const pointer = name.replaceAll("]", "").split("[").map(pointerTo).join("");
+    const before = fields.get(pointer);
+    fields.set(pointer, `${before === undefined ? "" : `${before},`}${JSON.stringify(value)}`);
+  }
+  return fields;
+}
+
+/** Null: the body is nested too deep for the reader. */
+function jsonFields(body: string): Fields | null {
+  const fields = new Map<string, string>();
+  try {
+    visit(body, {
+      onLiteralValue(value: unknown, offset, length, _line, _column, path) {
+        // Two large numbers can be rounded to the same value.
+        const isLarge = typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+        const pointer = path().map(String).map(pointerTo).join("");
+        fields.set(pointer, isLarge ? body.slice(offset, offset + length) : JSON.stringify(value));
+      },
+    });
+  } catch (error) {
+    if (error instanceof RangeError) return null;
+    throw error;
+  }
+  return fields;
+}
+
+/** The value of a field without its quotes, or null. */
+export function fieldText(fields: Fields, pointer: string): string | null {
+  const text = fields.get(pointer) ?? "null";
+  const value = parseJson(text);
+  return value === null || typeof value === "string" ? value : text;
+}

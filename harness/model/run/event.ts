@@ -1,0 +1,273 @@
+/**
+ * One line of `history.ndjson`. Verdicts rest on events alone, so everything that the judge needs is one, even the books.
+ */
+
+import type { AnswerPattern, Contract } from "../target/contract.ts";
+import type { Limit } from "../target/harm.ts";
+import type { Job, Pending } from "../target/job.ts";
+import type { Attempt, Micros, Outcome } from "../target/operation.ts";
+import type { Account } from "./account.ts";
+import type { OrderStart, Side } from "./order.ts";
+import type { Recipe } from "./recipe.ts";
+
+/** What a run knew about its target when it began, without secrets. */
+export interface RunFacts {
+  readonly runId: string;
+  readonly seed: number;
+  readonly startedAt: string;
+  readonly version: string;
+  readonly target: string;
+  /** The command line that repeats this run. */
+  readonly command: string;
+  /** What `replay` needs. Left out if the run was not started from the command line, and by early versions. */
+  readonly recipe?: Recipe;
+  readonly urls: readonly string[];
+  readonly callers: readonly string[];
+  /** The names of each caller's headers, for curl lines. Their values are secrets. */
+  readonly callerHeaders: Readonly<Record<string, readonly string[]>>;
+  readonly endpoints: Readonly<Record<string, EndpointFacts>>;
+  readonly contract: Contract;
+  /** Which books the target has. `downstream`: it uses the lab's processor. */
+  readonly books: {
+    readonly effects: boolean;
+    readonly records: boolean;
+    readonly downstream?: boolean;
+    readonly totals?: boolean;
+  };
+  /** What the plain requests before the first scenario showed. Left out if there is nothing to say. */
+  readonly notes?: readonly string[];
+  /** The operations are deliveries of messages. Left out for requests of clients. */
+  readonly isReceiver?: true;
+  /** Harms that the publisher documents. Left out if there are none. */
+  readonly limits?: readonly Limit[];
+  /** How long a key may stay in progress where no lease is documented. Left out if the target file does not say it. */
+  readonly patienceMs?: number;
+  /** The states of a key record that mean completed. */
+  readonly completedStates: readonly string[];
+}
+
+export interface EndpointFacts {
+  readonly success: readonly number[];
+  readonly invalidStatus: readonly number[];
+  /** Answers that refuse the request although their status is one of `success`. */
+  readonly refused?: readonly AnswerPattern[];
+  /** Left out if the operation is done when it is answered. */
+  readonly pending?: Pending;
+  /** Columns of the effects that share only their name with a value of the answer. */
+  readonly foreignColumns?: readonly string[];
+  /** Columns of the effects, and where an answer has the same value. Null: under the same name, at the top. */
+  readonly answer: Readonly<Record<string, string>> | null;
+  /** What one plain request adds to the totals. Left out if nothing, or if this is unknown. */
+  readonly totals?: PlainTotals;
+  /** How long the handler takes if it is asked to be slow. Null: it cannot be asked. */
+  readonly slowMs: number | null;
+  /** The operation calls the processor. */
+  readonly isDownstream?: boolean;
+  /** The operation without its key layer, for comparison in a bench. */
+  readonly isBaseline?: boolean;
+}
+
+/** The totals after a plain request that was sent once. */
+export interface PlainTotals {
+  /** The request without its names (`requestWithoutNames`). A request with another body may add up to something else. */
+  readonly request: string;
+  readonly columns: Readonly<Record<string, string>>;
+}
+
+/** Something that really happened, as the target's own books show it. */
+export interface Effect {
+  readonly operation: string;
+  readonly columns: Readonly<Record<string, string>>;
+}
+
+export interface KeyRecord {
+  readonly key: string;
+  readonly state: string;
+  /** The target shows that this record never frees its key by itself. Left out if it does, or if this is unknown. */
+  readonly isEndless?: true;
+}
+
+export type Gate = "last-body-byte" | "last-header-byte" | "http2" | "none";
+
+/** Shows whether the requests of a burst overlapped. */
+export interface RaceReceipt {
+  readonly scenario: string;
+  readonly attempts: readonly string[];
+  readonly gate: Gate;
+  /** From the first to the last write that released a request. */
+  readonly releaseSpreadMicros: number;
+  /** From the first to the last arrival. Null: the target does not say when requests arrived. */
+  readonly arrivalSpreadMicros: number | null;
+  /** The shortest time between two arrivals or, if these are unknown, between two releases. */
+  readonly closestMicros: number;
+  /** The largest number of attempts that were in flight at the same time. */
+  readonly inFlight: number;
+  readonly measuredBy: "target" | "client";
+  readonly replicas: readonly number[];
+}
+
+/** What one reading of the books showed. */
+export interface Books {
+  /** Null: the target has no such books. */
+  readonly effects: readonly Effect[] | null;
+  readonly records: readonly KeyRecord[] | null;
+  /** What each operation adds up to, in columns. Left out if the target file names no totals. */
+  readonly totals?: readonly Effect[];
+  /** What the lab's processor did during this run. Left out if the target does not use it. */
+  readonly account?: Account;
+  /** Two readings in a row were equal, and no request was in flight. */
+  readonly quiet: boolean;
+  /** Why the books could not be read, or null. */
+  readonly failure: string | null;
+}
+
+export type Ending = "done" | "interrupted" | "target-lost" | "failed";
+
+/**
+ * A copy of the target, with a database of its own. No fault disturbs the `calm` one. Processes are killed and connections cut
+ * on the others.
+ */
+export type StageName = "calm" | `faulty-${number}`;
+
+export type Event =
+  | { readonly type: "run"; readonly format: 1; readonly at: Micros; readonly run: RunFacts }
+  | {
+      readonly type: "scenario";
+      readonly at: Micros;
+      readonly id: string;
+      readonly state: "started";
+      readonly title: string;
+      readonly requirement: string;
+      readonly exercises: readonly string[];
+      /** Default: calm. */
+      readonly stage?: StageName;
+    }
+  | {
+      readonly type: "scenario";
+      readonly at: Micros;
+      readonly id: string;
+      /** `repeated`: the scenario begins again, because a fault never struck. Earlier attempts still count. */
+      readonly state: "finished" | "repeated";
+    }
+  | {
+      readonly type: "scenario";
+      readonly at: Micros;
+      readonly id: string;
+      readonly state: "skipped";
+      readonly title: string;
+      readonly reason: string;
+      /** The lab lacks something that the scenario needs. Left out if the scenario was skipped on purpose. */
+      readonly isLacking?: boolean;
+    }
+  | { readonly type: "invoked"; readonly at: Micros; readonly attempt: Attempt }
+  | {
+      readonly type: "completed";
+      readonly at: Micros;
+      readonly attemptId: string;
+      readonly outcome: Outcome;
+      /** How often the request was sent again with a new token after a 401. Left out: never. */
+      readonly renewals?: number;
+    }
+  | { readonly type: "job"; readonly at: Micros; readonly scenario: string; readonly job: Job }
+  | { readonly type: "released"; readonly at: Micros; readonly receipt: RaceReceipt }
+  | {
+      readonly type: "unraced";
+      readonly at: Micros;
+      readonly scenario: string;
+      /** How often the burst was sent. Its requests never overlapped. */
+      readonly tries: number;
+    }
+  | {
+      readonly type: "fault";
+      readonly at: Micros;
+      readonly scenario: string;
+      /** Tells faults of the same kind apart. */
+      readonly id?: string;
+      /** The kind of fault, such as `latency`. It decides what the fault can explain. */
+      readonly fault: string;
+      /** What people call it. Default: `fault`. */
+      readonly label?: string;
+      /** Nothing was disturbed, for comparison. Such a fault explains nothing. */
+      readonly isControl?: boolean;
+      readonly replica: number | null;
+      /** For a fault of the network: the link that it strikes. */
+      readonly link?: string;
+      /** Whose operation it strikes, and at which phase. Left out if the fault does not wait for these. */
+      readonly operation?: string;
+      readonly phase?: string;
+      /**
+       * `armed`: it waits for its phase. `injected`: it is at work from now on. `missed`: it never struck anything.
+       * `forestalled`: it could not strike, because the target's own reconciler took the operation first.
+       */
+      readonly state: "armed" | "injected" | "healed" | "missed" | "forestalled";
+      /** For writes that are refused one after the other: which write this is, from 1, and whether it is the last tried. */
+      readonly moment?: number;
+      readonly isLastTried?: boolean;
+      /** When the injection began. The fault came to work between then and `at`. Default: `at`. */
+      readonly from?: Micros;
+      /** When healed: what it struck, in words, if it strikes once and can tell. */
+      readonly struck?: string;
+    }
+  | {
+      /** One step of a request at the store, while an order is played. */
+      readonly type: "statement";
+      readonly at: Micros;
+      readonly attemptId: string;
+      readonly replica: number;
+      /** Its text without values, or `commit`. */
+      readonly text: string;
+      /** Such as `INSERT 0 1`, or the error. */
+      readonly result: string;
+      /** It had to wait for a lock of the other request. */
+      readonly hasWaited?: true;
+    }
+  | {
+      /** An order was played to its end. */
+      readonly type: "order";
+      readonly at: Micros;
+      readonly scenario: string;
+      readonly endpoint: string;
+      readonly start: OrderStart;
+      /** From 1, among the orders with this endpoint and this start. */
+      readonly number: number;
+      readonly switches: number;
+      /** The choices that make this order. */
+      readonly sides: readonly Side[];
+      /** The first and the second request. */
+      readonly attempts: readonly string[];
+    }
+  | {
+      /** How many orders there are, and how many were played. */
+      readonly type: "explored";
+      readonly at: Micros;
+      readonly scenario: string;
+      readonly endpoint: string;
+      readonly start: OrderStart;
+      readonly played: number;
+      /** Orders that are known and were not played. */
+      readonly left: number;
+      /** Every order with at most so many switches was played. Null: every order. */
+      readonly switches: number | null;
+      /** Why there was no order to play, or why some of them say less. */
+      readonly reason?: string;
+    }
+  | {
+      readonly type: "observed";
+      readonly at: Micros;
+      /** When the reading began. It ended at `at`. Default: `at`. */
+      readonly from?: Micros;
+      /** Null: the last reading of `stage`, which is calm by default. */
+      readonly scenario: string | null;
+      readonly stage?: StageName;
+      readonly books: Books;
+    }
+  | {
+      readonly type: "ended";
+      readonly at: Micros;
+      readonly ending: Ending;
+      readonly message: string | null;
+      /** By how much the machine's wall clock was changed during the run, in milliseconds. Left out: unknown. */
+      readonly clockSetMs?: number;
+      /** Since when a part of the lab was missing, such as its database. Left out: none was, or this is unknown. */
+      readonly lostAt?: Micros;
+    };

@@ -1,0 +1,180 @@
+/**
+ * A history is what a run recorded, arranged for the judge: attempts with their outcomes, grouped by effective key and by
+ * operation, beside the books. `recording/` makes it, and nothing changes it afterwards.
+ */
+
+import type { Contract } from "../target/contract.ts";
+import type { Job } from "../target/job.ts";
+import type { Attempt, Micros, Outcome } from "../target/operation.ts";
+import type { Call, Charge } from "./account.ts";
+import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
+
+/** An attempt with its outcome. To copy it, name each value: some are getters, which `{ ...recorded }` leaves out. */
+export interface Recorded {
+  readonly attempt: Attempt;
+  readonly invokedAt: Micros;
+  /** Infinity if the history does not say how the attempt ended. */
+  readonly completedAt: Micros;
+  readonly outcome: Outcome;
+}
+
+/** Attempts that belong together. */
+interface AttemptGroup {
+  /** In order of invocation. */
+  readonly attempts: readonly Recorded[];
+  /** One attempt of each kind. Attempts of one kind differ only in their id, replica, times, and outcome. */
+  readonly kinds: readonly Attempt[];
+  /** When the last attempt ended or, if its end is unknown, began. */
+  readonly lastAt: Micros;
+}
+
+/** All attempts that share a key, for a target that keeps scopes apart. */
+export interface KeyGroup extends AttemptGroup {
+  readonly key: string;
+  readonly caller: string;
+  readonly endpoint: string;
+  readonly query: string;
+}
+
+/** All attempts by which a client wanted one thing. */
+export interface OperationRecord extends AttemptGroup {
+  readonly operation: string;
+  readonly reference: string;
+}
+
+/** The time during which a fault was at work. */
+export interface FaultWindow {
+  readonly id: string;
+  readonly fault: string;
+  /** Null: the fault does not strike a single replica. */
+  readonly replica: number | null;
+  /** For a fault of the network: the link that it struck. */
+  readonly link: string | null;
+  /** For a fault that was placed: whose operation it struck, and at which phase. */
+  readonly operation: string | null;
+  readonly phase: string | null;
+  /** Before this time the fault was not at work. */
+  readonly from: Micros;
+  /** From this time on it certainly was. */
+  readonly struckAt: Micros;
+  readonly until: Micros;
+  /** What it struck, in words, if it strikes once and can tell. */
+  readonly struck?: string;
+  /** Of writes that are refused one after the other, this is the last that is tried. The operation may make more. */
+  readonly isLastTried?: boolean;
+}
+
+/** What the processor did for one operation. */
+export interface Downstream {
+  readonly calls: readonly Call[];
+  readonly charges: readonly Charge[];
+}
+
+/** A reading of the books during a scenario. */
+export interface Observation {
+  /** When the reading began. It shows everything that was completed before. */
+  readonly from: Micros;
+  readonly at: Micros;
+  readonly effects: ReadonlyMap<string, readonly Effect[]> | null;
+  readonly records: readonly KeyRecord[] | null;
+}
+
+/** What the last reading of the books showed, or why it is unknown. `absent`: the target has no such books. */
+export type GroundTruth<Value> =
+  | { readonly known: true; readonly value: Value }
+  | { readonly known: false; readonly absent: boolean; readonly reason: string };
+
+/** One order of the statements of two requests, as it was played. */
+export type PlayedOrder = Omit<Extract<Event, { type: "order" }>, "type" | "at" | "scenario"> & {
+  /** In the order in which the store got them. */
+  readonly steps: readonly OrderStep[];
+};
+
+export type OrderStep = Omit<Extract<Event, { type: "statement" }>, "type">;
+
+/** How many orders of one pair of requests there are, and how many were played. */
+export type Explored = Omit<Extract<Event, { type: "explored" }>, "type" | "at" | "scenario">;
+
+export interface ScenarioFacts {
+  readonly id: string;
+  readonly title: string;
+  readonly requirement: string;
+  readonly exercises: readonly string[];
+  /** The copy of the target on which it was played. */
+  readonly stage: StageName;
+  /** Why it was skipped, or null. */
+  readonly skipped: string | null;
+  /** It was skipped because the lab lacks something. */
+  readonly isLacking: boolean;
+  readonly finished: boolean;
+  /** The number of bursts that never overlapped, however often they were repeated. */
+  readonly unraced: number;
+  /** Null: it was not played, or not to its end. */
+  readonly startedAt: Micros | null;
+  readonly finishedAt: Micros | null;
+}
+
+/** The history of one scenario. */
+export interface History {
+  readonly run: RunFacts;
+  readonly contract: Contract;
+  readonly scenario: ScenarioFacts;
+  readonly attemptCount: number;
+  /** In order of invocation. Answers have only the headers that an invariant may read. */
+  readonly attempts: readonly Recorded[];
+  readonly groups: readonly KeyGroup[];
+  readonly operations: readonly OperationRecord[];
+  readonly receipts: readonly RaceReceipt[];
+  /** What became of the operations that finish after their answer. */
+  readonly jobs: readonly Job[];
+  /** Orders of statements that were played, and how many there are. */
+  readonly orders: readonly PlayedOrder[];
+  readonly explored: readonly Explored[];
+  readonly faults: readonly FaultWindow[];
+  /** Faults of the other scenarios on the same copy of the target. Their consequences may last for a while. */
+  readonly otherFaults: readonly FaultWindow[];
+  /** Faults that never struck, in words. */
+  readonly missedFaults: readonly string[];
+  /** Faults that could not strike, because the target's own reconciler came first, in words. */
+  readonly forestalledFaults: readonly string[];
+  /** Readings of the books during the scenario, in order. */
+  readonly observations: readonly Observation[];
+  /** Effects by reference, from the last reading of the stage. */
+  readonly effects: GroundTruth<ReadonlyMap<string, readonly Effect[]>>;
+  /** What each operation adds up to, by reference, from the same reading. */
+  readonly totals: GroundTruth<ReadonlyMap<string, Effect>>;
+  /** States of key records by key, from the same reading. */
+  readonly records: GroundTruth<ReadonlyMap<string, readonly string[]>>;
+  /** Keys whose record is unfinished and has no expiry, from the same reading. */
+  readonly endlessKeys: ReadonlySet<string>;
+  /** What the processor did, by reference, from the same reading. */
+  readonly downstream: GroundTruth<ReadonlyMap<string, Downstream>>;
+  /** When that reading was made. Null: never. */
+  readonly lastReadAt: Micros | null;
+  /**
+   * Frees the memory of `attempts`, `groups`, and `operations`. Later uses make these objects again, so call it when the
+   * scenario is judged.
+   */
+  putAway(): void;
+}
+
+/** A whole run, with one history for each scenario. Scenarios never share a key. */
+export interface RunHistory {
+  readonly run: RunFacts | null;
+  readonly scenarios: readonly History[];
+  readonly durationMs: number;
+  readonly attempts: number;
+  /** `cut`: the history ends before the run does. */
+  readonly ending: Ending | "cut";
+  readonly endingMessage: string | null;
+  /** By how much the machine's wall clock was changed during the run. */
+  readonly clockSetMs: number;
+  /** Since when a part of the lab was missing. Null: none was, or this is unknown. */
+  readonly lostAt: Micros | null;
+  /** What could not be read and may have been evidence. */
+  readonly damage: readonly string[];
+  /** Something is missing before the end, and it could have explained a violation. */
+  readonly hasGaps: boolean;
+  /** What was ignored without loss, such as events of a type that this version does not know. */
+  readonly notes: readonly string[];
+}

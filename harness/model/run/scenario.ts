@@ -1,0 +1,231 @@
+/**
+ * A scenario is a named situation. It turns a seed into a plan: a list of steps that are data. The same seed gives the
+ * same plan, so that a failing scenario can be played again.
+ */
+
+import type { Random } from "../../core/random.ts";
+import type { Contract } from "../target/contract.ts";
+import type { Condition, Payload, Spelling } from "../target/operation.ts";
+import type { FieldVariations } from "../target/payload.ts";
+import type { Gate } from "./event.ts";
+import type { FaultStep, LinkName } from "./fault.ts";
+import type { InvariantId } from "./invariant.ts";
+import type { OrderLimits, OrderStart } from "./order.ts";
+
+/** The only scenario of a bench. The bench plays it itself; `--only` does not know it. */
+export const BENCH_SCENARIO = "bench";
+
+export interface Scenario {
+  /** The same as the file's name. */
+  readonly id: string;
+  readonly title: string;
+  /** What the target is expected to do, in one sentence. */
+  readonly requirement: string;
+  /** If none of these invariants found anything to check, the scenario is inconclusive. */
+  readonly exercises: readonly InvariantId[];
+  /** It needs little of the machine and disturbs no other scenario, so it is played at the same time as others. */
+  readonly isBackground?: boolean;
+  /**
+   * Other scenarios would feel its faults, so it is played on a faulty copy of the target, which plays one at a time.
+   */
+  readonly faulty?: boolean;
+  /** A quick run of all scenarios plays only one of the long ones. The seed chooses it. */
+  readonly isLong?: boolean;
+  /** Some of its faults strike a link. Only for scenarios that are `faulty`. */
+  readonly usesLinks?: boolean;
+  /** It holds statements at the gate before the store. Only for scenarios that are `faulty`. */
+  readonly usesGate?: boolean;
+  plan(context: PlanContext): Plan;
+}
+
+/**
+ * The steps. Or `skip`: why this target cannot be put into the situation. Or `lacking`: what the lab would need for it,
+ * which makes the scenario inconclusive.
+ */
+export type Plan = readonly Step[] | { readonly skip: string } | { readonly lacking: string };
+
+export interface PlanContext {
+  readonly random: Random;
+  /** A quick run of all scenarios: only some of the faults strike, and the seed chooses them. */
+  readonly takesTurns: boolean;
+  /** The target accepts a second request with a reference that it already has. Some targets keep references unique. */
+  readonly repeatsReference: boolean;
+  readonly seed: number;
+  /** How often a race is repeated. */
+  readonly rounds: number;
+  /** How often a situation without a race is repeated. */
+  readonly samples: number;
+  /** Sizes of bursts, ascending. */
+  readonly bursts: readonly [number, ...number[]];
+  /** Gates that can release a burst at this target, the simplest one first. */
+  readonly gates: readonly [Gate, ...Gate[]];
+  readonly replicas: number;
+  /** The harness can freeze the target's processes and let them go on. */
+  readonly canPause: boolean;
+  readonly canKill: boolean;
+  /** A replica can be started again with a wrong clock. */
+  readonly canSkewClock: boolean;
+  /** The target file describes another version of the target. */
+  readonly canRedeploy: boolean;
+  /** The target uses the lab's database. */
+  readonly hasDatabase: boolean;
+  readonly canCrashDatabase: boolean;
+  /** The target keeps its keys in a store that the lab started, such as Redis or MySQL. */
+  readonly canRestartStore: boolean;
+  /** That store removes keys when its memory is full. */
+  readonly canEvict: boolean;
+  /** That store can have a replica, which takes over. */
+  readonly canFailOver: boolean;
+  /** The target uses the lab's processor. */
+  readonly hasProcessor: boolean;
+  /** Whether faults can strike each link. */
+  readonly links: Readonly<Record<LinkName, LinkState>>;
+  /** Phases come from what the target sends to its stores, so one that is missing is one that the target does not have. */
+  readonly seesStatements: boolean;
+  /** How many orders of statements to play, or why none can be played. */
+  readonly orders: OrderLimits | { readonly skip: string };
+  readonly callers: readonly [string, ...string[]];
+  /** How many further credentials each caller has. Callers without any are left out. */
+  readonly credentials: Readonly<Record<string, number>>;
+  readonly endpoints: readonly [Endpoint, ...Endpoint[]];
+  readonly contract: Contract;
+}
+
+/**
+ * `absent`: the target has no such link. `lacking`: what the lab would need to disturb it, in words. `skip`: why it cannot
+ * be disturbed.
+ */
+export type LinkState = "there" | "absent" | { readonly lacking: string } | { readonly skip: string };
+
+/** What a plan may know of one of the target's operations. */
+export interface Endpoint {
+  readonly name: string;
+  /** JSON pointers of the fields that must be fingerprinted and that have another valid value. */
+  readonly fields: readonly string[];
+  /** Of these fields, those with values that look like the plain one and are not. */
+  readonly variations: readonly FieldVariations[];
+  /** JSON pointers of the texts in the body that may be of any length, as far as one can tell. */
+  readonly texts: readonly string[];
+  /** Spellings that mean the same request. */
+  readonly spellings: readonly Spelling[];
+  /** The number of pairs of similar but different requests in the target file. */
+  readonly pairs: number;
+  readonly hasInvalid: boolean;
+  /** How its messages come, if it is a delivery and no request of a client. */
+  readonly delivery: "webhook" | "queue" | null;
+  readonly hasBody: boolean;
+  readonly query: string | null;
+  readonly slowMs: number | null;
+  readonly canFail: boolean;
+  /** Its requests are signed. */
+  readonly isSigned: boolean;
+  /** The target file names a request with a large answer. */
+  readonly hasLarge: boolean;
+  /** Phases at which faults can be placed, in order. */
+  readonly phases: readonly string[];
+  /** It calls the processor. */
+  readonly isDownstream: boolean;
+}
+
+/** The fault is healed after the steps, even if one of them throws. */
+interface During {
+  readonly do: "during";
+  readonly fault: FaultStep;
+  readonly steps: readonly Step[];
+}
+
+/**
+ * No operation is attempted again when its retention may be over: a target that has forgotten its key rightly executes it
+ * once more.
+ */
+export type Step =
+  /** One attempt after another. `only` is explained at `while-struck`. */
+  | { readonly do: "send"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
+  /**
+   * All attempts are released in one tick. If none overlapped, the burst is repeated under new names, unless one was
+   * sent before.
+   */
+  | {
+      readonly do: "burst";
+      readonly attempts: readonly AttemptPlan[];
+      readonly only?: "begun";
+      readonly gate: Gate;
+      /**
+       * The burst is useful even if its own attempts do not overlap, for example because other attempts hold the keys.
+       */
+      readonly mayMiss?: true;
+      /**
+       * Other attempts should hold the keys of this burst. If every attempt gets a final answer, none did, and the
+       * whole scenario is played once more.
+       */
+      readonly meetsHolders?: true;
+    }
+  /** Starts all attempts at once and goes on. `join` waits for them. `final`: the clients retry, as in `persist`. */
+  | { readonly do: "start"; readonly attempts: readonly AttemptPlan[]; readonly until?: "final" }
+  | { readonly do: "join" }
+  /** Plays the orders of the statements of two requests, those with the fewest switches first. */
+  | { readonly do: "orders"; readonly cases: readonly OrderCase[]; readonly limits: OrderLimits }
+  /** Clients that retry until they have a final answer and obey Retry-After, all at the same time. */
+  | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
+  | During
+  /**
+   * Plays strikes of one kind, one after another, until one finds nothing to strike. The first one has to strike. The
+   * target decides how many strikes that takes, so later steps leave out the rest with `only`. `begun`: operations that
+   * were attempted. `unanswered`: those of them without a final answer. `inTime`: these steps are also played between two
+   * strikes when the first operations would soon outlive their retention, after which a retry proves nothing.
+   */
+  | { readonly do: "while-struck"; readonly strikes: readonly During[]; readonly inTime?: readonly Step[] }
+  | { readonly do: "wait"; readonly ms: number }
+  /**
+   * Waits until every fault around this step has struck. A fault that never strikes ends the wait after a time limit.
+   */
+  | { readonly do: "until-struck" }
+  /** Reads the books now. */
+  | { readonly do: "observe" };
+
+/** Two requests whose statements are played in every order. */
+export interface OrderCase {
+  readonly start: OrderStart;
+  /** Sent to the first and to the second replica. Their names are those of the first order; each order gets new ones. */
+  readonly pair: readonly [AttemptPlan, AttemptPlan];
+  /** Both requests are equal, so it does not matter which of them begins. */
+  readonly isSymmetric: boolean;
+}
+
+/**
+ * An attempt as planned. The plan chooses the names, and the player makes them unique to the run. In `key`,
+ * `${uuid:NAME}` becomes the UUID of that name, and `${unique}` a text that is unique to the run.
+ */
+export interface AttemptPlan {
+  /** The operation that this is an attempt of. */
+  readonly operation: string;
+  readonly endpoint: string;
+  readonly caller: string;
+  /** Default: a UUID made from the operation's name. Null: the request has no key. */
+  readonly key?: string | null;
+  /** The operation whose reference is sent. Default: its own. */
+  readonly reference?: string;
+  readonly payload?: Payload;
+  readonly withQuery?: boolean;
+  /** Default: replicas take turns. */
+  readonly replica?: number;
+  readonly condition?: Condition;
+  /** Why the target has to refuse the key. */
+  readonly malformed?: "empty" | "too-long" | "charset";
+  /** The client also sends these of `contract.internalHeaders`, as they stand there. */
+  readonly forged?: readonly string[];
+  /** The client uses this one of its further credentials, counted from 0. */
+  readonly credential?: number;
+  /** If the operation finishes after its answer, the client first waits until its job has ended. */
+  readonly afterJob?: boolean;
+  /** The signature is so old, or the message by its `timestamp`. Default: it is new. */
+  readonly signedMsAgo?: number;
+  /** The request for a large answer. */
+  readonly large?: boolean;
+  /** The client hangs up this many milliseconds after its request was released. */
+  readonly abortAfterMs?: number;
+  /** `abortAfterMs` counts from the strike of the fault that is placed at this operation. */
+  readonly patientUntilStruck?: boolean;
+  /** The request goes through the link on which faults of the client's network strike. */
+  readonly throughLink?: boolean;
+}

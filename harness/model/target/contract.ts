@@ -1,0 +1,267 @@
+/**
+ * A contract is what a target promises about its keys. Publishers promise different things, so every promise is a set
+ * of allowed answers. Where a publisher is silent the promise is `undocumented`: observed, never failed.
+ *
+ * The descriptions are published: `docs/contracts.md` and editors show them.
+ */
+import { z } from "zod";
+import { fieldIn } from "../../core/field.ts";
+import type { Responded } from "./operation.ts";
+import { field } from "./schema-text.ts";
+
+const undocumented = z.literal("undocumented");
+
+export const status = z.int().min(100).max(599).meta({ title: "a status from 100 to 599" });
+
+/** One allowed answer: a status, and for publishers that reuse a status, a value at a JSON pointer of the body. */
+const answer = z.union([
+  status.transform((status) => ({ status })),
+  z.strictObject({
+    status,
+    pointer: field.optional().describe("JSON pointer or pattern of the value that tells this answer from others"),
+    value: z.string().optional().describe("That value, as text. Without it any value will do"),
+  }),
+]);
+export const answers = z.array(answer).min(1).meta({ title: "a list of answers such as [409]" });
+
+/** What becomes of a key that another caller, endpoint or query uses. */
+const treatment = z.union([
+  undocumented,
+  z
+    .array(z.enum(["separate", "mismatch", "shared"]))
+    .min(1)
+    .meta({ title: "a list with any of separate, mismatch, shared" }),
+]);
+
+/** What becomes of a key after an error. */
+const storage = z.union([
+  undocumented,
+  z
+    .array(z.enum(["stored", "released"]))
+    .min(1)
+    .meta({ title: "a list with any of stored, released" }),
+]);
+
+const milliseconds = z.union([undocumented, z.int().min(1).meta({ title: "a whole number of milliseconds" })]);
+const headerNames = z.array(z.string()).meta({ title: "a list of header names" });
+
+export const LEVELS = ["must", "should", "info"] as const;
+
+const key = z
+  .strictObject({
+    placement: z
+      .union([
+        z.strictObject({
+          header: z.string().regex(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/, "a header name"),
+          quoted: z
+            .boolean()
+            .optional()
+            .describe("The key stands in quotes, as a string of a structured field (RFC 9651) does"),
+        }),
+        z.strictObject({ body: field }),
+        z.strictObject({ path: z.literal("${key}") }),
+      ])
+      .describe(
+        "Where the client puts the key: in a header, at a JSON pointer or a pattern of the body, or with `path: ${key}` where `request.path` says `${key}`, as in `PUT /orders/${key}`. `quoted: true` puts it in quotes, as the IETF draft writes it",
+      ),
+    maxLength: z
+      .union([undocumented, z.int().min(1).meta({ title: "a number of characters" })])
+      .describe("The longest key that the target accepts"),
+    missing: z
+      .union([undocumented, z.literal("executes"), answers])
+      .describe("The answer to a request without a key. `executes`: the target executes it without protection"),
+    malformed: z
+      .union([undocumented, answers])
+      .describe("The answer to a key that is empty, too long, or outside `key.format`"),
+    caseSensitive: z
+      .union([undocumented, z.literal(true)])
+      .describe("`true`: keys that differ only in upper and lower case are two keys"),
+    format: z.enum(["visible-ascii", "uuid"]).describe("The keys that the target accepts. All others are malformed"),
+  })
+  .describe("How a request carries its key, and which keys the target accepts.");
+
+const replay = z
+  .strictObject({
+    body: z
+      .enum(["verbatim", "current-state"])
+      .describe(
+        "`verbatim`: the same bytes as the first answer. `current-state`: the body may have changed since, and is not compared",
+      ),
+    statuses: z
+      .array(status)
+      .meta({ title: "a list of statuses" })
+      .describe("Statuses that a replay may have instead of the first answer's"),
+    headers: headerNames.describe("Headers of the first answer that every replay repeats"),
+    marker: z
+      .union([z.null(), z.strictObject({ header: z.string(), value: z.string() })])
+      .describe("The header by which an answer says that it is a replay. `null`: there is no such header"),
+  })
+  .describe("What a retry gets after the first request has finished.");
+
+const inFlight = z
+  .strictObject({
+    answers: z
+      .union([undocumented, z.array(answer).meta({ title: "a list of answers such as [409]" })])
+      .describe("The answer to a duplicate. `[]`: the target holds the duplicate back until the first answer is there"),
+    retryAfter: z.enum(["required", "optional"]).describe("Whether that answer must say how long to wait"),
+  })
+  .describe("What a duplicate gets while the first request is in flight.");
+
+const scope = z
+  .strictObject({
+    caller: treatment.describe("The same key, used by another caller"),
+    endpoint: treatment.describe("The same key, used for another operation of the target file"),
+    query: treatment.describe("The same key, used with another query"),
+  })
+  .describe(
+    "Whose key it is. `separate`: it is another key. `mismatch`: the target refuses it as a mismatch. `shared`: it is the same key. Of several values any is right.",
+  );
+
+const stored = z
+  .strictObject({
+    validation: storage.describe("After an answer that refused the request as invalid"),
+    failedBeforeEffect: storage.describe("After a 5xx that came before any effect"),
+    declined: storage.describe(
+      "After the processor declined the charge for good. A file that names another part of `stored` has to name this too: else it is `undocumented`",
+    ),
+  })
+  .describe(
+    "What becomes of the key after an error. `stored`: a retry gets the same answer again. `released`: a retry executes. Of several values any is right.",
+  );
+
+const promises = {
+  key,
+  scope,
+  fingerprint: z
+    .enum(["canonical", "raw", "none", "undocumented"])
+    .describe(
+      "What the target compares when a key comes again. `canonical`: the meaning of the request, so that equal spellings match. `raw`: its bytes. `none`: nothing, only the key counts",
+    ),
+  replay,
+  inFlight,
+  mismatch: z
+    .union([undocumented, answers])
+    .describe("The answer to the same key with another payload, after the first request has finished"),
+  mismatchInFlight: z
+    .union([undocumented, answers])
+    .describe(
+      "The same, while the first request is in flight. Many targets cannot compare payloads yet, and answer as to a duplicate",
+    ),
+  stored,
+  retentionMs: milliseconds.describe("How long an answer is replayed, at least, from the receipt of its request"),
+  afterRetention: z
+    .union([
+      undocumented,
+      z
+        .array(z.enum(["new", "refused", "kept"]))
+        .min(1)
+        .meta({ title: "a list with any of new, refused, kept" }),
+    ])
+    .describe(
+      "What the key stands for after that. `new`: a new operation. `refused`: the target refuses the key. `kept`: the first operation still, until the target cleans it up",
+    ),
+  leaseMs: milliseconds.describe(
+    "How long a key stays in progress, at most, after its holder died or stood still. Then a retry takes it over",
+  ),
+  internalHeaders: headerNames.describe(
+    "Request headers with a meaning inside the key layer, such as `x-replayed`, or `x-replay: force` if the value matters. The harness sends them as a client would, and they must have no effect",
+  ),
+  levels: z
+    .record(z.string(), z.enum(LEVELS))
+    .meta({ title: "a map of levels" })
+    .describe(
+      "The level of an invariant where it differs from the usual one, such as `{ no-blind-reexecution: must }`. Only a broken `must` fails a run",
+    ),
+};
+
+export const contractSchema = z.strictObject({
+  id: z.string(),
+  title: z.string(),
+  source: z.string(),
+  asOf: z.string(),
+  ...promises,
+});
+
+export type Contract = z.output<typeof contractSchema>;
+export type AnswerPattern = z.output<typeof answer>;
+export type Treatment = z.output<typeof treatment>;
+export type Storage = z.output<typeof storage>;
+
+/**
+ * What a target file may say of its contract: a profile, and the promises that differ from it.
+ *
+ * Since the first release a file that names any part of `stored` leaves `declined` open unless it names that too. This
+ * has to stay: the same file must get the same verdicts.
+ */
+export const contractOverridesSchema = z.strictObject({
+  extends: z.string().optional().describe("The profile that it starts from (`idemproof list contracts`)"),
+  ...z.strictObject(promises).partial().shape,
+  key: partOf(key),
+  scope: partOf(scope),
+  replay: partOf(replay),
+  inFlight: partOf(inFlight),
+  stored: partOf(
+    stored.extend({ declined: stored.shape.declined.default("undocumented") }).describe(stored.description ?? ""),
+  ),
+});
+
+function partOf<Shape extends z.core.$ZodShape>(group: z.ZodObject<Shape, z.core.$strict>) {
+  return group
+    .partial()
+    .optional()
+    .describe(group.description ?? "");
+}
+
+export type ContractOverrides = z.output<typeof contractOverridesSchema>;
+
+/** The profile with the overrides laid over it: groups of promises are merged, single promises replaced. */
+export function extendContract(profile: Contract, overrides: ContractOverrides): Contract {
+  const { extends: _, ...rest } = overrides;
+  const own = Object.keys(rest).filter((name) => rest[name as keyof typeof rest] !== undefined);
+  const merged: Record<string, unknown> = { ...profile };
+  if (own.length > 0) merged["id"] = `${profile.id} with its own ${own.join(", ")}`;
+  for (const [name, value] of Object.entries(rest)) {
+    if (value === undefined) continue;
+    const inherited = merged[name];
+    merged[name] = isGroup(value) && isGroup(inherited) ? { ...inherited, ...value } : value;
+  }
+  return contractSchema.parse(merged);
+}
+
+function isGroup(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Names of the headers that any invariant looks at under a contract, in lower case. All others need not be kept. */
+export function headersJudged({ replay: { headers, marker } }: Contract): readonly string[] {
+  const named = [...headers, ...(marker === null ? [] : [marker.header]), "Retry-After"];
+  return [...new Set(named.map((name) => name.toLowerCase()))];
+}
+
+/** Some publishers take no more characters than a UUID has without its dashes. */
+export function fittedKey(uuid: string, { key: { maxLength } }: Contract): string {
+  return maxLength === "undocumented" || uuid.length <= maxLength ? uuid : uuid.replaceAll("-", "").slice(0, maxLength);
+}
+
+export function matchesAny(patterns: readonly AnswerPattern[], outcome: Responded): boolean {
+  for (const pattern of patterns) if (matches(pattern, outcome)) return true;
+  return false;
+}
+
+export function matches(pattern: AnswerPattern, outcome: Responded): boolean {
+  if (pattern.status !== outcome.status) return false;
+  if (!("pointer" in pattern) || pattern.pointer === undefined) return true;
+  const found = fieldIn(outcome.body.text, pattern.pointer);
+  return pattern.value === undefined ? found !== undefined : String(found) === pattern.value;
+}
+
+/** Allowed answers as words: `400 or 409 with /code "busy"`. */
+export function patternsText(patterns: readonly AnswerPattern[]): string {
+  return [...new Set(patterns.map(patternText))].join(" or ");
+}
+
+function patternText(pattern: AnswerPattern): string {
+  if (!("pointer" in pattern) || pattern.pointer === undefined) return String(pattern.status);
+  const value = pattern.value === undefined ? "" : ` ${JSON.stringify(pattern.value)}`;
+  return `${pattern.status} with ${pattern.pointer}${value}`;
+}

@@ -1,0 +1,84 @@
+/** A job is the work that goes on after an answer such as 202. `pending` in a target file says how to follow it. */
+
+import { z } from "zod";
+import { fieldText } from "../../core/field.ts";
+import { field, text } from "./schema-text.ts";
+
+const states = z
+  .array(
+    z.union([z.string(), z.number(), z.boolean()]).transform(String).meta({ title: "text, a number or a boolean" }),
+  )
+  .meta({ title: "a list of states such as [done, failed]" });
+
+export const pending = z.strictObject({
+  status: z
+    .int()
+    .min(200)
+    .max(399)
+    .meta({ title: "a status from 200 to 399" })
+    .default(202)
+    .describe("The status that accepts the operation before it is done. It counts as one of `success`"),
+  follow: text(/^(header:[\w-]+|body:.+|\/.+)$/, "header:location, or body: and a JSON pointer such as body:/url")
+    .default("header:location")
+    .describe(
+      "Where that answer has the URL of its job: `header:location`, or a place in the body such as `body:/url`. The harness asks only the target itself, whichever host the URL names",
+    ),
+  path: text(/^\/[!-~]*\$\{job\}[!-~]*$/, "a path with ${job}, such as /jobs/${job}")
+    .optional()
+    .describe("If `follow` finds an id instead of a URL: the path of the job, such as `/jobs/${job}`"),
+  final: z
+    .strictObject({
+      pointer: field.describe("Where the job shows its state: a JSON pointer, or a pattern"),
+      values: states.min(1).describe("The states in which the job has ended"),
+      failed: states
+        .optional()
+        .describe(
+          "Those of `values` in which the operation has no effect. Default: usual words such as `failed`, `rejected`, and `canceled`",
+        ),
+    })
+    .describe("How the answer to a GET of the job shows that it has ended"),
+  withinMs: z.int().min(100).max(600_000).default(30_000).describe("How long a job may take, in milliseconds"),
+});
+
+export type Pending = z.output<typeof pending>;
+
+/** What the harness saw of a job when it last asked. */
+export interface JobSight {
+  /** `open`: it had not ended in time. `gone`: the target does not know it. `unknown`: no answer showed its state. */
+  readonly ending: "done" | "failed" | "open" | "gone" | "unknown";
+  /** The answer, for people: `200 {"state":"queued"}`. */
+  readonly got: string;
+}
+
+export interface Job extends JobSight {
+  /** Path and query. Null: the answers named none. */
+  readonly path: string | null;
+  /** The attempts whose answers led to it. */
+  readonly attempts: readonly string[];
+}
+
+const USUAL_FAILURES =
+  /^(fail(ed|ure)?|error(ed)?|rejected|refused|declined|denied|cancell?ed|aborted|expired|timed?[ _-]?out)$/i;
+
+/** The final states in which the operation has no effect. */
+export function failedStates({ values, failed }: Pending["final"]): readonly string[] {
+  return failed ?? values.filter((state) => USUAL_FAILURES.test(state));
+}
+
+/** What a body says about its job. */
+export function endingIn({ final }: Pending, body: string): JobSight["ending"] {
+  const state = fieldText(body, final.pointer);
+  if (state === null) return "unknown";
+  if (!final.values.includes(state)) return "open";
+  return failedStates(final).includes(state) ? "failed" : "done";
+}
+
+export function hasEnded({ ending }: Pick<JobSight, "ending">): boolean {
+  return ending === "done" || ending === "failed";
+}
+
+/** Where an answer names its job. */
+export function linkPlace({ follow }: Pending): { readonly header: string } | { readonly field: string } {
+  const [, header] = /^header:(.*)/.exec(follow) ?? [];
+  return header === undefined ? { field: follow.replace(/^body:/, "") } : { header: header.toLowerCase() };
+}

@@ -1,0 +1,102 @@
+/**
+ * What an answer means under a contract, by its status and its body. Publishers use one status for several things (409
+ * is "still at work" at one and "another payload" at the next), so an answer can have several meanings.
+ */
+
+import { parseJson } from "../../core/json.ts";
+import { type AnswerPattern, type Contract, matches, matchesAny } from "./contract.ts";
+import type { Responded } from "./operation.ts";
+
+export interface Meaning {
+  /** The operation is done, now or before. */
+  readonly success: boolean;
+  /** A duplicate is in flight, in the words of the contract. */
+  readonly conflict: boolean;
+  /** The key belongs to another request, in the words of the contract. */
+  readonly mismatch: boolean;
+  /** The request itself is invalid. */
+  readonly refused: boolean;
+  /** The caller, or all callers together, sent too much; the answer says nothing about the key. */
+  readonly throttled: boolean;
+  /** The credentials are missing, wrong, expired, or not enough. */
+  readonly unauthenticated: boolean;
+  /** The service failed. */
+  readonly error: boolean;
+}
+
+/** What the target file says about the answers of one operation. */
+export interface AnswerRules {
+  readonly success: readonly number[];
+  readonly invalidStatus: readonly number[];
+  /** Answers that refuse the request although their status is one of `success`. */
+  readonly refused?: readonly AnswerPattern[] | undefined;
+}
+
+interface Known {
+  readonly contract: Contract;
+  readonly rules: AnswerRules;
+  readonly meaning: Meaning;
+}
+
+/** Equal answers of a long history are one object, so each is read once. */
+const known = new WeakMap<Responded, Known>();
+
+export function meaningOf(contract: Contract, rules: AnswerRules, answer: Responded): Meaning {
+  const before = known.get(answer);
+  if (before?.contract === contract && before.rules === rules) return before.meaning;
+  const meaning = read(contract, rules, answer);
+  known.set(answer, { contract, rules, meaning });
+  return meaning;
+}
+
+function read(contract: Contract, rules: AnswerRules, answer: Responded): Meaning {
+  const { status } = answer;
+  const conflict = matchesPromised(contract.inFlight.answers, answer);
+  const mismatch = matchesPromised(contract.mismatch, answer);
+  const hasStatusOfSuccess = rules.success.includes(status) || contract.replay.statuses.includes(status);
+  const isRefusedByBody = refusesByBody(rules, answer);
+  const isPromised = conflict || mismatch;
+  return {
+    success: hasStatusOfSuccess && !isRefusedByBody && !namesByBody(contract, answer),
+    conflict,
+    mismatch,
+    refused: rules.invalidStatus.includes(status) || (isRefusedByBody && !isPromised),
+    throttled: status === 429 && !isPromised,
+    unauthenticated: (status === 401 || status === 403) && !isPromised,
+    error: status >= 500,
+  };
+}
+
+type Promised = Contract["mismatch"] | Contract["inFlight"]["answers"];
+
+function matchesPromised(promised: Promised, answer: Responded): boolean {
+  return promised !== "undocumented" && matchesAny(promised, answer);
+}
+
+/** Some publishers answer a conflict or a mismatch with the status of a success; only the body tells them apart. */
+function namesByBody({ inFlight, mismatch, key }: Contract, answer: Responded): boolean {
+  const promised = [inFlight.answers, mismatch, key.missing, key.malformed];
+  return promised.some(
+    (patterns) =>
+      typeof patterns !== "string" &&
+      patterns.some((pattern) => "pointer" in pattern && pattern.pointer !== undefined && matches(pattern, answer)),
+  );
+}
+
+function refusesByBody({ refused = [] }: AnswerRules, answer: Responded): boolean {
+  return matchesAny(refused, answer) || hasOnlyErrors(answer);
+}
+
+/** GraphQL answers a request that failed with status 200, a list of errors, and no data (its specification, section 7.1). */
+function hasOnlyErrors({ status, body }: Responded): boolean {
+  if (status < 200 || status > 299 || !body.text.includes('"errors"')) return false;
+  const document = parseJson(body.text);
+  if (!isObject(document)) return false;
+  const { errors, data = null, extensions: _, ...others } = document;
+  if (!Array.isArray(errors) || errors.length === 0 || Object.keys(others).length > 0) return false;
+  return data === null || (isObject(data) && Object.values(data).every((value) => value === null));
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

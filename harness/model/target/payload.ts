@@ -1,0 +1,163 @@
+/**
+ * Writes the body of a request for the payload that a plan asks for. The target file alone decides which spellings and which
+ * other values an operation has.
+ */
+
+import { fieldIn, isPattern, withField } from "../../core/field.ts";
+import { parseJson, pointerTo } from "../../core/json.ts";
+import { inLayout, withValue } from "../../core/payload-text.ts";
+import type { Contract } from "./contract.ts";
+import type { Payload, Spelling } from "./operation.ts";
+import { escapedFor, filledBody, type Values } from "./payload-format.ts";
+import { otherValueOf } from "./payload-value.ts";
+import { isFreeText, type VariationName, variationsOf, variedValue } from "./payload-variation.ts";
+import type { TargetOperation, Variation } from "./target.ts";
+
+type JsonObject = Readonly<Record<string, unknown>>;
+
+/** The spellings of an operation's body that its target takes for the same request. */
+export function spellingsOf(operation: TargetOperation, contract: Contract): readonly Spelling[] {
+  const own = operation.equal.map((_, listed) => ({ name: `equal-${listed + 1}`, listed }));
+  const body = plainBody(operation);
+  if (body === null || contract.fingerprint !== "canonical") return own;
+  const spaced = { name: "spaced" };
+  return Object.keys(body).length > 1 ? [{ name: "reordered" }, spaced, ...own] : [spaced, ...own];
+}
+
+/** The fields that must be fingerprinted and have another valid value. */
+export function changeableFields(operation: TargetOperation): readonly string[] {
+  return outcomePointers(operation).filter((field) => otherValue(operation, field) !== undefined);
+}
+
+export interface FieldVariations {
+  /** A JSON pointer or a pattern. */
+  readonly field: string;
+  readonly names: readonly VariationName[];
+}
+
+/** The fields that must be fingerprinted and have values that look like the plain one. */
+export function variedFields(operation: TargetOperation): readonly FieldVariations[] {
+  return outcomePointers(operation)
+    .map((field) => ({ field, names: variationsOf(field, valueToVary(operation, field)) }))
+    .filter(({ names }) => names.length > 0);
+}
+
+/** JSON pointers of the texts at the top of the body that people write, such as a description. */
+export function freeTexts(operation: TargetOperation): readonly string[] {
+  return Object.entries(plainBody(operation) ?? {}).flatMap(([name, value]) => {
+    const field = pointerTo(name);
+    return isFreeText(field, value) ? [field] : [];
+  });
+}
+
+function outcomePointers({ outcome }: TargetOperation): readonly string[] {
+  return Array.isArray(outcome) ? outcome : Object.keys(outcome);
+}
+
+/** The body to send. `reference` replaces every `${operation}`, and `values` the names that a caller has made. */
+export function renderBody(
+  operation: TargetOperation,
+  payload: Payload,
+  reference: string,
+  values: Values = {},
+): string {
+  return filledBody(bodyText(operation, payload), { ...values, operation: reference });
+}
+
+function bodyText(operation: TargetOperation, payload: Payload): string {
+  const plain = plainText(operation);
+  switch (payload.kind) {
+    case "original":
+      return plain;
+    case "spelling": {
+      if (payload.listed !== undefined) return listedText(operation, operation.equal[payload.listed]);
+      if (payload.name === "reordered") return inLayout(plain, { isReversed: true, indent: "" });
+      return `${inLayout(plain, { isReversed: false, indent: "  " })}\n`;
+    }
+    case "changed":
+      if (payload.variation !== undefined) return withVariation(operation, payload.field, payload.variation);
+      return withOtherValues(operation, [payload.field]);
+    case "other":
+      return withOtherValues(operation, fieldsWithoutReference(operation));
+    case "invalid":
+      return listedText(operation, operation.invalid);
+    case "pair":
+      return listedText(operation, operation.different[payload.index]?.[payload.side === "first" ? 0 : 1]);
+  }
+}
+
+/** With another reference, the effect would not be found in the books. */
+function fieldsWithoutReference(operation: TargetOperation): readonly string[] {
+  return changeableFields(operation).filter(
+    (field) => !String(fieldIn(plainText(operation), field)).includes("${operation}"),
+  );
+}
+
+/** Written once for each operation, because a bench sends thousands of requests a second. */
+const plainTexts = new WeakMap<TargetOperation, string>();
+
+/** The body as the target file has it. */
+export function plainText(operation: TargetOperation): string {
+  const { body } = operation.request;
+  if (body === undefined) return "";
+  if (typeof body === "string") return body;
+  let text = plainTexts.get(operation);
+  if (text === undefined) {
+    text = JSON.stringify(body);
+    plainTexts.set(operation, text);
+  }
+  return text;
+}
+
+/** Null: the body is not a JSON object. */
+function plainBody(operation: TargetOperation): JsonObject | null {
+  const body = parseJson(plainText(operation));
+  return typeof body === "object" && body !== null && !Array.isArray(body) ? (body as JsonObject) : null;
+}
+
+function listedText(operation: TargetOperation, variation: Variation | undefined): string {
+  if (variation === undefined) throw new Error("the plan asks for a variation that the target file does not have");
+  return variedText(plainText(operation), variation);
+}
+
+/** The body that a variation in the target file describes: a text of its own, or the plain body with other fields. */
+export function variedText(plain: string, variation: JsonObject): string {
+  if (typeof variation["raw"] === "string") return variation["raw"];
+  const text = plain === "" ? "{}" : plain;
+  const fieldOf = text.trimStart().startsWith("{") ? pointerTo : (pattern: string) => pattern;
+  return Object.entries(variation).reduce((body, [name, value]) => withField(body, fieldOf(name), value), text);
+}
+
+function withVariation(operation: TargetOperation, field: string, name: VariationName): string {
+  const value = variedValue(valueToVary(operation, field), name);
+  if (value === undefined) throw new Error(`the plan asks for ${field} with another ${name}, which it does not have`);
+  return withField(plainText(operation), field, value);
+}
+
+/** Text has no types, so digits count as a number. A change within markup or an entity would break the body. */
+function valueToVary(operation: TargetOperation, field: string): unknown {
+  const value = fieldIn(plainText(operation), field);
+  if (!isPattern(field) || typeof value !== "string") return value;
+  if (/^-?(0|[1-9]\d{0,11})(\.\d+)?$/.test(value)) return Number(value);
+  return /[<&%]/.test(value) ? undefined : value;
+}
+
+function withOtherValues(operation: TargetOperation, fields: readonly string[]): string {
+  return fields.reduce((text, field) => withField(text, field, otherValue(operation, field)), plainText(operation));
+}
+
+/** The other value that the target file names, or one that is made from the plain value. Undefined: there is none. */
+function otherValue(operation: TargetOperation, field: string): unknown {
+  const { outcome } = operation;
+  if (!Array.isArray(outcome)) return (outcome as JsonObject)[field];
+  return otherValueOf(field, fieldIn(plainText(operation), field));
+}
+
+/** The body with the key at a JSON pointer or a pattern, for contracts that have the key in the body. */
+export function withKeyInBody(text: string, pointer: string, key: string): string {
+  if (isPattern(pointer)) return withField(text, pointer, escapedFor(text, key));
+  const body = parseJson(text);
+  if (typeof body !== "object" || body === null) return text;
+  // A message can name its id in several places.
+  return withValue(text, pointer, key).replaceAll("${message}", JSON.stringify(key).slice(1, -1));
+}

@@ -1,0 +1,47 @@
+/**
+ * Keeps the values at `redact` in a target file out of histories and reports. A hash takes their place, so that equal
+ * values stay equal and others stay different. Its salt is never written, because a card number has so few digits that
+ * a plain hash could be turned back.
+ */
+
+import { createHmac, randomBytes } from "node:crypto";
+import { isPattern, withEachMatch } from "../../core/field.ts";
+import { parseJson, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
+
+const SALT = randomBytes(32);
+/** Shorter texts also occur by chance. They are replaced only at their pointers. */
+const CHARACTERS_MIN = 4;
+/** More than the values that a target file has. Answers may bring new ones with each request. */
+const REMEMBERED_MAX = 1_000;
+
+/** Values that were seen at a pointer. Logs and books may repeat them elsewhere. */
+const seen = new Map<string, string>();
+
+/** The text with a hash at each pointer, and in each match of a pattern. */
+export function withHashesAt(text: string, pointers: readonly string[]): string {
+  if (pointers.length === 0) return text;
+  const document = parseJson(text);
+  return pointers.reduce((clean, pointer) => {
+    if (isPattern(pointer)) return withEachMatch(clean, pointer, (value) => String(hashOf(value)));
+    const value = valueAt(document, pointer);
+    return value === undefined || value === null ? clean : withValue(clean, pointer, hashOf(value));
+  }, text);
+}
+
+/** The text with a hash for every value that was seen at a pointer. */
+export function withoutSeen(text: string): string {
+  if (seen.size === 0) return text;
+  let clean = text;
+  for (const [value, hash] of seen) if (clean.includes(value)) clean = clean.replaceAll(value, hash);
+  return clean;
+}
+
+/** A number stays a number of as many digits, because it may stand in JSON without quotes. */
+function hashOf(value: unknown): unknown {
+  const text = typeof value === "string" ? value : JSON.stringify(value);
+  const hex = createHmac("sha256", SALT).update(text).digest("hex");
+  const hash = /^\d+$/.test(text) ? `1${BigInt(`0x${hex}`)}`.slice(0, text.length) : `[hash ${hex.slice(0, 12)}]`;
+  if (text.length >= CHARACTERS_MIN && seen.size < REMEMBERED_MAX) seen.set(text, hash);
+  return typeof value === "number" && Number.isSafeInteger(Number(hash)) ? Number(hash) : hash;
+}

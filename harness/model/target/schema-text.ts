@@ -1,0 +1,30 @@
+/** Parts of schemas that describe text: JSON pointers, paths, and headers. A `title` completes the message "found …, expected …". */
+
+import { z } from "zod";
+import { isPattern, isValidPattern } from "../../core/field.ts";
+
+type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+export const json: z.ZodType<Json> = z
+  .lazy(() => z.union([z.null(), z.boolean(), z.number(), z.string(), z.array(json), z.record(z.string(), json)]))
+  .meta({ id: "json", title: "a JSON value" });
+export const jsonObject = z.record(z.string(), json);
+
+/** Text that matches a pattern, and words for that pattern in messages. */
+export function text(pattern: RegExp, title: string): z.ZodString {
+  return z.string().regex(pattern).meta({ title });
+}
+/** RFC 6901, without the empty pointer, which means the whole document. */
+export const pointer = text(/^(\/([^/~]|~[01])*)+$/, "a JSON pointer such as /amount");
+/** A pointer or a pattern: see field.ts. */
+export const field = z
+  .string()
+  .regex(/^(\/([^/~]|~[01])*)+$|^(?!\/)[\s\S]*\(/)
+  .refine((one) => !isPattern(one) || isValidPattern(one))
+  .meta({ title: "a JSON pointer such as /amount, or a pattern with one group such as <amount>(.*?)</amount>" });
+export const route = text(/^[A-Z]+ \/[!-~]*$/, "a method and a path such as GET /health");
+const headerName = text(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/, "a header name such as x-tenant");
+export const headers = z
+  .record(headerName, text(/^[\t\x20-\x7e\x80-\x9f\xa1-\xff]*$/, "a header value of Latin characters on one line"))
+  .meta({ title: "a map of headers" });
+
+export const path = text(/^\/[!-~]*$/, "a path such as /orders, its special characters percent-encoded");

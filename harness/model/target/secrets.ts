@@ -1,0 +1,199 @@
+/**
+ * Keeps secrets out of histories, logs, and reports. Secrets are passwords in URLs, the values of headers that identify
+ * callers, and everything that a target file takes from the environment. A value that is also a caller's name is public
+ * already and stays readable.
+ */
+
+import { parseJson } from "../../core/json.ts";
+import type { Login } from "./caller.ts";
+import type { Headers, Outcome } from "./operation.ts";
+import { withHashesAt, withoutSeen } from "./personal-data.ts";
+import type { TargetFile } from "./target.ts";
+import { noteTokenNews, withoutTokens } from "./tokens.ts";
+
+/** Shorter texts also occur by chance, and would be replaced everywhere. */
+export const SECRET_CHARACTERS_MIN = 4;
+/** Shorter numbers are often amounts or counts. Without them, a body could not be judged. */
+const SECRET_DIGITS_MIN = 8;
+const SECRET_HEADER = /auth|token|secret|cookie|key|password|session|signature|credential/i;
+const SECRET_FIELD = /(token|secret|password|assertion|key)$/i;
+/** Headers that any client sends, with values that are no secrets. */
+const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
+const JSON_WORDS = new Set(["true", "false", "null"]);
+const REDACTED = "[redacted]";
+
+/** The environment belongs to the whole process, and so do the values that target files take from it. */
+const fromEnvironment = new Set<string>();
+
+export function keepSecret(values: readonly string[]): void {
+  for (const value of values) for (const part of [value, ...hostsIn(value)]) fromEnvironment.add(part);
+}
+
+/** Messages name the host of a URL alone. Everybody knows this machine. */
+function hostsIn(value: string): readonly string[] {
+  const { host = "", hostname = "" } = URL.canParse(value) ? new URL(value) : {};
+  return /^(|localhost|127\.[\d.]+|\[::1\])$/.test(hostname) ? [] : [host, hostname];
+}
+
+/** `answer`: that of the login, which may have further secrets, such as a refresh token. */
+export function keepToken(token: string, answer = ""): void {
+  const found = [token, ...secretFields(parseJson(answer))].filter(isLongEnough);
+  for (const one of new Set(found.flatMap(spellings))) noteTokenNews({ token: one });
+}
+
+function secretFields(document: unknown): readonly string[] {
+  if (typeof document !== "object" || document === null) return [];
+  return Object.entries(document).flatMap(([name, value]) =>
+    typeof value === "string" && SECRET_FIELD.test(name) ? [value] : secretFields(value),
+  );
+}
+
+function secretsOfLogin({ request: { headers, form, body } }: Login): readonly string[] {
+  const fields = typeof body === "string" ? (parseJson(body) ?? Object.fromEntries(new URLSearchParams(body))) : body;
+  return [...valuesOf(headers, (name) => SECRET_HEADER.test(name)), ...secretFields(form ?? fields)];
+}
+
+/** For messages that are printed outside a run. */
+export function withoutEnvironment(text: string): string {
+  return fromEnvironment.size === 0 ? text : redacted(text, environmentSecrets());
+}
+
+export function environmentSecrets(): readonly string[] {
+  return longestFirst([...fromEnvironment].flatMap(spellings));
+}
+
+/**
+ * All secrets, the longest first, each in every spelling in which a target may repeat it. `urls` belong to services
+ * that the target file does not name. They may contain passwords.
+ */
+export function secretsOf(file: TargetFile, urls: readonly string[] = []): readonly string[] {
+  const names = new Set(Object.keys(file.callers));
+  const secrets = [...rawSecrets(file), ...urls.flatMap(passwordIn)]
+    .filter((text) => isLongEnough(text) && !names.has(text))
+    .concat([...fromEnvironment])
+    .flatMap(spellings);
+  return longestFirst(secrets);
+}
+
+function longestFirst(secrets: readonly string[]): readonly string[] {
+  return [...new Set(secrets)].sort((one, other) => other.length - one.length);
+}
+
+function rawSecrets(file: TargetFile): readonly string[] {
+  const { callers, operations, effects, totals, records, urls = [] } = file;
+  const books = [effects, totals, records].flatMap((source) => source ?? []);
+  const credentials = Object.values(callers).flatMap(({ headers, also = [] }) => [
+    headers,
+    ...also.map((one) => one.headers),
+  ]);
+  return [
+    ...credentials.flatMap((headers) => valuesOf(headers, (name) => !PUBLIC_HEADER.test(name))),
+    ...Object.values(operations).flatMap(({ request }) =>
+      valuesOf(request.headers, (name) => SECRET_HEADER.test(name)),
+    ),
+    ...Object.values(operations).flatMap(({ sign }) => (sign === undefined ? [] : [sign.secret])),
+    ...books.flatMap((source) => {
+      if ("http" in source) return valuesOf(source.headers, (name) => !PUBLIC_HEADER.test(name));
+      return "on" in source ? [source.on].flat().flatMap(passwordIn) : [];
+    }),
+    ...Object.values(callers).flatMap(({ login, setup = {} }) => [
+      ...(login === undefined ? [] : secretsOfLogin(login)),
+      ...Object.values(setup).flatMap(({ request }) =>
+        valuesOf(request.headers, (name) => SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name)),
+      ),
+    ]),
+    ...urls.flatMap(passwordIn),
+  ];
+}
+
+function valuesOf(headers: Headers | undefined, isSecret: (name: string) => boolean): readonly string[] {
+  return Object.entries(headers ?? {}).flatMap(([name, value]) => (isSecret(name) ? partsOf(name, value) : []));
+}
+
+/** A header's value, and the parts of it that a target may repeat alone. */
+function partsOf(name: string, value: string): readonly string[] {
+  const word = value.split(" ").at(-1) ?? "";
+  const cookies = /cookie/i.test(name) ? value.split(";").map((one) => one.slice(one.indexOf("=") + 1).trim()) : [];
+  const basic = /^basic /i.test(value) ? Buffer.from(word, "base64").toString("utf8") : "";
+  return [value, word, ...cookies, basic, basic.slice(basic.indexOf(":") + 1)];
+}
+
+function isLongEnough(text: string): boolean {
+  const isNumber = /^\d+$/.test(text);
+  return text.length >= (isNumber ? SECRET_DIGITS_MIN : SECRET_CHARACTERS_MIN) && !JSON_WORDS.has(text);
+}
+
+/** The text itself, as it appears in JSON with and without escaped slashes, and as it appears in a URL or a form. */
+function spellings(text: string): readonly string[] {
+  const json = JSON.stringify(text).slice(1, -1);
+  const inForm = new URLSearchParams({ "": text }).toString().slice(1);
+  return [text, json, json.replaceAll("/", "\\/"), encodeURIComponent(text), inForm];
+}
+
+/** The password in a URL, as written there and decoded. */
+export function passwordIn(url: string): string[] {
+  const password = URL.canParse(url) ? new URL(url).password : "";
+  try {
+    return [password, decodeURIComponent(password)];
+  } catch {
+    // A single percent sign cannot be decoded, and means itself.
+    return [password];
+  }
+}
+
+/** The text with every secret replaced. */
+export function redacted(whole: string, secrets: readonly string[]): string {
+  const text = withoutTokens(whole, REDACTED);
+  if (!holdsAny(text, secrets)) return withoutSeen(text);
+  return withoutSeen(secrets.reduce((clean, secret) => clean.replaceAll(secret, standIn(secret)), text));
+}
+
+/**
+ * For each list, the secrets that contain no other one. A text without these contains no secret of the list. This saves
+ * time under load, where every request is checked ten times.
+ */
+const shortestOf = new WeakMap<readonly string[], readonly string[]>();
+
+function holdsAny(text: string, secrets: readonly string[]): boolean {
+  let shortest = shortestOf.get(secrets);
+  if (shortest === undefined) {
+    shortest = secrets.filter((one) => !secrets.some((other) => other !== one && one.includes(other)));
+    shortestOf.set(secrets, shortest);
+  }
+  return shortest.some((secret) => text.includes(secret));
+}
+
+/** A number may be in JSON without quotes, so only another number can replace it there. */
+function standIn(secret: string): string {
+  return /^\d+$/.test(secret) ? "9".repeat(secret.length) : REDACTED;
+}
+
+/** Request headers for the history. Those of a caller show the caller's name instead of their value. */
+export function redactedHeaders(
+  headers: Headers,
+  callerHeaders: Headers,
+  caller: string,
+  secrets: readonly string[],
+): Headers {
+  const own = new Set(Object.keys(callerHeaders).map((name) => name.toLowerCase()));
+  return Object.fromEntries(
+    Object.entries(headers).map(([name, value]) => [
+      name,
+      own.has(name.toLowerCase()) ? `[${caller}]` : redacted(value, secrets),
+    ]),
+  );
+}
+
+/** `pointers`: where the body has personal data (`redact` in the target file). */
+export function redactedOutcome(
+  outcome: Outcome,
+  secrets: readonly string[],
+  pointers: readonly string[] = [],
+): Outcome {
+  if (outcome.kind !== "responded") return outcome;
+  const text = redacted(withHashesAt(outcome.body.text, pointers), secrets);
+  const headers = Object.entries(outcome.headers).map(([name, value]) => [name, redacted(value, secrets)] as const);
+  const isClean = text === outcome.body.text && headers.every(([name, value]) => value === outcome.headers[name]);
+  if (isClean) return outcome;
+  return { ...outcome, headers: Object.fromEntries(headers), body: { ...outcome.body, text } };
+}

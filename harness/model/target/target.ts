@@ -1,0 +1,138 @@
+/**
+ * A target is an API under test. This schema describes its file, target.yaml. All targets use it, the reference and the
+ * zoo too. A `title` completes the message "found …, expected …". Editors and `docs/target-file.md` show the
+ * descriptions.
+ */
+import { z } from "zod";
+import { caller } from "./caller.ts";
+import { type Contract, contractOverridesSchema } from "./contract.ts";
+import { HARM_IDS, SITUATIONS } from "./harm.ts";
+import { field, text } from "./schema-text.ts";
+import { books } from "./target-books.ts";
+import { delivery } from "./target-delivery.ts";
+import { operation, operationName, type variation } from "./target-operation.ts";
+import { start, variables } from "./target-start.ts";
+
+const url = z.url({ protocol: /^https?$/ }).meta({ title: "a URL such as http://localhost:3000" });
+
+const limit = z.strictObject({
+  harm: z.enum(HARM_IDS).describe("What can happen to a client"),
+  when: z.enum(SITUATIONS).describe("The only situation in which it can happen"),
+  says: z.string().min(1).describe("What the publisher says about it"),
+  source: z.string().min(1).describe("Where the publisher says it, such as a URL"),
+});
+
+export const targetSchema = z
+  .strictObject({
+    name: text(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, "a name of letters from a to z, digits, dots and dashes").describe(
+      "The target's name in reports",
+    ),
+    versions: z
+      .record(z.string().min(1), z.string().min(1))
+      .optional()
+      .describe('The exact versions under test, such as `{ idemkit: "1.0.2" }`. `idemproof matrix` shows them'),
+    start: start
+      .optional()
+      .describe("How the lab starts the target. Leave this out if the target is already running at `urls`"),
+    processor: z
+      .strictObject({
+        honoursKeys: z
+          .boolean()
+          .default(true)
+          .describe("`false`: the processor ignores idempotency keys and executes every call"),
+      })
+      .optional()
+      .describe("How the lab's payment processor treats the target's calls"),
+    urls: z
+      .array(url)
+      .min(1)
+      .optional()
+      .describe("For a target that is already running, instead of `start`: one URL for each replica"),
+    http2: z
+      .union([z.literal("${http2Port}"), z.array(url).min(1)])
+      .optional()
+      .describe(
+        "Where the target speaks HTTP/2 with prior knowledge: ${http2Port} for a target that the lab starts, or else URLs (http: h2c, https: TLS)",
+      ),
+    arrival: z
+      .strictObject({
+        header: z.string().describe("The header with the time at which the request arrived"),
+        answered: z.string().optional().describe("The header with the time at which the target answered"),
+      })
+      .optional()
+      .describe(
+        "Answer headers that hold times in microseconds of a monotonic clock. With them, reports say how close together the requests of a burst arrived",
+      ),
+    callers: z
+      .record(z.string(), caller)
+      .meta({ minProperties: 1 })
+      .default({ anyone: { headers: {} } })
+      .describe("The clients that send requests. Scopes can only be tested with two or more"),
+    operations: z
+      .record(z.string(), operation)
+      .meta({ propertyNames: { type: "string", ...operationName }, minProperties: 1 })
+      .default({})
+      .describe(
+        "What clients can do, each operation under a name that you choose. Needed unless there are `deliveries`",
+      ),
+    deliveries: z
+      .record(z.string(), delivery)
+      .meta({ propertyNames: { type: "string", ...operationName }, minProperties: 1 })
+      .optional()
+      .describe(
+        "Webhooks and messages that the target receives, beside `operations` or instead of them. Each message must take effect once",
+      ),
+    contract: contractOverridesSchema
+      .default({ extends: "strict" })
+      .describe("What the target promises about its keys: a published profile, and the promises that differ from it"),
+    explore: z
+      .strictObject({
+        env: variables.describe("Variables in addition to `start.env`, such as no timers and no artificial work"),
+      })
+      .optional()
+      .describe("How the lab starts the target for `explore`, which plays every order of its SQL statements"),
+    redact: z
+      .array(field)
+      .optional()
+      .describe(
+        "Personal data in requests and answers, such as `[/card/number]`. Histories and reports have a hash in its place, which still shows whether two values are equal",
+      ),
+    limits: z
+      .array(limit)
+      .optional()
+      .describe("Harms that the publisher documents. They are reported, and fail a run only with `--fail-on-limits`"),
+    patienceMs: z
+      .int()
+      .min(1_000)
+      .max(600_000)
+      .optional()
+      .describe(
+        "How long a key may stay in progress after its holder was lost, if no lease is documented. A key that outlives this fails the run",
+      ),
+    ...books,
+  })
+  .meta({ title: "a map with name and operations" });
+
+/** The file with its defaults filled in. */
+export type TargetFile = z.output<typeof targetSchema>;
+export type Delivery = z.output<typeof delivery>;
+export type TargetOperation = z.output<typeof operation>;
+export type Variation = z.output<typeof variation>;
+export type BooksSource = NonNullable<TargetFile["effects"]>;
+
+/** A target ready to be started: its file, the folder of that file, and its complete contract. */
+export interface Target {
+  readonly file: TargetFile;
+  readonly directory: string;
+  readonly contract: Contract;
+}
+
+/** A target that was read from a description. */
+export interface DescribedTarget extends Target {
+  /** The description before defaults were filled in. */
+  readonly written: Readonly<Record<string, unknown>>;
+  /** The file has deliveries beside these operations. `#deliveries` after its path chooses them. */
+  readonly alsoHas?: "deliveries";
+  /** What is probably a mistake, one line for each. */
+  readonly warnings?: readonly string[];
+}
