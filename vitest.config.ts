@@ -11,13 +11,14 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-const LONG = "dist/**/*.long.test.js";
+const SLOW_SUITES = ["integration", "long"];
+const filesOf = (suite: string): string => `dist/**/*.${suite}.test.js`;
 
 /** Tests run as built: what is tested is what ships, and processes that tests start are the real ones. */
 export default defineConfig(({ mode }) => ({
   test: {
-    include: [mode === "long" ? LONG : "dist/**/*.test.js"],
-    exclude: mode === "long" ? [] : [LONG],
+    include: [SLOW_SUITES.includes(mode) ? filesOf(mode) : "dist/**/*.test.js"],
+    exclude: SLOW_SUITES.includes(mode) ? [] : SLOW_SUITES.map(filesOf),
     // Each file may bring up a database and a target; two cores carry three of them, since most of the time is waiting.
     maxWorkers: 3,
     // What a file imports is loaded once per worker, by Node itself.
