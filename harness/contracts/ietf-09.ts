@@ -3,36 +3,27 @@
  * for a duplicate, whatever the payload. A retry gets an answer that is consistent with the completed operation, and no longer
  * the same bytes. As in version 07, the statuses 400, 409, and 422 are a SHOULD.
  */
-import type { Contract } from "../model/target/contract.ts";
+import { profile } from "./profile.ts";
 
-export const ietf09: Contract = {
+export const ietf09 = profile({
   id: "ietf-09",
   title: "IETF draft, Idempotency-Key header, version 09",
   source: "https://www.ietf.org/archive/id/draft-ietf-httpapi-idempotency-key-header-09.html",
   asOf: "2026-12-01",
   key: {
     placement: { header: "Idempotency-Key", quoted: true },
-    maxLength: "undocumented",
     missing: [{ status: 400 }],
-    malformed: "undocumented",
     caseSensitive: true,
     format: "visible-ascii",
   },
-  scope: { caller: "undocumented", endpoint: "undocumented", query: "undocumented" },
-  fingerprint: "undocumented",
-  replay: { body: "current-state", statuses: [200], headers: [], marker: null },
-  inFlight: { answers: [{ status: 409 }], retryAfter: "optional" },
+  replay: { body: "current-state", statuses: [200] },
+  inFlight: { answers: [{ status: 409 }] },
   mismatch: [{ status: 422 }],
   mismatchInFlight: [{ status: 422 }, { status: 409 }],
-  stored: { validation: "undocumented", failedBeforeEffect: "undocumented", declined: "undocumented" },
-  retentionMs: "undocumented",
-  afterRetention: "undocumented",
-  leaseMs: "undocumented",
-  internalHeaders: [],
   levels: {
     "missing-key-is-rejected": "should",
     "no-replay-across-mismatch": "should",
     "every-outcome-field-is-fingerprinted": "should",
     "duplicates-get-a-promised-answer": "should",
   },
-};
+});

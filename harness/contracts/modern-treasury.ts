@@ -1,32 +1,19 @@
 /**
  * Keeps successes only. The key belongs to the API key of the caller and does not depend on the route.
  */
-import type { Contract } from "../model/target/contract.ts";
+import { profile } from "./profile.ts";
 
-export const modernTreasury: Contract = {
+export const modernTreasury = profile({
   id: "modern-treasury",
   title: "Modern Treasury",
   source: "https://docs.moderntreasury.com/reference/idempotent-requests",
   asOf: "2026-12-01",
-  key: {
-    placement: { header: "Idempotency-Key" },
-    maxLength: "undocumented",
-    missing: "executes",
-    malformed: "undocumented",
-    caseSensitive: "undocumented",
-    format: "visible-ascii",
-  },
-  scope: { caller: ["separate"], endpoint: ["shared", "mismatch"], query: "undocumented" },
-  fingerprint: "undocumented",
-  replay: { body: "verbatim", statuses: [], headers: [], marker: null },
-  inFlight: { answers: [{ status: 409 }], retryAfter: "optional" },
-  mismatch: "undocumented",
-  mismatchInFlight: "undocumented",
+  key: { placement: { header: "Idempotency-Key" }, missing: "executes", format: "visible-ascii" },
+  scope: { caller: ["separate"], endpoint: ["shared", "mismatch"] },
+  replay: { body: "verbatim" },
+  inFlight: { answers: [{ status: 409 }] },
   stored: { validation: ["released"], failedBeforeEffect: ["released"], declined: ["released"] },
   retentionMs: 86_400_000,
-  afterRetention: "undocumented",
-  leaseMs: "undocumented",
-  internalHeaders: [],
   // Nothing says what another payload gets.
   levels: { "no-replay-across-mismatch": "should" },
-};
+});

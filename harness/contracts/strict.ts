@@ -1,7 +1,7 @@
 /** The project's own profile: the whole lifecycle of the reference target, every promise spelled out. */
-import type { Contract } from "../model/target/contract.ts";
+import { profile } from "./profile.ts";
 
-export const strict: Contract = {
+export const strict = profile({
   id: "strict",
   title: "The complete lifecycle",
   source: "harness/README.md",
@@ -18,7 +18,6 @@ export const strict: Contract = {
   fingerprint: "canonical",
   replay: {
     body: "verbatim",
-    statuses: [],
     headers: ["content-type", "location"],
     marker: { header: "idempotency-replayed", value: "true" },
   },
@@ -31,4 +30,4 @@ export const strict: Contract = {
   leaseMs: 60_000,
   internalHeaders: ["idempotency-replayed"],
   levels: { "no-blind-reexecution": "must" },
-};
+});

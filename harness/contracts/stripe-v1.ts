@@ -2,31 +2,22 @@
  * Stores what an endpoint answered once it began to execute: usually a 500 too, and a 400 that the endpoint itself gave.
  * Parameters that fail before that leave the key free (https://docs.stripe.com/error-low-level).
  */
-import type { Contract } from "../model/target/contract.ts";
+import { profile } from "./profile.ts";
 
-export const stripeV1: Contract = {
+export const stripeV1 = profile({
   id: "stripe-v1",
   title: "Stripe API v1",
   source: "https://docs.stripe.com/api/idempotent_requests",
   asOf: "2026-12-01",
-  key: {
-    placement: { header: "Idempotency-Key" },
-    maxLength: 255,
-    missing: "executes",
-    malformed: "undocumented",
-    caseSensitive: "undocumented",
-    format: "visible-ascii",
-  },
-  scope: { caller: "undocumented", endpoint: ["mismatch"], query: "undocumented" },
+  key: { placement: { header: "Idempotency-Key" }, maxLength: 255, missing: "executes", format: "visible-ascii" },
+  scope: { endpoint: ["mismatch"] },
   fingerprint: "canonical",
-  replay: { body: "verbatim", statuses: [], headers: [], marker: { header: "idempotent-replayed", value: "true" } },
-  inFlight: { answers: [{ status: 409 }], retryAfter: "optional" },
+  replay: { body: "verbatim", marker: { header: "idempotent-replayed", value: "true" } },
+  inFlight: { answers: [{ status: 409 }] },
   mismatch: [{ status: 400 }],
   mismatchInFlight: [{ status: 400 }, { status: 409 }],
   stored: { validation: ["released", "stored"], failedBeforeEffect: ["stored", "released"], declined: ["stored"] },
   retentionMs: 86_400_000,
   afterRetention: ["new", "kept"],
-  leaseMs: "undocumented",
   internalHeaders: ["idempotent-replayed"],
-  levels: {},
-};
+});

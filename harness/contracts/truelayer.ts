@@ -1,31 +1,15 @@
 /**
  * The page says that another payload gets an error, and not which one. It does not show what a retry gets.
  */
-import type { Contract } from "../model/target/contract.ts";
+import { profile } from "./profile.ts";
 
-export const truelayer: Contract = {
+export const truelayer = profile({
   id: "truelayer",
   title: "TrueLayer Payments v3",
   source: "https://docs.truelayer.com/docs/add-idempotency-to-your-payments-requests.md",
   asOf: "2026-12-01",
-  key: {
-    placement: { header: "Idempotency-Key" },
-    maxLength: "undocumented",
-    missing: "undocumented",
-    malformed: "undocumented",
-    caseSensitive: "undocumented",
-    format: "uuid",
-  },
-  scope: { caller: "undocumented", endpoint: "undocumented", query: "undocumented" },
-  fingerprint: "undocumented",
-  replay: { body: "current-state", statuses: [], headers: [], marker: null },
-  inFlight: { answers: "undocumented", retryAfter: "optional" },
+  key: { placement: { header: "Idempotency-Key" }, format: "uuid" },
+  replay: { body: "current-state" },
   mismatch: [{ status: 400 }, { status: 409 }, { status: 422 }],
-  mismatchInFlight: "undocumented",
-  stored: { validation: "undocumented", failedBeforeEffect: "undocumented", declined: "undocumented" },
   retentionMs: 2_592_000_000,
-  afterRetention: "undocumented",
-  leaseMs: "undocumented",
-  internalHeaders: [],
-  levels: {},
-};
+});

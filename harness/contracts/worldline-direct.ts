@@ -1,31 +1,16 @@
 /**
  * Repeats the first answer whatever the payload, and refuses a duplicate in flight.
  */
-import type { Contract } from "../model/target/contract.ts";
+import { profile } from "./profile.ts";
 
-export const worldlineDirect: Contract = {
+export const worldlineDirect = profile({
   id: "worldline-direct",
   title: "Worldline Direct",
   source: "https://docs.direct.worldline-solutions.com/integration/api-developer-guide/idempotent-requests",
   asOf: "2026-12-01",
-  key: {
-    placement: { header: "X-GCS-Idempotence-Key" },
-    maxLength: 40,
-    missing: "executes",
-    malformed: "undocumented",
-    caseSensitive: "undocumented",
-    format: "visible-ascii",
-  },
-  scope: { caller: "undocumented", endpoint: "undocumented", query: "undocumented" },
+  key: { placement: { header: "X-GCS-Idempotence-Key" }, maxLength: 40, missing: "executes", format: "visible-ascii" },
   fingerprint: "none",
-  replay: { body: "verbatim", statuses: [], headers: [], marker: null },
-  inFlight: { answers: [{ status: 409 }], retryAfter: "optional" },
-  mismatch: "undocumented",
-  mismatchInFlight: "undocumented",
-  stored: { validation: "undocumented", failedBeforeEffect: "undocumented", declined: "undocumented" },
+  replay: { body: "verbatim" },
+  inFlight: { answers: [{ status: 409 }] },
   retentionMs: 86_400_000,
-  afterRetention: "undocumented",
-  leaseMs: "undocumented",
-  internalHeaders: [],
-  levels: {},
-};
+});
