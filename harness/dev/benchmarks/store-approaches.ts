@@ -15,7 +15,7 @@ export interface Approach {
   readonly isInPostgres?: true;
 }
 
-const EVERYTHING = "once, whatever fails";
+const EVERYTHING = "once under every fault tested";
 
 export const APPROACHES: readonly Approach[] = [
   {
@@ -55,7 +55,7 @@ export const APPROACHES: readonly Approach[] = [
     name: "sharded",
     path: "targets/stores/sharded",
     how: "two databases; all requests for a key go to one of them",
-    promise: "once, whatever fails; the keys of a database that is down wait for it",
+    promise: "once under every fault tested; the keys of a database that is down wait for it",
     fits: "one database is not enough, or regions need their own",
     keptIn: "disk, spread over the databases",
     isInPostgres: true,

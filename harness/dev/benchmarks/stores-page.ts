@@ -19,6 +19,21 @@ export interface StoresResults {
   readonly bench: BenchReport;
 }
 
+const WHY_IT_COSTS = `## Why keys in the database cost more
+
+Redis responds before anything is on a disk, and takes no part in the transaction of the effect. The extra time buys three things:
+
+- The effect and its key record are committed together. With two stores, a process can die between the two writes.
+- The record is as durable as the effect. A Redis that loses its last second loses keys whose operations took effect.
+- The database fences a holder that outlived its claim.
+
+No failover of PostgreSQL or MySQL was tested. Times depend on the machine and the load, so compare them only within one bench.
+This command compares the reference with its one-transaction variant and with other ways to claim a key:
+
+\`\`\`sh
+npm run -s idemproof -- bench targets/reference targets/reference/one-transaction.yaml targets/claims/*/
+\`\`\``;
+
 const SKIP_KEYS = `## When to skip keys altogether
 
 - **The client can name what it creates**, and a second request would say the same: \`PUT\` to an id of the client, with a
@@ -65,6 +80,7 @@ export function storesPage({ command, runs, bench }: StoresResults): string {
       ["approach", "a record", "all records", "where"],
       APPROACHES.map((approach) => [`\`${approach.name}\``, ...storageCells(approach, measured(approach.name))]),
     ),
+    WHY_IT_COSTS,
     SKIP_KEYS,
   ].join("\n\n")}\n`;
 }
