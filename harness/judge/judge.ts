@@ -12,6 +12,7 @@ import {
   type Violation,
   verdictOf,
 } from "../model/run/invariant.ts";
+import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
 import type { Limit } from "../model/target/harm.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { abandonedNotes } from "./evidence/abandoned-keys.ts";
@@ -21,7 +22,7 @@ import { situationOf } from "./evidence/situation.ts";
 import { tellsReplays } from "./evidence/telling.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
-import { CLOCK_SET_MS_MAX, clockReason, runReasons } from "./run-reasons.ts";
+import { clockReason, runReasons } from "./run-reasons.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
 
 /** One invariant's verdict on one scenario. */

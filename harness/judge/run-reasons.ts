@@ -25,9 +25,6 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   return reasons;
 }
 
-/** Time servers correct a clock by less without setting it. */
-export const CLOCK_SET_MS_MAX = 500;
-
 export function clockReason({ clockSetMs }: RunHistory): string {
   const way = clockSetMs > 0 ? "forward" : "back";
   const seconds = (Math.abs(clockSetMs) / 1000).toFixed(1);

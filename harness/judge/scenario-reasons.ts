@@ -2,6 +2,7 @@
 
 import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
+import { UNANSWERED_SHARE_MAX } from "../model/run/tolerances.ts";
 import { describe } from "../model/target/operation.ts";
 import { credentialsLostAt } from "./evidence/credentials.ts";
 import { explanationOf } from "./evidence/explanation.ts";
@@ -44,9 +45,6 @@ function resetsIn(unanswered: readonly Recorded[]): string {
     ? "; a server resets connections that come at once where its listen backlog is short, and one that it closes before it has read the request"
     : "";
 }
-
-/** With more of a scenario's attempts unanswered than this, what it set out to do did not happen. */
-const UNANSWERED_SHARE_MAX = 0.05;
 
 /** No answer, though neither the client hung up nor a fault stood in the way. */
 function isUnexplained(history: History, recorded: Recorded): boolean {

@@ -4,15 +4,8 @@
  * after a short wait, and the client keeps asking beside the rest of the run.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  isFinal,
-  OWN_TURNS_MAX,
-  PATIENCE_MS,
-  RETRY_MS,
-  resolvesWithinMs,
-  retryAfterMs,
-  wasItsOwnTurn,
-} from "../model/run/patience.ts";
+import { isFinal, resolvesWithinMs, retryAfterMs, wasItsOwnTurn } from "../model/run/patience.ts";
+import { OWN_TURNS_MAX, PATIENCE_MS, RETRY_MS } from "../model/run/tolerances.ts";
 import type { Contract } from "../model/target/contract.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
 

@@ -5,8 +5,9 @@
 import { receiptOf } from "../../burst/receipt.ts";
 import type { RunningTarget } from "../../lab/running-target.ts";
 import type { Event, Gate } from "../../model/run/event.ts";
-import { isFinal, isRetryInTime, RETRY_MS, resolvesWithinMs, retryAfterMs } from "../../model/run/patience.ts";
+import { isFinal, isRetryInTime, resolvesWithinMs, retryAfterMs } from "../../model/run/patience.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
+import { RETRY_MS } from "../../model/run/tolerances.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
 import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../play/attempt-builder.ts";
 import type { SimulatedBooks } from "./simulated-books.ts";

@@ -1,5 +1,6 @@
 /** Finds what makes the keys of a client easy to guess. A time beside enough random bits, as in UUIDv7, is fine. */
 import { createHash } from "node:crypto";
+import { KEY_AGE_MS_MAX } from "../../model/run/tolerances.ts";
 
 export interface SeenKey {
   readonly key: string;
@@ -13,8 +14,6 @@ const RANDOM_BITS_MIN = 30;
 const CLOCK_BITS_MAX = 52;
 /** So many random keys are in ascending order once in 3,600,000 runs. */
 const ASCENDING_MIN = 10;
-/** A client makes its key shortly before it sends it. */
-const KEY_AGE_MS_MAX = 3_000;
 const COUNTER_MAX = 2_000;
 const DAY_MS = 86_400_000;
 const TIME_UUID = /^[\da-f]{8}-[\da-f]{4}-[16][\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/i;

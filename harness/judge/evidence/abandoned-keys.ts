@@ -2,7 +2,8 @@
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import { isFinal, PATIENCE_MS } from "../../model/run/patience.ts";
+import { isFinal } from "../../model/run/patience.ts";
+import { PATIENCE_MS } from "../../model/run/tolerances.ts";
 import { name } from "./answers.ts";
 
 export function abandonedNotes({ contract, operations, endlessKeys, scenario }: History): readonly string[] {

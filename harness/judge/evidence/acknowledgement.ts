@@ -1,9 +1,10 @@
 /** Operations that were acknowledged, and how many effects there must be of them. */
 
 import type { Recorded } from "../../model/run/history.ts";
+import { AFTER_RETENTION_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Attempt, Micros } from "../../model/target/operation.ts";
-import { AFTER_RETENTION_MS, isAlwaysNewAgain, isSuccess } from "./answers.ts";
+import { isAlwaysNewAgain, isSuccess } from "./answers.ts";
 import { promisesEffect } from "./jobs.ts";
 import { operationIdentity } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";

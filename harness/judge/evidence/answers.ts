@@ -6,6 +6,7 @@
 
 import type { EndpointFacts } from "../../model/run/event.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
+import { UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
 import { type Contract, matchesAny } from "../../model/target/contract.ts";
 import { type Meaning, meaningOf } from "../../model/target/meaning.ts";
 import { describe, type Responded } from "../../model/target/operation.ts";
@@ -101,9 +102,6 @@ export function firstSuccess(history: History, attempts: readonly Recorded[]): A
   return first;
 }
 
-/** A target may still work on a request for so long after its client has stopped waiting. */
-const UNANSWERED_WORK_MS = 1_000;
-
 /**
  * The attempts of a group that certainly fall within the retention of its first one: received and answered
  * before the earliest moment at which its record may be forgotten. All of them where retention is undocumented.
@@ -121,9 +119,6 @@ export function withinRetention(
   // Mostly all of them are, and then nothing is looked at.
   return (group.lastAt ?? Infinity) < earlyEnd ? group.attempts : group.attempts.filter(isWithin);
 }
-
-/** The target's clock is another one, and its cleaner comes round at times. */
-export const AFTER_RETENTION_MS = 250;
 
 /** Does a key stand for a new operation when its retention is over, and for nothing else? */
 export function isAlwaysNewAgain({ afterRetention }: Contract): boolean {

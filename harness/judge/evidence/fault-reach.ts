@@ -4,6 +4,7 @@
  */
 import { type FaultName, type FaultNature, natureOf } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../model/run/history.ts";
+import { AFTERMATH_MS } from "../../model/run/tolerances.ts";
 import type { Attempt, Micros } from "../../model/target/operation.ts";
 import { keyText } from "./key-scope.ts";
 import { countUntil, lastTouching, type Span, type Spans, spansOf } from "./spans.ts";
@@ -22,9 +23,6 @@ export interface FaultReach {
    */
   lastHolderLostAt(first: Recorded, last: Recorded): Micros | null;
 }
-
-/** What a fault did to a target is not over at the moment when it is healed. */
-const AFTERMATH_MS = 2_000;
 
 /** Null: it excuses nothing. A fault that lacks the place it belongs to reaches everybody. */
 function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach"] | null {

@@ -4,6 +4,7 @@
  */
 
 import type { History, KeyGroup, Observation, Recorded } from "../../model/run/history.ts";
+import { LAST_STATEMENTS_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { endpointOf, isServerError, isSuccess } from "./answers.ts";
@@ -119,9 +120,6 @@ function markedAnew(history: History, { attempts }: KeyGroup): readonly Mark[] {
   }
   return marks;
 }
-
-/** Statements that a process has sent are carried out though it is killed. At a failpoint it has sent all it will send. */
-const LAST_STATEMENTS_MS = 250;
 
 /** When nothing of the attempt can be at work any more. Its process may have been killed; else only an answer tells. */
 function endOf(history: History, recorded: Recorded): Micros {

@@ -5,6 +5,7 @@
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { PROCESSOR_PATIENCE_MS, SLOW_MS, SLOW_SHARE } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { endpointOf, isConflict, isServerError, isTurnedAway } from "./answers.ts";
@@ -13,9 +14,6 @@ import { operationIdentity } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 
 type Times = Pick<Recorded, "invokedAt" | "completedAt">;
-
-/** No target gives a processor less time than this. */
-const PROCESSOR_PATIENCE_MS = 250;
 
 /** The same, and it was told to come back: the new holder of its key may still carry its operation out. */
 export function hasLeftItsKey(contract: Contract, recorded: Recorded): boolean {
@@ -46,10 +44,6 @@ export const delayMicros = oncePerHistory((history): Micros => {
   }
   return longest;
 });
-
-/** Where others waited for so long, and for so large a part of the same time, and were answered, silence is no sign. */
-const SLOW_MS = 1_000;
-const SLOW_SHARE = 0.25;
 
 /** The answer may only have been late. Attempts that waited for the same key say nothing about the machine. */
 export function mayBeSlowness(history: History, recorded: Recorded): boolean {

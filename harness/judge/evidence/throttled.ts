@@ -5,11 +5,9 @@
  */
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import { isFinal, isThrottled } from "../../model/run/patience.ts";
+import { THROTTLED_TRIES_MIN } from "../../model/run/tolerances.ts";
 import { isSuccess, withinRetention } from "./answers.ts";
 import { oncePerHistory } from "./once.ts";
-
-/** Fewer answers may be bad luck. */
-const TRIES_MIN = 3;
 
 /** Was it told to wait by a limit that ends? Then the answer says nothing of its key. */
 export function isThrottledForAWhile(history: History, { attempt, outcome }: Recorded): boolean {
@@ -28,7 +26,7 @@ export const throttledForGood = oncePerHistory((history): ReadonlySet<OperationR
   });
   if (throttled.length === 0 || isServedLater) return new Set();
   const stuck = throttled.filter(
-    ({ attempts }) => attempts.filter(({ outcome }) => isThrottled(outcome)).length >= TRIES_MIN,
+    ({ attempts }) => attempts.filter(({ outcome }) => isThrottled(outcome)).length >= THROTTLED_TRIES_MIN,
   );
   return new Set(stuck.filter((operation) => areOthersServed(history, operation)));
 });

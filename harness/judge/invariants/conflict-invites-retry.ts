@@ -2,12 +2,10 @@
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { ROUNDING_SECONDS } from "../../model/run/tolerances.ts";
 import { type Contract, matchesAny } from "../../model/target/contract.ts";
 import { type Answered, name } from "../evidence/answers.ts";
 import { type KeyUse, keyUses, withoutConflicts } from "../evidence/conflict.ts";
-
-/** Seconds are rounded up, and a wait of a moment is told as one second. */
-const ROUNDING_SECONDS = 1;
 
 export const conflictInvitesRetry = {
   id: "conflict-invites-retry",

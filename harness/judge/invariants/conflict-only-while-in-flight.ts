@@ -4,6 +4,7 @@ import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { LEASE_MARGIN_MS } from "../../model/run/tolerances.ts";
 import { type Contract, patternsText } from "../../model/target/contract.ts";
 import { type Answered, endpointOf, isMismatch, name } from "../evidence/answers.ts";
 import { isRefusedAsInvalid, type KeyUse, keyUses, withoutConflicts } from "../evidence/conflict.ts";
@@ -12,9 +13,6 @@ import { faultReach, killedAt } from "../evidence/fault-reach.ts";
 import { requestOf } from "../evidence/key-scope.ts";
 import { delayMicros, mayHaveMissedProcessor } from "../evidence/slow-machine.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
-
-/** A lease is told by another clock, and ends a moment after its holder. */
-const LEASE_MARGIN_MS = 1_000;
 
 /** Statuses by which a gateway answers for a target that may still be at work (RFC 9110 sections 15.6.3, 15.6.5). */
 const GATEWAY_STATUSES: readonly number[] = [502, 504];

@@ -10,15 +10,8 @@ import {
   verdictOf,
   violation,
 } from "../../model/run/invariant.ts";
-import {
-  isFinal,
-  isThrottled,
-  isToldToWait,
-  OWN_TURNS_MAX,
-  PATIENCE_MS,
-  resolvesWithinMs,
-  wasItsOwnTurn,
-} from "../../model/run/patience.ts";
+import { isFinal, isThrottled, isToldToWait, resolvesWithinMs, wasItsOwnTurn } from "../../model/run/patience.ts";
+import { OWN_TURNS_MAX, PATIENCE_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { describe, type Micros, sameBody } from "../../model/target/operation.ts";
 import { endpointOf, isConflict, isServerError, name } from "../evidence/answers.ts";

@@ -3,17 +3,10 @@
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { AFTER_RETENTION_MS } from "../../model/run/tolerances.ts";
 import { excerptAround, type Micros } from "../../model/target/operation.ts";
 import { saySame } from "../evidence/answer-difference.ts";
-import {
-  AFTER_RETENTION_MS,
-  type Answered,
-  firstSuccess,
-  isMarkedReplay,
-  isMismatch,
-  isSuccess,
-  name,
-} from "../evidence/answers.ts";
+import { type Answered, firstSuccess, isMarkedReplay, isMismatch, isSuccess, name } from "../evidence/answers.ts";
 import { ownGroups, requestOf } from "../evidence/key-scope.ts";
 import { deviation, isAboutItsKey } from "../evidence/owner.ts";
 import { lastTouching, type Spans, spansOf } from "../evidence/spans.ts";

@@ -5,11 +5,7 @@
 import { type Contract, matchesAny } from "../target/contract.ts";
 import type { Micros, Outcome } from "../target/operation.ts";
 import type { Recorded } from "./history.ts";
-
-/** The wait between two attempts, when the answer does not say how long it is. */
-export const RETRY_MS = 100;
-/** The longest wait that a client in a test obeys. */
-const RETRY_AFTER_MAX_MS = 5_000;
+import { LOOK_UP_MS, RESOLVE_MARGIN_MS, RETRY_AFTER_MAX_MS, RETRY_MS } from "./tolerances.ts";
 
 /** `Retry-After` as RFC 9110 section 10.2.3 gives it: seconds, or a date. */
 export function retryAfterMs(outcome: Outcome): number {
@@ -24,9 +20,6 @@ function timeOf(date: string): number {
   return Date.parse(/ \d{4}$/.test(date) ? `${date} GMT` : date);
 }
 
-/** How long a key may stay unresolved after its lease. */
-const RESOLVE_MARGIN_MS = 3_000;
-
 /**
  * How long a key may stay unresolved. A handler that takes longer than a lease (`slowMs`; null if the target cannot be
  * asked to be slow) keeps its key by renewing the lease.
@@ -34,12 +27,6 @@ const RESOLVE_MARGIN_MS = 3_000;
 export function resolvesWithinMs(leaseMs: number, slowMs: number | null): number {
   return Math.max(leaseMs, slowMs ?? 0) + RESOLVE_MARGIN_MS;
 }
-
-/** How long a client asks for a key whose lease is not documented, unless the target file gives `patienceMs`. */
-export const PATIENCE_MS = 30_000;
-
-/** The limit for targets that block every request for a whole lease and then refuse it: their keys never resolve. */
-export const OWN_TURNS_MAX = 3;
 
 /**
  * Did the attempt hold the key itself, and fail to finish within its lease? Then the waiting starts again. Such an
@@ -69,9 +56,6 @@ export function isThrottled(outcome: Outcome): boolean {
     outcome.kind === "responded" && THROTTLING.includes(outcome.status) && outcome.headers["retry-after"] !== undefined
   );
 }
-
-/** A request takes a moment until the target looks at its key. */
-const LOOK_UP_MS = 100;
 
 /**
  * Does the key still stand for the operation that began then? When its retention is over, a retry is rightly executed as

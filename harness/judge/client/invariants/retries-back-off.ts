@@ -4,10 +4,8 @@ import { counted } from "../../../core/counted.ts";
 import { chainsOf, growthIn, jitterIn, meanWaits, pauseIn, waitsOf, wasBusy } from "../../../model/client/backoff.ts";
 import type { ClientRequest } from "../../../model/client/client-history.ts";
 import { type Violation, verdictOf } from "../../../model/run/invariant.ts";
+import { CLEAR_WAIT_MS } from "../../../model/run/tolerances.ts";
 import { type ClientInvariant, secondsText, shownBy } from "../client-invariant.ts";
-
-/** If a client's backoff stays below this, a wait after a cut connection cannot be told from no wait. */
-const CLEAR_WAIT_MS = 100;
 
 export const retriesBackOff: ClientInvariant = {
   id: "retries-back-off",

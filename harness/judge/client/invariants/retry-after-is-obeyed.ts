@@ -1,10 +1,8 @@
 /** RFC 9110 section 10.2.3. A client that comes back early adds to the load that made the API refuse it. */
 import { verdictOf } from "../../../model/run/invariant.ts";
+import { EARLY_TIMER_MS } from "../../../model/run/tolerances.ts";
 import { answerText, type ClientInvariant, secondsText, shownBy } from "../client-invariant.ts";
 import { retriesOf } from "../operations.ts";
-
-/** Timers may end a little early. A slow machine only makes waits longer. */
-const EARLY_MS = 50;
 
 export const retryAfterIsObeyed: ClientInvariant = {
   id: "retry-after-is-obeyed",
@@ -17,7 +15,7 @@ export const retryAfterIsObeyed: ClientInvariant = {
     const violations = told.flatMap(([before, retry]) => {
       const waitedMs = (retry.arrivedAt - before.answeredAt) / 1000;
       const toldMs = before.retryAfterMs ?? 0;
-      if (waitedMs >= toldMs - EARLY_MS) return [];
+      if (waitedMs >= toldMs - EARLY_TIMER_MS) return [];
       return shownBy([before, retry], {
         message: `after ${answerText(before)}, the client came back too early`,
         expected: `a wait of at least ${secondsText(toldMs)}`,
