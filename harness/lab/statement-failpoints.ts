@@ -8,6 +8,7 @@ import { type HeldSession, mentions } from "../gate/held-session.ts";
 import type { Moment, Moments, SeenStatement } from "../gate/moments.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../gate/statement-watch.ts";
 import type { Directive } from "../model/run/injection.ts";
+import type { PlainWrite } from "../model/run/plain-write.ts";
 import type { Attempt, Condition } from "../model/target/operation.ts";
 import type { Placed, Strike } from "./failpoints.ts";
 import { namesOfKey } from "./key-names.ts";
@@ -43,6 +44,8 @@ interface Sent {
 }
 
 export class StatementFailpoints {
+  /** What a plain request was seen to write, by endpoint. */
+  readonly writes = new Map<string, readonly PlainWrite[]>();
   readonly #watch: StatementWatch;
   readonly #moments = new Map<string, Moments>();
   /** Endpoints that have no failpoints of their own. */

@@ -16,6 +16,7 @@ import { isToldToWait } from "../model/run/patience.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import type { TargetOperation } from "../model/target/target.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
+import { plainWritesOf } from "./plain-writes.ts";
 import { sendAttempt } from "./send-attempt.ts";
 import type { Stage } from "./stage.ts";
 
@@ -102,6 +103,7 @@ class Lesson {
     const replay = await this.#send("used");
     const { effects } = this.#stage.target.file;
     const tables = effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : [];
+    this.#statements.writes.set(this.#endpoint, plainWritesOf(this.#firstUse, tables));
     this.#learn(momentsOfFirstUse(this.#firstUse, tables), momentsOfReplay(replay));
   }
 

@@ -8,6 +8,7 @@ import type { Job, Pending } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { Account } from "./account.ts";
 import type { OrderStart, Side } from "./order.ts";
+import type { PlainWrite } from "./plain-write.ts";
 import type { Recipe } from "./recipe.ts";
 
 /** What a run knew about its target when it began, without secrets. */
@@ -59,6 +60,8 @@ export interface EndpointFacts {
   readonly answer: Readonly<Record<string, string>> | null;
   /** What one plain request adds to the totals. Left out if nothing, or if this is unknown. */
   readonly totals?: PlainTotals;
+  /** What one plain request writes before it responds. Empty or left out if this is unknown. */
+  readonly writes?: readonly PlainWrite[];
   /** How long the handler takes if it is asked to be slow. Null: it cannot be asked. */
   readonly slowMs: number | null;
   /** The operation calls the processor. */
