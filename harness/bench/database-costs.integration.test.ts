@@ -2,9 +2,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startPostgres } from "../lab/postgres/postgres.ts";
 import { Keeper } from "../lab/process/keeper.ts";
-import { PostgresSession } from "../probes/postgres-session.ts";
+import { startPostgres } from "../stores/postgres/postgres.ts";
+import { PostgresSession } from "../stores/postgres/session.ts";
 import { DatabaseCostMeter, isDurable } from "./database-costs.ts";
 
 let logs = "";

@@ -4,8 +4,8 @@
  * the counts, and what a request costs is in all of them.
  */
 import { messageOf } from "../core/fail.ts";
-import { PostgresSession } from "../probes/postgres-session.ts";
 import type { Cost } from "../report/bench-report.ts";
+import { PostgresSession } from "../stores/postgres/session.ts";
 import { type Calls, callsBetween, callsOfOne } from "./calls.ts";
 import { median } from "./statistics.ts";
 

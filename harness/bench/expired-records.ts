@@ -7,7 +7,7 @@ import { Failure, messageOf } from "../core/fail.ts";
 import { filledIn } from "../core/placeholder.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Stage } from "../play/stage.ts";
-import { DatabaseError } from "../probes/postgres-session.ts";
+import { DatabaseError } from "../stores/postgres/session.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { recordQueryOf } from "./record-query.ts";
 import { RecordTables } from "./record-tables.ts";

@@ -2,9 +2,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startMysql } from "../lab/mysql/mysql.ts";
 import { Keeper } from "../lab/process/keeper.ts";
-import { MysqlSession } from "../probes/mysql-session.ts";
+import { startMysql } from "../stores/mysql/mysql.ts";
+import { MysqlSession } from "../stores/mysql/session.ts";
 import { MysqlCostMeter } from "./mysql-costs.ts";
 
 const keeper = new Keeper();

@@ -3,7 +3,7 @@
  * requests, one after another.
  */
 import { messageOf } from "../core/fail.ts";
-import { MysqlSession } from "../probes/mysql-session.ts";
+import { MysqlSession } from "../stores/mysql/session.ts";
 import { type Calls, callsBetween, callsOfOne } from "./calls.ts";
 import type { Costs } from "./database-costs.ts";
 import { median } from "./statistics.ts";

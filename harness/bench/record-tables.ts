@@ -1,6 +1,6 @@
 /** The tables that contain a target's key records: those that the `records` query of its target file reads. */
 import { Failure, messageOf } from "../core/fail.ts";
-import { DatabaseError, PostgresSession, type QueryResult, type QueryResultRow } from "../probes/postgres-session.ts";
+import { DatabaseError, PostgresSession, type QueryResult, type QueryResultRow } from "../stores/postgres/session.ts";
 
 /** PostgreSQL records which tables a view reads, also through other views. So the query becomes a view for a moment. */
 const READ_TABLES = `

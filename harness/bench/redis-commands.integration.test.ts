@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { freePort } from "../lab/port.ts";
 import { Keeper } from "../lab/process/keeper.ts";
-import { startRedis } from "../lab/redis.ts";
+import { startRedis } from "../stores/redis/redis.ts";
 import { RedisCounter } from "./redis-commands.ts";
 import { requestCosts } from "./request-costs.ts";
 

@@ -2,10 +2,11 @@
  * How many bytes a key record takes in a store other than PostgreSQL, from the growth of the store over some hundred first
  * uses. In MySQL these are the pages of the table and its indexes, and in Redis it is memory.
  */
-import { ask } from "../lab/redis-faults.ts";
+
 import type { Stage } from "../play/stage.ts";
-import { MysqlSession } from "../probes/mysql-session.ts";
 import type { RecordBytes } from "../report/storage-report.ts";
+import { MysqlSession } from "../stores/mysql/session.ts";
+import { ask } from "../stores/redis/faults.ts";
 
 export interface StoreGrowth {
   /** What grows, for the report. */

@@ -1,5 +1,5 @@
 /** How many rows and bytes the tables of the key records contain, as PostgreSQL knows it. Each partition is a table. */
-import { DatabaseError } from "../probes/postgres-session.ts";
+import { DatabaseError } from "../stores/postgres/session.ts";
 import type { RecordTables } from "./record-tables.ts";
 
 /** Bytes of a table: its rows, values too long for a row (TOAST), and its indexes. */

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { idemproof, PROJECT } from "../dev/testing/command.ts";
 import { accepts } from "../lab/port.ts";
-import { PostgresSession } from "../probes/postgres-session.ts";
+import { PostgresSession } from "../stores/postgres/session.ts";
 
 let directory = "";
 const CHOSEN = ["--keep", "--quick", "--rounds", "1", "--seed", "7", "--only", "duplicates-at-once"];

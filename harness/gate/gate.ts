@@ -4,11 +4,11 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
+import { MysqlDialect } from "../stores/mysql/dialect.ts";
+import { PostgresDialect } from "../stores/postgres/dialect.ts";
+import { RedisDialect } from "../stores/redis/dialect.ts";
 import { GatedSession } from "./gated-session.ts";
 import { type HeldSession, mentions, type Step } from "./held-session.ts";
-import { MysqlDialect } from "./mysql-dialect.ts";
-import { PostgresDialect } from "./postgres-dialect.ts";
-import { RedisDialect } from "./redis-dialect.ts";
 import type { Statement } from "./statement.ts";
 import type { Upstream } from "./wire.ts";
 

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
 import { READY, ScriptedPostgres } from "../dev/testing/scripted-postgres.ts";
+import { message } from "../stores/postgres/messages.ts";
 import type { Gate } from "./gate.ts";
-import { message } from "./messages.ts";
 
 const LIMITED_TO_ONE_ROW = Buffer.from([0, 0, 0, 0, 1]);
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { readCommand } from "../stores/redis/command.ts";
 import { type Moments, momentsOfFirstUse, momentsOfReplay, momentsOfTakeover, type SeenStatement } from "./moments.ts";
-import { readCommand } from "./redis-command.ts";
 import { readStatement } from "./statement.ts";
 
 const CLAIM = "insert into keys (key) values ($1)";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { GroupReader } from "./group.ts";
-import { message } from "./messages.ts";
+import { GroupReader } from "../stores/postgres/group.ts";
+import { message } from "../stores/postgres/messages.ts";
 import { depends, readStatement } from "./statement.ts";
 
 test("a statement tells what it reads and writes, however names are written", () => {

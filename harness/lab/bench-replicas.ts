@@ -1,8 +1,8 @@
 /** The replicas that a bench starts beside those under load: without the key layer, and with counted round trips. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { RoundTripCounter } from "../stores/postgres/round-trip-counter.ts";
 import type { Backend } from "./backend.ts";
-import { RoundTripCounter } from "./postgres/round-trip-counter.ts";
 import type { Keeper } from "./process/keeper.ts";
 import type { Replica, ReplicaOptions } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";

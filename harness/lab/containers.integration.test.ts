@@ -9,9 +9,9 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { idemproof, killedRun } from "../dev/testing/command.ts";
 import { leftAfter, TEST_RUN } from "../dev/testing/processes.ts";
-import { PostgresSession } from "../probes/postgres-session.ts";
+import { startPostgres } from "../stores/postgres/postgres.ts";
+import { PostgresSession } from "../stores/postgres/session.ts";
 import { LABEL, startContainer } from "./container.ts";
-import { startPostgres } from "./postgres/postgres.ts";
 import { Keeper } from "./process/keeper.ts";
 import { startToxiproxy } from "./toxiproxy/toxiproxy.ts";
 

@@ -3,11 +3,11 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { kindOf } from "../core/placeholder.ts";
 import { settleAll } from "../core/settle-all.ts";
+import { startMysql } from "../stores/mysql/mysql.ts";
+import { startPostgres } from "../stores/postgres/postgres.ts";
+import { startRedis } from "../stores/redis/redis.ts";
 import type { LabOptions } from "./lab-options.ts";
-import { startMysql } from "./mysql/mysql.ts";
-import { startPostgres } from "./postgres/postgres.ts";
 import type { Keeper } from "./process/keeper.ts";
-import { startRedis } from "./redis.ts";
 import type { RunningServer } from "./server.ts";
 
 interface DatabaseKind {

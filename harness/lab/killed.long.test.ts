@@ -10,7 +10,7 @@ import { PROJECT } from "../dev/testing/command.ts";
 import { leftAfter, livingOf, portsOf, TEST_RUN } from "../dev/testing/processes.ts";
 import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
 import { readHistory } from "../recording/read-history.ts";
-import { startPostgres } from "./postgres/postgres.ts";
+import { startPostgres } from "../stores/postgres/postgres.ts";
 import { Keeper } from "./process/keeper.ts";
 
 const MAIN = join(PROJECT, "dist", "harness", "cli", "main.js");

@@ -5,10 +5,10 @@ import pg from "pg";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { READY, ScriptedPostgres } from "../dev/testing/scripted-postgres.ts";
 import { Gate } from "../gate/gate.ts";
-import { message } from "../gate/messages.ts";
 import { momentsOfFirstUse } from "../gate/moments.ts";
 import type { Directive } from "../model/run/injection.ts";
-import { startPostgres } from "./postgres/postgres.ts";
+import { message } from "../stores/postgres/messages.ts";
+import { startPostgres } from "../stores/postgres/postgres.ts";
 import { Keeper } from "./process/keeper.ts";
 import { type Sender, StatementFailpoints } from "./statement-failpoints.ts";
 

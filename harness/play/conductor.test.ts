@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { expect, test } from "vitest";
 import { READY, ScriptedPostgres } from "../dev/testing/scripted-postgres.ts";
-import { message } from "../gate/messages.ts";
 import type { Side } from "../model/run/order.ts";
+import { message } from "../stores/postgres/messages.ts";
 import { playOrder, type Request } from "./conductor.ts";
 
 const start = () => ScriptedPostgres.start(() => [message("C", "SELECT 0"), READY]);

@@ -5,7 +5,7 @@ import type { RunningTarget } from "../lab/running-target.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { addressOf } from "../probes/address.ts";
-import { placeOf } from "../probes/postgres-session.ts";
+import { placeOf } from "../stores/postgres/session.ts";
 import type { Stages } from "./running-order.ts";
 
 export interface End {

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { Gate } from "../gate/gate.ts";
-import { startPostgres } from "../lab/postgres/postgres.ts";
 import { Keeper } from "../lab/process/keeper.ts";
 import type { Side } from "../model/run/order.ts";
+import { startPostgres } from "../stores/postgres/postgres.ts";
 import { playOrder, type Request } from "./conductor.ts";
 import { loseHolder } from "./lost-holder.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import type { OrderCase, Step } from "../model/run/scenario.ts";
-import { PostgresSession } from "../probes/postgres-session.ts";
+import { PostgresSession } from "../stores/postgres/session.ts";
 import { OrderCasePlayer, type OrderTools } from "./order-case.ts";
 
 /** How much longer a run may take for orders with one switch, compared with the time that it gives to all orders. */

@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { freePort } from "../lab/port.ts";
-import { startPostgres } from "../lab/postgres/postgres.ts";
 import { Keeper } from "../lab/process/keeper.ts";
 import type { BooksSource, TargetFile } from "../model/target/target.ts";
+import { startPostgres } from "../stores/postgres/postgres.ts";
+import { PostgresSession } from "../stores/postgres/session.ts";
 import { BooksProbe, EFFECT_WITHIN_MS } from "./books.ts";
-import { PostgresSession } from "./postgres-session.ts";
 
 let folder = "";
 let url = "";

@@ -8,13 +8,13 @@ import type { Account } from "../model/run/account.ts";
 import type { Books, KeyRecord } from "../model/run/event.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import { readMysql } from "../stores/mysql/query.ts";
+import { readSql } from "../stores/postgres/query.ts";
 import { BOOKS, type BookName, checkedRows, effectOf, recordOf } from "./book-rows.ts";
 import { readCommand } from "./command.ts";
 import { readHttp } from "./http.ts";
-import { readMysql } from "./mysql.ts";
 import { QueryFailed } from "./query-failed.ts";
 import type { Reading, Row } from "./reading.ts";
-import { readSql } from "./sql.ts";
 
 /** The books are quiet when two readings this far apart are equal. */
 const QUIET_MS = 250;

@@ -3,7 +3,7 @@
  * with the session, however the harness ends.
  */
 import { randomBytes } from "node:crypto";
-import { DatabaseError, type PostgresSession, statementLimit } from "../../probes/postgres-session.ts";
+import { DatabaseError, type PostgresSession, statementLimit } from "../../stores/postgres/session.ts";
 import type { Cell, WrittenRow } from "./written-row.ts";
 
 /** A new slot waits for all open transactions that have written. */

@@ -3,11 +3,11 @@
  * the server has no stream, and for unlogged tables. Nothing is written.
  */
 import { Failure, messageOf } from "../../core/fail.ts";
-import { readMysql } from "../../probes/mysql.ts";
-import { PostgresSession } from "../../probes/postgres-session.ts";
 import { QueryFailed } from "../../probes/query-failed.ts";
 import type { Row } from "../../probes/reading.ts";
-import { readSql } from "../../probes/sql.ts";
+import { readMysql } from "../../stores/mysql/query.ts";
+import { readSql } from "../../stores/postgres/query.ts";
+import { PostgresSession } from "../../stores/postgres/session.ts";
 import { type ChangeStream, changeStream } from "./change-stream.ts";
 import { type Dialect, MYSQL, POSTGRES } from "./dialect.ts";
 import { holds, sqlText, type WrittenRow } from "./written-row.ts";

@@ -3,10 +3,10 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
-import { startPostgres } from "../../lab/postgres/postgres.ts";
 import { Keeper } from "../../lab/process/keeper.ts";
 import { startReplicas } from "../../lab/replicas.ts";
 import type { Target } from "../../model/target/target.ts";
+import { startPostgres } from "../../stores/postgres/postgres.ts";
 import { parseTarget, readTarget } from "../../target-file/target-file.ts";
 
 export interface LoadServer extends AsyncDisposable {

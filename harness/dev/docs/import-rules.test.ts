@@ -17,7 +17,7 @@ const FORBIDDEN = [
   ["harness/judge", "../../lab/lab.ts"],
   ["harness/play", "../../judge/judge.ts"],
   ["harness/play", "../../judge/evidence/answers.ts"],
-  ["harness/lab/postgres", "pg"],
+  ["harness/stores/postgres", "pg"],
   ["harness/bench", "./sender/llhttp.ts"],
   ["harness/recording", "./attempts/attempt-row.ts"],
   ["harness/report/reporters/html", "../../../judge/judge.ts"],

@@ -8,11 +8,11 @@ import { pointerTo, stepsOf } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { curlRequest } from "../../detect/curl-request.ts";
-import { PacketReader, packet } from "../../gate/mysql-packets.ts";
 import { readStatement } from "../../gate/statement.ts";
 import { FrameSplitter, methodFrame } from "../../lab/broker/frames.ts";
 import { acknowledgementOf, methodOf } from "../../lab/broker/methods.ts";
 import { csvRecords } from "../../probes/csv.ts";
+import { PacketReader, packet } from "../../stores/mysql/packets.ts";
 
 function holds<Value>(sentence: string, values: fc.Arbitrary<Value>, check: (value: Value) => void): void {
   test(sentence, () => fc.assert(fc.property(values, check), { seed: 1, numRuns: 300 }));

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { Gate } from "../../gate/gate.ts";
-import { type Message, MessageReader, message } from "../../gate/messages.ts";
+import { type Message, MessageReader, message } from "../../stores/postgres/messages.ts";
 
 export const READY = message("Z", Buffer.from("I"));
 const STARTUP = message("", Buffer.from([0, 3, 0, 0, 0]));

@@ -1,7 +1,7 @@
 /** A real PostgreSQL for the tests of one file, with all migrations of the service. */
 import pg from "pg";
-import { startPostgres } from "../../../harness/lab/postgres/postgres.ts";
 import { Keeper } from "../../../harness/lab/process/keeper.ts";
+import { startPostgres } from "../../../harness/stores/postgres/postgres.ts";
 import { MIGRATIONS, migrate } from "../migrate.ts";
 
 export class Database implements AsyncDisposable {

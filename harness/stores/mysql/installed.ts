@@ -1,0 +1,95 @@
+/** A server of the run's own: MariaDB or MySQL of this machine, with its data in a temporary directory. */
+import { delimiter, join } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { unlessAborted } from "../../lab/abort.ts";
+import { ClusterTemplate } from "../../lab/cluster-template.ts";
+import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "../../lab/process/keeper.ts";
+import { outputOf } from "../../lab/program.ts";
+import type { ServerOptions } from "../../lab/server.ts";
+
+/** Debian puts servers into the `sbin` beside a `bin`, where the PATH of ordinary users does not lead. */
+function foldersToSearch(): readonly string[] {
+  const folders = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
+  return ["", ...folders.filter((folder) => folder.endsWith("/bin")).map((folder) => `${folder.slice(0, -3)}sbin/`)];
+}
+
+/** The server checks the size at each start, so both commands must name it. */
+const LOG_SIZE = "8M";
+const SETTINGS = [
+  "--bind-address=127.0.0.1",
+  "--skip-log-bin",
+  // With 0, a killed server loses commits that it had acknowledged.
+  "--innodb-flush-log-at-trx-commit=2",
+  "--innodb-buffer-pool-size=32M",
+  // Enough for 16 replicas with a pool each.
+  "--max-connections=200",
+];
+
+interface Flavour {
+  readonly file: string;
+  initialise(data: string): { readonly file: string; readonly args: readonly string[] };
+  readonly settings: readonly string[];
+}
+
+const MARIADB: Flavour = {
+  file: "mariadbd",
+  initialise: (data) => ({
+    file: "mariadb-install-db",
+    args: [
+      ...["--no-defaults", `--datadir=${data}`, "--auth-root-authentication-method=normal", "--skip-test-db"],
+      `--innodb-log-file-size=${LOG_SIZE}`,
+    ],
+  }),
+  settings: [`--innodb-log-file-size=${LOG_SIZE}`],
+};
+const MYSQL: Flavour = {
+  file: "mysqld",
+  initialise: (data) => ({
+    file: "mysqld",
+    args: ["--no-defaults", "--initialize-insecure", `--datadir=${data}`, `--innodb-redo-log-capacity=${LOG_SIZE}`],
+  }),
+  settings: [`--innodb-redo-log-capacity=${LOG_SIZE}`, "--mysqlx=OFF", "--performance-schema=OFF"],
+};
+
+/** Returns what starts the server on a port, or null if this machine has none. */
+export async function installedServer(
+  keeper: Keeper,
+  log: string,
+  { secrets, signal }: ServerOptions,
+): Promise<((port: number) => Promise<KeptProcess>) | null> {
+  const found = await findServer();
+  if (found === null) return null;
+  const { flavour, folder, version } = found;
+  const directory = await keeper.makeDirectory("idemproof-mysql-");
+  const data = join(directory, "data");
+  const asRoot = process.getuid?.() === 0 ? ["--user=root"] : [];
+  const run = (file: string, args: readonly string[]): Promise<KeptProcess> =>
+    keeper.start({ file, args, env: ownEnvironment(), directory, log, secrets, stopSignal: "SIGKILL" });
+  const initialise = async (): Promise<void> => {
+    const { file, args } = flavour.initialise(data);
+    const { exited } = await run(file === flavour.file ? `${folder}${file}` : file, [...args, ...asRoot]);
+    const { code } = await unlessAborted(signal, exited);
+    if (code === 0) return;
+    throw new Failure("not-ready", `MySQL could not be initialised; its last lines:\n${await lastLines(log)}`);
+  };
+  const madeFrom = [version, flavour.initialise("")];
+  const tar = (args: readonly string[]) => run("tar", args);
+  await unlessAborted(signal, new ClusterTemplate().fill({ keeper, data, madeFrom, initialise, tar }));
+  // The length of the socket's path is limited, so it is relative to the data.
+  const settings = [...SETTINGS, ...flavour.settings, ...asRoot, `--datadir=${data}`, "--socket=socket"];
+  return (port) => run(`${folder}${flavour.file}`, ["--no-defaults", ...settings, `--port=${port}`]);
+}
+
+async function findServer(): Promise<{
+  readonly flavour: Flavour;
+  readonly folder: string;
+  readonly version: string;
+} | null> {
+  for (const flavour of [MARIADB, MYSQL]) {
+    for (const folder of foldersToSearch()) {
+      const version = await outputOf(`${folder}${flavour.file}`, ["--no-defaults", "--version"]);
+      if (version !== null) return { flavour, folder, version };
+    }
+  }
+  return null;
+}

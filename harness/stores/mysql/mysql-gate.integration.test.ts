@@ -1,0 +1,98 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { Gate } from "../../gate/gate.ts";
+import { Keeper } from "../../lab/process/keeper.ts";
+import { startMysql } from "./mysql.ts";
+import { MysqlSession } from "./session.ts";
+
+let folder = "";
+let url = "";
+const keeper = new Keeper();
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "idemproof-mysql-gate-"));
+  ({ url } = await startMysql(keeper, folder, { secrets: [], signal: new AbortController().signal }));
+});
+afterAll(async () => {
+  await keeper[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true, force: true });
+});
+
+async function untilHeld(gate: Gate) {
+  await expect.poll(() => gate.held.length).toBe(1);
+  const [step] = gate.held;
+  if (step === undefined) throw new Error("a step was held");
+  return step;
+}
+
+async function urlThrough(gate: Gate): Promise<URL> {
+  const gated = new URL(url);
+  gated.host = `127.0.0.1:${await gate.addDoor("mysql", { host: "127.0.0.1", port: Number(gated.port) })}`;
+  return gated;
+}
+
+test("the gate holds a write of MySQL twice: before it is executed, and before it is committed", async () => {
+  await using gate = new Gate();
+  const gated = await urlThrough(gate);
+  await using beside = await MysqlSession.open(url);
+  await beside.query("create table `keys` (name varchar(10) primary key)");
+  await using session = await MysqlSession.open(gated.href);
+  const count = async () => (await beside.query("select count(*) as n from `keys`")).rows[0]?.["n"];
+
+  gate.close();
+  const inserted = session.query("insert into `keys` values ('a')");
+  const insert = await untilHeld(gate);
+  expect(insert.statement).toMatchObject({ kind: "write", writes: ["keys"] });
+  expect(await insert.session.release()).toEqual({ result: "1 rows affected", hasFailed: false });
+  insert.session.deliver();
+  const commit = await untilHeld(gate);
+  expect(commit).toMatchObject({ isSplitCommit: true, publishes: ["keys"] });
+  expect(await count()).toBe(0);
+  await commit.session.release();
+  expect(await count()).toBe(1);
+  commit.session.deliver();
+  await inserted;
+
+  const refused = session.query("insert into `keys` values ('b')");
+  await (await untilHeld(gate)).session.refuse();
+  insert.session.deliver();
+  await expect(refused).rejects.toThrow("The table is full");
+  gate.reopen();
+  expect((await session.query("select name from `keys`")).rows).toEqual([{ name: "a" }]);
+});
+
+test("a session that MySQL ends while a statement is held is not taken for one that its client has closed", async () => {
+  await using gate = new Gate();
+  const gated = await urlThrough(gate);
+  const isEmpty = () => expect.poll(() => [...gate.sessions].length).toBe(0);
+  const closed = await MysqlSession.open(gated.href);
+  gate.close();
+  await closed[Symbol.asyncDispose]();
+  await isEmpty();
+  expect(gate.hasLostSession).toBe(false);
+
+  gate.reopen();
+  await using beside = await MysqlSession.open(url);
+  await beside.query("create table lost (id int)");
+  const session = await MysqlSession.open(gated.href);
+  const id = (await session.query("select connection_id() as id")).rows[0]?.["id"];
+  gate.close();
+  const lost = expect(session.query("insert into lost values (1)")).rejects.toThrow();
+  await untilHeld(gate);
+  await beside.query(`kill ${id}`);
+  await lost;
+  await isEmpty();
+  expect(gate.hasLostSession).toBe(true);
+});
+
+test("the gate commits nothing for a client that has switched autocommit off", async () => {
+  await using gate = new Gate();
+  await using session = await MysqlSession.open((await urlThrough(gate)).href);
+  await session.query("create table undone (id int)");
+  await session.query("set autocommit = 0");
+  gate.watch((step) => void step.session.release().then(() => step.session.deliver()));
+  await session.query("insert into undone values (1)");
+  await session.query("rollback");
+  expect((await session.query("select id from undone")).rows).toEqual([]);
+});

@@ -1,0 +1,89 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { idemproof } from "../../dev/testing/command.ts";
+import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
+import { accepts } from "../../lab/port.ts";
+import { Keeper } from "../../lab/process/keeper.ts";
+import { installedServer } from "./installed.ts";
+import { startMysql } from "./mysql.ts";
+import { readMysql } from "./query.ts";
+import { MysqlSession } from "./session.ts";
+
+const OPTIONS = { secrets: [], signal: new AbortController().signal };
+
+let folder = "";
+let keeper: Keeper;
+let isInstalled = false;
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "idemproof-mysql-"));
+  keeper = new Keeper();
+  isInstalled = (await installedServer(keeper, join(folder, "log"), OPTIONS)) !== null;
+});
+afterAll(async () => {
+  await keeper[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true, force: true });
+});
+
+async function rowsOf(url: string, sql: string): Promise<readonly object[]> {
+  await using session = await MysqlSession.open(url);
+  return (await session.query(sql)).rows;
+}
+
+test("a server of this machine is started with an empty database, and ends with the run", async ({ skip }) => {
+  skip(!isInstalled, "this machine has no MySQL");
+  const own = new Keeper();
+  const { url, ended } = await startMysql(own, folder, OPTIONS);
+  expect(await rowsOf(url, "select database() as name")).toEqual([{ name: "idemproof" }]);
+  expect(await rowsOf(url, "show tables")).toEqual([]);
+  expect(ended()).toBe(null);
+  await own[Symbol.asyncDispose]();
+  expect(await accepts(Number(new URL(url).port))).toBe(false);
+});
+
+test("on a server that runs already, each lab has a database of its own, and drops it", async ({ skip }) => {
+  skip(!isInstalled, "this machine has no MySQL");
+  const { url } = await startMysql(keeper, folder, OPTIONS);
+  process.env["IDEMPROOF_MYSQL_URL"] = url;
+  const own = new Keeper();
+  try {
+    const given = await startMysql(own, folder, OPTIONS);
+    const [found] = await rowsOf(given.url, "select database() as name");
+    expect(found).toEqual({ name: expect.stringMatching(/^idemproof_[0-9a-f]{16}$/) });
+  } finally {
+    delete process.env["IDEMPROOF_MYSQL_URL"];
+    await own[Symbol.asyncDispose]();
+  }
+  expect(await rowsOf(url, "show databases like 'idemproof%'")).toHaveLength(1);
+});
+
+test("books in MySQL are read exactly, as of one moment, and cannot be changed", async ({ skip }) => {
+  skip(!isInstalled, "this machine has no MySQL");
+  const { url } = await startMysql(keeper, folder, OPTIONS);
+  await rowsOf(url, "create table ledger (id bigint, amount decimal(30))");
+  await rowsOf(url, "insert into ledger values (9007199254740993, 900719925474099312345)");
+  const read = (...queries: readonly string[]) => readMysql(url, queries, OPTIONS.signal, 5_000);
+  expect(await read("select * from ledger", "select id from ledger where id = 0")).toEqual([
+    { columns: ["id", "amount"], rows: [{ id: "9007199254740993", amount: "900719925474099312345" }] },
+    { columns: ["id"], rows: [] },
+  ]);
+  await expect(read("select 1", "delete from ledger")).rejects.toMatchObject({
+    index: 1,
+    message: expect.stringContaining("READ ONLY"),
+  });
+});
+
+test("a target that names MySQL is skipped in plain words without any", async () => {
+  const place = await writeTargetFolder(join(folder, "absent"), {
+    start: { command: misbehaving("none"), env: { PORT: "${port}", MYSQL: "${mysql}" } },
+  });
+  const { code, stderr } = await idemproof(
+    ["run", place, "--quick", "--only", "missing-key", "--report-dir", join(place, "report")],
+    { env: { PATH: "" } },
+  );
+  expect(stderr).toContain(
+    "idemproof: skipped: the target needs MySQL, and none was found: give its URL in IDEMPROOF_MYSQL_URL, install a server (Debian: apt-get install mariadb-server), or pull the image mariadb:11 for a running Docker engine",
+  );
+  expect(code).toBe(3);
+});

@@ -1,0 +1,75 @@
+/** MySQL or MariaDB for targets that name it: the server of a URL, a program of this machine, or a container. */
+import { join } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { dockerRun } from "../../lab/docker-run.ts";
+import { givenUrl } from "../../lab/given-server.ts";
+import { type Keeper, type KeptProcess, ownEnvironment } from "../../lab/process/keeper.ts";
+import { outputOf } from "../../lab/program.ts";
+import { restartable } from "../../lab/restartable.ts";
+import type { RunningServer, ServerOptions } from "../../lab/server.ts";
+import { startOnFreePort } from "../../lab/start-on-free-port.ts";
+import { databaseOnServer } from "./existing-server.ts";
+import { installedServer } from "./installed.ts";
+import { MysqlSession } from "./session.ts";
+
+/** A container needs some seconds to prepare its data. */
+const READY_MS = 60_000;
+const IMAGE = "mariadb:11";
+const VARIABLE = "IDEMPROOF_MYSQL_URL";
+const DATABASE = "idemproof";
+
+/** `logs` is the folder for the server's log. */
+export async function startMysql(keeper: Keeper, logs: string, options: ServerOptions): Promise<RunningServer> {
+  const url = await givenUrl({ variable: VARIABLE, title: "MySQL", protocols: ["mysql"], port: 3306 });
+  if (url !== null) return { url: await databaseOnServer(url, keeper, logs, options), ended: () => null };
+  const run = await starter(keeper, logs, options);
+  const { port, process } = await startOnFreePort({
+    name: "MySQL",
+    start: async (port) => ({ port, process: await run(port) }),
+    check: ({ port }) => createDatabase(port, options.signal),
+    readyMs: READY_MS,
+    signal: options.signal,
+  });
+  const { restart, ended } = restartable({
+    name: "MySQL",
+    process,
+    start: () => run(port),
+    check: () => createDatabase(port, options.signal),
+    readyMs: READY_MS,
+    signal: options.signal,
+  });
+  return { url: `mysql://root@127.0.0.1:${port}/${DATABASE}`, ended, store: { restart } };
+}
+
+type Run = (port: number) => Promise<KeptProcess>;
+
+async function starter(keeper: Keeper, logs: string, options: ServerOptions): Promise<Run> {
+  const log = join(logs, "mysql.log");
+  const installed = await installedServer(keeper, log, options);
+  if (installed !== null) return installed;
+  if ((await outputOf("docker", ["image", "inspect", IMAGE])) !== null) {
+    return (port) => startContainer(keeper, port, logs, log, options);
+  }
+  throw new Failure(
+    "unavailable",
+    `the target needs MySQL, and none was found: give its URL in ${VARIABLE}, install a server (Debian: apt-get install mariadb-server), or pull the image ${IMAGE} for a running Docker engine`,
+  );
+}
+
+async function startContainer(
+  keeper: Keeper,
+  port: number,
+  logs: string,
+  log: string,
+  { secrets }: ServerOptions,
+): Promise<KeptProcess> {
+  const env = ownEnvironment();
+  const args = ["--publish", `127.0.0.1:${port}:3306`, "--env", "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD=1", IMAGE];
+  const command = await dockerRun(keeper, { server: "mysql", env, logs }, args);
+  return keeper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
+}
+
+async function createDatabase(port: number, signal: AbortSignal): Promise<void> {
+  await using session = await MysqlSession.open(`mysql://root@127.0.0.1:${port}`, { signal });
+  await session.query(`create database if not exists ${DATABASE}`);
+}

@@ -1,0 +1,31 @@
+/** Reads the target's books from MySQL or MariaDB. */
+
+import { QueryFailed } from "../../probes/query-failed.ts";
+import { BOOKS_CHARACTERS_MAX, BOOKS_ROWS_MAX, type Reading, tooManyRows } from "../../probes/reading.ts";
+import { MysqlSession } from "./session.ts";
+
+/** Reads the results of all queries as of one moment, in a transaction that cannot write. */
+export async function readMysql(
+  url: string,
+  queries: readonly string[],
+  signal: AbortSignal,
+  timeoutMs: number,
+): Promise<readonly Reading[]> {
+  await using session = await MysqlSession.open(url, { connectMs: timeoutMs, statementMs: timeoutMs, signal });
+  await session.query("set session transaction isolation level repeatable read");
+  await session.query("start transaction with consistent snapshot, read only");
+  const readings: Reading[] = [];
+  for (const [index, sql] of queries.entries()) {
+    let characters = 0;
+    try {
+      const reading = await session.query(sql, (row, rows) => {
+        characters += JSON.stringify(row).length;
+        if (rows > BOOKS_ROWS_MAX || characters > BOOKS_CHARACTERS_MAX) throw tooManyRows();
+      });
+      readings.push(reading);
+    } catch (error) {
+      throw new QueryFailed(index, error);
+    }
+  }
+  return readings;
+}

@@ -1,0 +1,112 @@
+/** A session with a MySQL or MariaDB server. Only this file opens one. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Connection, createConnection, type FieldPacket } from "mysql2";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { Reading, Row } from "../../probes/reading.ts";
+
+const CONNECT_MS = 5_000;
+/** A server that hangs does not confirm the end of a session. */
+const END_MS = 1_000;
+
+export interface MysqlSessionOptions {
+  readonly connectMs?: number;
+  /** Limit for each statement. Default: none. */
+  readonly statementMs?: number;
+  /** Ends the session at once when aborted. */
+  readonly signal?: AbortSignal;
+}
+
+/** Called after each row. It throws when the result has too many. */
+type Check = (row: Row, rows: number) => void;
+
+/** `await using session = await MysqlSession.open(url)` ends the session whatever happens. */
+export class MysqlSession implements AsyncDisposable {
+  readonly #connection: Connection;
+  readonly #options: MysqlSessionOptions;
+  readonly #cut = (): void => {
+    this.#options.signal?.removeEventListener("abort", this.#cut);
+    this.#connection.destroy();
+  };
+
+  private constructor(url: string, options: MysqlSessionOptions) {
+    this.#options = options;
+    this.#connection = createConnection({
+      uri: url,
+      connectTimeout: options.connectMs ?? CONNECT_MS,
+      // Numbers beyond 2^53 stay exact as texts.
+      supportBigNumbers: true,
+    });
+    // Queries report a connection that broke.
+    this.#connection.on("error", () => undefined);
+  }
+
+  /** Throws a `Failure` that names the server, without the password of the URL, when there is no connection. */
+  static async open(url: string, options: MysqlSessionOptions = {}): Promise<MysqlSession> {
+    const { signal } = options;
+    signal?.throwIfAborted();
+    const session = new MysqlSession(url, options);
+    signal?.addEventListener("abort", session.#cut, { once: true });
+    try {
+      await new Promise<void>((resolve, reject) =>
+        session.#connection.connect((error) => (error ? reject(error) : resolve())),
+      );
+      return session;
+    } catch (error) {
+      session.#cut();
+      signal?.throwIfAborted();
+      throw new Failure("not-ready", `could not connect to MySQL at ${mysqlPlaceOf(url)} (${messageOf(error)})`, {
+        cause: error,
+      });
+    }
+  }
+
+  /** Rejects when the server refuses the statement, and when it takes too long. */
+  async query(sql: string, check: Check = () => undefined): Promise<Reading> {
+    const { statementMs, signal } = this.#options;
+    const over = new AbortController();
+    let lost = (_: Error): void => undefined;
+    try {
+      return await new Promise((resolve, reject) => {
+        // `mysql2` does not tell the query when its connection ends.
+        lost = reject;
+        this.#connection.on("error", lost);
+        signal?.addEventListener("abort", () => reject(signal.reason), { once: true, signal: over.signal });
+        const rows: Row[] = [];
+        let columns: readonly string[] = [];
+        this.#connection
+          .query({ sql, ...(statementMs === undefined ? {} : { timeout: statementMs }) })
+          .on("error", reject)
+          .on("fields", (fields: FieldPacket[] | undefined) => {
+            columns = (fields ?? []).map(({ name }) => name);
+          })
+          .on("result", (row) => {
+            rows.push(row as Row);
+            try {
+              check(row as Row, rows.length);
+            } catch (error) {
+              this.#cut();
+              reject(error);
+            }
+          })
+          .on("end", () => resolve({ columns, rows }));
+      });
+    } finally {
+      this.#connection.off("error", lost);
+      over.abort();
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const timer = new AbortController();
+    const late = sleep(END_MS, undefined, { signal: timer.signal }).catch(() => undefined);
+    await Promise.race([new Promise<void>((resolve) => this.#connection.end(() => resolve())), late]);
+    timer.abort();
+    this.#cut();
+  }
+}
+
+/** Host and port. The rest of the URL may be a secret. */
+export function mysqlPlaceOf(url: string): string {
+  const { hostname, port } = new URL(url);
+  return `${hostname}:${port || "3306"}`;
+}

@@ -1,0 +1,59 @@
+/** What faults can do to a PostgreSQL database while a target uses it. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { DatabasePowers } from "../../model/run/powers.ts";
+import { failOnce, readyToFail } from "./failing-write.ts";
+import type { PostgresServer } from "./postgres-server.ts";
+import { PostgresSession } from "./session.ts";
+import { lockTables } from "./table-locks.ts";
+
+const RECOVERY_MS = 10_000;
+const BETWEEN_LOOKS_MS = 20;
+
+export function databasePowers({ url, mayBeKilled }: Pick<PostgresServer, "url" | "mayBeKilled">): DatabasePowers {
+  return {
+    endSessions: () => endSessions(url),
+    readyToFail: (error) => readyToFail(url, error),
+    failOnce: (moment) => failOnce(url, moment),
+    lockTables: () => lockTables(url),
+    ...(mayBeKilled ? { crash: () => crash(url) } : {}),
+  };
+}
+
+/** Only those that this user may end: a superuser's monitoring and processes of the server are not the target's. */
+const END_SESSIONS = `
+  select pg_terminate_backend(pid) from pg_stat_activity
+  where datname = current_database() and pid <> pg_backend_pid()
+    and backend_type = 'client backend' and pg_has_role(usesysid, 'usage')`;
+
+async function endSessions(url: string): Promise<void> {
+  await using session = await PostgresSession.open(url);
+  await session.query(END_SESSIONS);
+}
+
+/**
+ * Kills one process of the server, as the kernel would when it runs out of memory. PostgreSQL then assumes that its
+ * shared memory is damaged, ends every session, and recovers from its log. What is not in the log, such as an unlogged
+ * table, is lost. The cure resolves when the server has recovered.
+ */
+async function crash(url: string): Promise<() => Promise<void>> {
+  await using session = await PostgresSession.open(url);
+  const { rows } = await session.query<{ pid: number }>("select pg_backend_pid() as pid");
+  const [row] = rows;
+  if (row === undefined) throw new Error("PostgreSQL did not report the id of its process");
+  process.kill(row.pid, "SIGKILL");
+  return () => recovered(url);
+}
+
+async function recovered(url: string): Promise<void> {
+  const end = performance.now() + RECOVERY_MS;
+  for (;;) {
+    try {
+      await using session = await PostgresSession.open(url);
+      await session.query("select 1");
+      return;
+    } catch (error) {
+      if (performance.now() > end) throw error;
+      await sleep(BETWEEN_LOOKS_MS);
+    }
+  }
+}

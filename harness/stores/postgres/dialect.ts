@@ -1,0 +1,184 @@
+/**
+ * The protocol of PostgreSQL. Outside of a transaction a write is two steps, executed and committed: its Sync is sent
+ * later, or, for a simple query, the gate puts `begin` and `commit` around it.
+ */
+import type { Command, Dialect } from "../../gate/dialect.ts";
+import type { StepResult } from "../../gate/held-session.ts";
+import { COMMIT, isEnd, lockedBy, NOTHING, type Statement } from "../../gate/statement.ts";
+import type { Wire } from "../../gate/wire.ts";
+import { bytesOf, type Group, GroupReader, SYNC, withoutCommit } from "./group.ts";
+import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
+import { type Expectation, PostgresAnswer } from "./response.ts";
+
+const SSL_REQUEST = 80_877_103;
+const GSS_REQUEST = 80_877_104;
+const CANCEL_REQUEST = 80_877_102;
+
+/** Clients of a database do not repeat a transaction by themselves after this error. */
+const DISK_FULL = message(
+  "Q",
+  "do $$ begin raise exception 'could not extend file: No space left on device' using errcode = '53100'; end $$",
+);
+/** The first byte of this message. */
+const COMMAND_COMPLETE = "C".charCodeAt(0);
+
+export class PostgresDialect implements Dialect {
+  pid: number | null = null;
+  hasSaidGoodbye = false;
+  splitCommit: Dialect["splitCommit"] = null;
+  readonly #wire: Wire;
+  readonly #fromClient = new MessageReader(false);
+  readonly #fromStore = new MessageReader(true);
+  readonly #groups = new GroupReader();
+  /** ReadyForQuery's transaction state: I (idle), T (in a transaction), E (in a failed one). Null: the login goes on. */
+  #state: string | null = null;
+  /** A Flush came last, after which the transaction of the statements before it goes on. */
+  #hasFlushed = false;
+  /** Groups that were passed on and have no ReadyForQuery yet. */
+  #outstanding = 0;
+  #awaited: { readonly answer: PostgresAnswer; readonly resolve: (result: StepResult) => void } | null = null;
+  #hasSessionLock = false;
+  #isCopying = false;
+
+  constructor(wire: Wire) {
+    this.#wire = wire;
+  }
+
+  get isInTransaction(): boolean {
+    return this.#state !== "I" || this.splitCommit !== null || this.#hasFlushed;
+  }
+
+  get isQuiet(): boolean {
+    return this.#outstanding === 0 && this.#awaited === null;
+  }
+
+  *clientSent(bytes: Buffer): Iterable<Command> {
+    for (const one of this.#fromClient.read(bytes)) {
+      if (one.type === "X") this.hasSaidGoodbye = true;
+      if (one.type === "") this.#startup(one);
+      else if (this.#state === null || this.#isCopying || one.type === "X") this.#wire.toStore(one.bytes);
+      else {
+        const group = this.#groups.add(one);
+        if (group !== null) yield this.#commandOf(group);
+      }
+    }
+  }
+
+  storeSent(bytes: Buffer): void {
+    for (const one of this.#fromStore.read(bytes)) {
+      const awaited = this.#awaited;
+      const part = awaited?.answer.add(one);
+      if (!part?.isOwn) this.#wire.toClient(one.bytes);
+      if (one.type === "K") this.pid = new BodyReader(one).int32();
+      if (one.type === "Z") this.#ready(one);
+      // CopyInResponse, and CopyBothResponse, with which a stream of changes begins.
+      if (one.type === "G" || one.type === "W") this.#beginCopy();
+      if (awaited === null || !part?.isLast) continue;
+      this.#awaited = null;
+      awaited.resolve(awaited.answer.result);
+    }
+  }
+
+  #startup(one: Message): void {
+    const code = new BodyReader(one).int32();
+    if (code === SSL_REQUEST || code === GSS_REQUEST) {
+      this.#wire.toClient(Buffer.from("N"));
+      return;
+    }
+    if (code !== CANCEL_REQUEST) this.#fromClient.beginTyped();
+    this.#wire.toStore(one.bytes);
+  }
+
+  #ready(one: Message): void {
+    this.#state = new BodyReader(one).byte();
+    this.#hasFlushed = false;
+    this.#isCopying = false;
+    this.#outstanding = Math.max(0, this.#outstanding - 1);
+  }
+
+  /** Most clients send their data only after this answer, so it cannot be kept back. */
+  #beginCopy(): void {
+    if (this.#wire.isKeeping) {
+      this.#wire.flush();
+      this.#wire.keep();
+    }
+    this.#isCopying = true;
+    for (const data of this.#groups.takeCopyData()) this.#wire.toStore(data.bytes);
+  }
+
+  #commandOf(group: Group): Command {
+    const statement = this.#statementOf(group);
+    const isAtOnce = (): boolean =>
+      this.#state === "I" && group.end !== "H" && !this.#canSplit(group) && !/^(begin|start)\b/.test(statement.text);
+    return {
+      statement,
+      identity: `${statement.text} ${group.parameters}`,
+      publishes: () => (isAtOnce() ? lockedBy(statement) : []),
+      pass: () => this.#pass(group),
+      execute: () => (this.#canSplit(group) ? this.#executeUncommitted(group) : this.#execute(group)),
+      // After a Flush the client does not expect a ReadyForQuery yet.
+      refuse: () =>
+        isEnd(group.statement) ? this.#refuseBlock() : this.#ask([DISK_FULL], { own: group.end === "H" ? ["Z"] : [] }),
+    };
+  }
+
+  #statementOf({ executes, end, statement }: Group): Statement {
+    // A Sync commits what was executed before a Flush.
+    if (executes === 0) return end === "S" && this.#hasFlushed && this.#state === "I" ? COMMIT : NOTHING;
+    if (/\bpg_(try_)?advisory_lock/.test(statement.text)) this.#hasSessionLock = true;
+    // A pool may give back all locks of a session after each use. That decides nothing if the session has none.
+    return statement.text === "select pg_advisory_unlock_all()" && !this.#hasSessionLock ? NOTHING : statement;
+  }
+
+  #canSplit({ statement, isSingle, end }: Group): boolean {
+    if (this.#state !== "I" || statement.kind !== "write" || !isSingle) return false;
+    if (end === "S") return !statement.text.startsWith("copy ");
+    return end === "Q" && /^(insert|update|delete|merge|with|select)\b/.test(statement.text);
+  }
+
+  #pass(group: Group): void {
+    if (group.end === "H") this.#hasFlushed = true;
+    else this.#outstanding += 1;
+    this.#wire.toStore(bytesOf(group));
+  }
+
+  #execute(group: Group): Promise<StepResult> {
+    if (group.end === "H") this.#hasFlushed = true;
+    return this.#ask([bytesOf(group)], group.end === "H" ? { executes: group.executes } : {});
+  }
+
+  async #executeUncommitted(group: Group): Promise<StepResult> {
+    const isInBlock = group.end === "Q";
+    const commit = { execute: () => this.#commitSplit(isInBlock), refuse: () => this.#refuseSplit(isInBlock) };
+    this.splitCommit = commit;
+    const found = isInBlock
+      ? await this.#ask([message("Q", "begin"), bytesOf(group)], { own: ["C", "Z", "Z"] })
+      : await this.#ask([withoutCommit(group)], { executes: group.executes });
+    // What failed has nothing to commit, so its end is no step of its own.
+    if (found.hasFailed) await commit.execute();
+    return found;
+  }
+
+  #commitSplit(isInBlock: boolean): Promise<StepResult> {
+    this.splitCommit = null;
+    return isInBlock ? this.#ask([message("Q", "commit")], { own: ["C"] }) : this.#ask([SYNC], {});
+  }
+
+  #refuseSplit(isInBlock: boolean): Promise<StepResult> {
+    this.splitCommit = null;
+    // The client must not read that the statement was complete. It may need the other answers, such as ParseComplete.
+    for (const bytes of this.#wire.takeKept()) if (bytes[0] !== COMMAND_COMPLETE) this.#wire.toClient(bytes);
+    return isInBlock ? this.#refuseBlock() : this.#ask([DISK_FULL], {});
+  }
+
+  #refuseBlock(): Promise<StepResult> {
+    return this.#ask([DISK_FULL, message("Q", "rollback")], { own: ["Z", "C"] });
+  }
+
+  #ask(messages: readonly Buffer[], expectation: Expectation): Promise<StepResult> {
+    return new Promise((resolve) => {
+      this.#awaited = { answer: new PostgresAnswer(expectation), resolve };
+      this.#wire.toStore(Buffer.concat(messages));
+    });
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * The keeper starts this process at the end of a run to drop the run's database. Its last line is the reason when it
+ * fails.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../core/fail.ts";
+import { SERVER_VARIABLE } from "./existing-server.ts";
+import { openServerSession } from "./server-session.ts";
+import type { PostgresSession } from "./session.ts";
+
+const CONNECT_MS = 3_000;
+const BETWEEN_LOOKS_MS = 50;
+const TRIES_MAX = 20;
+/** Monitoring looks into every database for a moment. The keeper waits somewhat longer than this. */
+const OTHERS_MS = 8_000;
+
+/** A worker of autovacuum has no user. */
+const OTHERS = `
+  select coalesce(usename, 'the server') as name, application_name as application from pg_stat_activity
+  where datname = $1 and (usesysid is null or not pg_has_role(usesysid, 'usage')) limit 1`;
+
+const [, , name = ""] = process.argv;
+try {
+  await dropThroughPoolers(name, process.env[SERVER_VARIABLE] ?? "");
+} catch (error) {
+  console.error(messageOf(error));
+  process.exitCode = 1;
+}
+
+/** A pooler may hand out a connection that was ended a moment ago, and then ends the session. */
+async function dropThroughPoolers(database: string, url: string): Promise<void> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await drop(database, url);
+    } catch (error) {
+      if (tries === TRIES_MAX || !/server conn|connection (terminated|was closed|ended)/i.test(messageOf(error)))
+        throw error;
+      await sleep(BETWEEN_LOOKS_MS);
+    }
+  }
+}
+
+async function drop(database: string, url: string): Promise<void> {
+  await using session = await openServerSession(url, { connectMs: CONNECT_MS });
+  await endCreators(session, database);
+  const end = performance.now() + OTHERS_MS;
+  for (;;) {
+    try {
+      await session.query(`drop database if exists ${database} with (force)`);
+      return;
+    } catch (error) {
+      const other = await sessionOfOthers(session, database);
+      if (other === null) throw error;
+      if (performance.now() > end)
+        throw new Error(`${messageOf(error)}: ${other} is still connected`, { cause: error });
+      // No new session gets in, not even that of a superuser.
+      await session.query(`alter database ${database} with allow_connections false`);
+      await sleep(BETWEEN_LOOKS_MS);
+    }
+  }
+}
+
+/** A harness that was killed may have left a session that is still creating the database. */
+async function endCreators(session: PostgresSession, database: string): Promise<void> {
+  for (;;) {
+    const { rowCount } = await session.query(
+      "select pg_terminate_backend(pid) from pg_stat_activity where application_name = $1 and pid <> pg_backend_pid()",
+      [database],
+    );
+    if (rowCount === 0) return;
+    await sleep(BETWEEN_LOOKS_MS);
+  }
+}
+
+/** A session that this user may not end, such as one of a superuser. */
+async function sessionOfOthers(session: PostgresSession, database: string): Promise<string | null> {
+  const { rows } = await session.query<{ name: string; application: string }>(OTHERS, [database]);
+  const [other] = rows;
+  return other === undefined ? null : `a session of ${other.name} (${other.application || "without a name"})`;
+}

@@ -1,0 +1,84 @@
+/**
+ * A PostgreSQL server that already runs. The run creates a database of its own there, with a unique name, and the
+ * keeper drops it at the end. Nothing else on the server changes.
+ */
+import { randomBytes } from "node:crypto";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { type Keeper, ownEnvironment } from "../../lab/process/keeper.ts";
+import { watchConnections } from "./connection-watch.ts";
+import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
+import { adviceOn, openServerSession, withDatabase } from "./server-session.ts";
+import { PostgresSession, placeOf } from "./session.ts";
+
+/** A server across a network may take its time. */
+const CONNECT_MS = 10_000;
+/** Copying the template takes a second on a slow disk. */
+const CREATE_MS = 30_000;
+/** Tells the process that drops the database the URL of the server. Other users could read it in an argument. */
+export const SERVER_VARIABLE = "IDEMPROOF_DROP_AT";
+
+export async function postgresOnServer(
+  url: string,
+  keeper: Keeper,
+  logs: string,
+  { signal, isBench }: PostgresOptions,
+): Promise<PostgresServer> {
+  const name = `idemproof_${randomBytes(8).toString("hex")}`;
+  try {
+    // A harness that is killed may leave the session behind. The process that drops the database ends it by its name.
+    const options = { connectMs: CONNECT_MS, statementMs: CREATE_MS, name, signal };
+    await using session = await openServerSession(url, options);
+    checkVersion(
+      (await session.query<{ server_version: string }>("show server_version")).rows[0]?.server_version ?? "",
+    );
+    // First, so that a harness that is killed at any moment leaves no database behind.
+    await keeper.runAtEnd({
+      file: process.execPath,
+      args: [fileURLToPath(new URL("./drop-database-process.js", import.meta.url)), name],
+      env: { ...ownEnvironment(), [SERVER_VARIABLE]: url },
+      log: join(logs, "left-behind.log"),
+      otherwise: `the database ${name} at ${placeOf(url)}; there, run: drop database if exists ${name} with (force)`,
+    });
+    // A copy of template1 would fail while others have sessions on it.
+    await session.query(`create database ${name} template template0`);
+  } catch (error) {
+    signal.throwIfAborted();
+    throw new Failure("not-ready", `--database: ${messageOf(error)}; ${adviceOn(error)}`, { cause: error });
+  }
+  const own = withDatabase(url, name);
+  await checkOwnDatabase(own, name, signal);
+  // A bench has one copy, and counts the work of the server.
+  return { url: own, mayBeKilled: false, ended: isBench ? () => null : watchConnections(url, name) };
+}
+
+/** The first version that ends the sessions of a database to drop it, and that has triggers on partitioned tables. */
+const VERSION_MIN = 13;
+
+export function checkVersion(version: string): void {
+  if (Number.parseInt(version, 10) < VERSION_MIN) {
+    throw new Error(`found PostgreSQL ${version}, which is too old, expected ${VERSION_MIN} or newer`);
+  }
+}
+
+/** A pooler may know only the databases of its configuration, or lead every name to one of them. */
+async function checkOwnDatabase(url: string, name: string, signal: AbortSignal): Promise<void> {
+  let found: string;
+  try {
+    await using session = await PostgresSession.open(url, { connectMs: CONNECT_MS, signal });
+    // A transaction, because some poolers allow none.
+    await session.query("begin");
+    const { rows } = await session.query<{ name: string }>("select current_database() as name");
+    await session.query("commit");
+    if (rows[0]?.name === name) return;
+    found = `a connection to it leads to ${rows[0]?.name}`;
+  } catch (error) {
+    signal.throwIfAborted();
+    found = messageOf(error);
+  }
+  throw new Failure(
+    "not-ready",
+    `--database: the database ${name} was created and cannot be used: ${found}; give the URL of the server itself, or let the pooler in front of it pass on every database and whole transactions (PgBouncer: \`* = host=…\` and pool_mode = transaction or session)`,
+  );
+}

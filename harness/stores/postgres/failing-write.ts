@@ -1,0 +1,152 @@
+/**
+ * Makes exactly one write or commit of the target fail.
+ *
+ * Each table of the target gets two triggers. One fires for every row that is written. The other fires at the commit of
+ * a transaction that wrote rows, and counts once for all of them. Each call of a trigger is a moment. The triggers
+ * count the moments down in a sequence, because a rollback does not undo a sequence and every snapshot sees its latest
+ * value. The trigger that counts it down to 0 fails, and leaves the place in another sequence.
+ *
+ * Deletes are not counted: nearly all of them clean up old rows, at any time. The triggers are made before the fault
+ * strikes, because PostgreSQL makes none while a transaction holds the table.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import type { Cure, DatabaseError, Strike } from "../../model/run/powers.ts";
+import { PostgresSession } from "./session.ts";
+import { BEGIN_WITH_LOCKS, DEADLOCK, LOCK_MS, sqlStateOf, type Table, tryAgainOn, userTables } from "./user-tables.ts";
+
+/** Above 0, `moments` is the number of moments until one fails. */
+const SCHEMA = `
+  create schema if not exists idemproof_faults;
+  create sequence if not exists idemproof_faults.moments
+    increment -1 minvalue -1000000000 maxvalue 1000000000 start 0;
+  create sequence if not exists idemproof_faults.place;
+  grant usage on schema idemproof_faults to public`;
+
+const failWith = ({ sqlState, message }: DatabaseError): string => `
+  create or replace function idemproof_faults.fail_once() returns trigger security definer language plpgsql as $$
+    declare
+      moments bigint;
+      is_commit boolean := tg_when = 'AFTER';
+    begin
+      select last_value into moments from idemproof_faults.moments;
+      if moments <= 0 or is_commit and current_setting('idemproof_faults.commit', true) = 'counted' then
+        return new;
+      end if;
+      if is_commit then
+        perform set_config('idemproof_faults.commit', 'counted', true);
+      end if;
+      if nextval('idemproof_faults.moments') = 0 then
+        perform setval('idemproof_faults.place',
+          4 * tg_relid::bigint + case when is_commit then 0 when tg_op = 'INSERT' then 1 else 2 end);
+        raise exception using errcode = '${sqlState}', message = '${message}';
+      end if;
+      return new;
+    end $$`;
+
+/**
+ * Each table has trigger names of its own. A table that becomes a partition meanwhile also gets the triggers of its new
+ * parent. With equal names the target's statement would fail.
+ */
+const triggersOf = ({ oid }: Table) => ({
+  atWrite: `idemproof_fails_at_write_${oid}`,
+  atCommit: `idemproof_fails_at_commit_${oid}`,
+});
+
+/**
+ * Makes the triggers. The cure drops them and leaves the schema, which goes with the database: after a partition was
+ * made or dropped meanwhile, PostgreSQL can believe that a dropped trigger still needs the function, and refuse to drop
+ * it.
+ */
+export async function readyToFail(url: string, error: DatabaseError): Promise<Cure> {
+  await using session = await PostgresSession.open(url);
+  await session.query(SCHEMA);
+  await session.query(failWith(error));
+  const tables = await userTables(session);
+  await changeTriggers(session, tables, (table) => {
+    const { atWrite, atCommit } = triggersOf(table);
+    const call = "for each row execute function idemproof_faults.fail_once()";
+    return `
+      create trigger ${atWrite} before insert or update on ${table.name} ${call};
+      create constraint trigger ${atCommit} after insert or update on ${table.name} deferrable initially deferred ${call}`;
+  });
+  return () => dropTriggers(url, tables);
+}
+
+async function dropTriggers(url: string, tables: readonly Table[]): Promise<void> {
+  await using session = await PostgresSession.open(url);
+  await changeTriggers(session, tables, (table) => {
+    const { atWrite, atCommit } = triggersOf(table);
+    return `
+      drop trigger if exists ${atWrite} on ${table.name};
+      drop trigger if exists ${atCommit} on ${table.name}`;
+  });
+}
+
+/** One table at a time, so that the session never holds one lock while it waits for another. */
+async function changeTriggers(
+  session: PostgresSession,
+  tables: readonly Table[],
+  statementsFor: (table: Table) => string,
+): Promise<void> {
+  for (const table of tables) await changeTable(session, statementsFor(table));
+}
+
+const LOCK_NOT_AVAILABLE = "55P03";
+/** The table was dropped, and its triggers with it. */
+const UNDEFINED_TABLE = "42P01";
+/**
+ * "could not find tuple for trigger" or "tuple concurrently updated": a partition was made or dropped at the same
+ * moment. The statements have changed nothing.
+ */
+const INTERNAL_ERROR = "XX000";
+
+async function changeTable(session: PostgresSession, statements: string): Promise<void> {
+  try {
+    await tryAgainOn([INTERNAL_ERROR, DEADLOCK], async () => {
+      await session.query(BEGIN_WITH_LOCKS);
+      await session.query(`${statements}; commit`);
+    });
+  } catch (error) {
+    const sqlState = sqlStateOf(error);
+    if (sqlState === UNDEFINED_TABLE) return;
+    if (sqlState !== LOCK_NOT_AVAILABLE) throw error;
+    const message = `a transaction of the target has held a table for ${LOCK_MS} ms, while no request was at work; it was not ended`;
+    throw new Failure("target-lost", message, { cause: error });
+  }
+}
+
+/** The target may write a moment after its answer. */
+const AFTER_ANSWER_MS = 150;
+const BETWEEN_LOOKS_MS = 20;
+const DISARM = `
+  with at as (select last_value as moments from idemproof_faults.moments)
+  select moments <= 0 as struck, setval('idemproof_faults.moments', 0) from at`;
+const PLACE = `
+  select case last_value % 4 when 0 then 'a commit, after a write to ' when 1 then 'an insert into ' else 'an update of ' end
+    || coalesce((last_value / 4)::oid::regclass::text, 'a table') as place
+  from idemproof_faults.place`;
+
+/** Needs the triggers of `readyToFail`. The cure says which write or commit failed, if any. */
+export async function failOnce(url: string, moment = 1): Promise<() => Promise<Strike>> {
+  await using session = await PostgresSession.open(url);
+  await session.query("select setval('idemproof_faults.moments', $1)", [moment]);
+  return () => failedWrite(url);
+}
+
+async function failedWrite(url: string): Promise<Strike> {
+  await using session = await PostgresSession.open(url);
+  await waitForStrike(session, performance.now() + AFTER_ANSWER_MS);
+  const { rows } = await session.query<{ struck: boolean }>(DISARM);
+  if (!rows[0]?.struck) return { hasStruck: false };
+  const found = await session.query<{ place: string }>(PLACE);
+  return { hasStruck: true, place: found.rows[0]?.place ?? "a write" };
+}
+
+async function waitForStrike(session: PostgresSession, end: number): Promise<void> {
+  while (performance.now() < end) {
+    const { rows } = await session.query("select from idemproof_faults.moments where last_value <= 0");
+    if (rows.length > 0) return;
+    await sleep(BETWEEN_LOOKS_MS);
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * A group is what a client sends before it waits for answers: one simple query, or the messages up to a Sync or a
+ * Flush. It is the unit that the gate holds.
+ */
+
+import { readStatement, type Statement, withoutTexts } from "../../gate/statement.ts";
+import { BodyReader, type Message, message } from "./messages.ts";
+
+export interface Group {
+  readonly messages: readonly Message[];
+  /** Q: a simple query. S: Sync. H: Flush, after which the session is not idle. F: a function call. */
+  readonly end: "Q" | "S" | "H" | "F";
+  /** How many statements it executes. Zero: it only prepares something, and decides nothing. */
+  readonly executes: number;
+  /** All of its statements together, as one. */
+  readonly statement: Statement;
+  /** Several statements in one simple query run in one transaction and cannot be split from their commit. */
+  readonly isSingle: boolean;
+  /** The values that were sent beside the text, to tell a repeated poll from progress. */
+  readonly parameters: string;
+}
+
+const ENDS = ["Q", "S", "H", "F"];
+/** Data of a COPY belongs to the query that began it. */
+const COPY_DATA = ["d", "c", "f"];
+
+/** Puts groups together, and remembers which text a prepared statement and a portal stand for. */
+export class GroupReader {
+  #messages: Message[] = [];
+  readonly #textOf = new Map<string, string>();
+  readonly #statementOf = new Map<string, string>();
+
+  /** The group that this message completes, or null. */
+  add(one: Message): Group | null {
+    this.#messages.push(one);
+    if (!ENDS.includes(one.type)) return null;
+    const messages = this.#messages;
+    this.#messages = [];
+    return this.#groupOf(messages, one.type as Group["end"]);
+  }
+
+  /** Is a group begun and not complete? */
+  get isOpen(): boolean {
+    return this.#messages.length > 0;
+  }
+
+  /** COPY data that came in a group of its own, if that is all there is. */
+  takeCopyData(): readonly Message[] {
+    if (!this.#messages.every(({ type }) => COPY_DATA.includes(type))) return [];
+    const data = this.#messages;
+    this.#messages = [];
+    return data;
+  }
+
+  #groupOf(messages: readonly Message[], end: Group["end"]): Group {
+    const texts: string[] = [];
+    let parameters = "";
+    for (const one of messages) {
+      const body = new BodyReader(one);
+      if (one.type === "Q") texts.push(body.text());
+      else if (one.type === "P") this.#textOf.set(body.text(), body.text());
+      else if (one.type === "B") {
+        this.#statementOf.set(body.text(), body.text());
+        parameters += body.rest().toString("latin1");
+      } else if (one.type === "E") texts.push(this.#textOf.get(this.#statementOf.get(body.text()) ?? "") ?? "");
+      else if (one.type === "F") texts.push("call by number");
+    }
+    const parts = texts.flatMap(statementsIn);
+    return {
+      messages,
+      end,
+      executes: end === "Q" || end === "F" ? 1 : texts.length,
+      statement: together(parts.map(readStatement)),
+      isSingle: parts.length === 1,
+      parameters: end === "Q" ? texts.join() : parameters,
+    };
+  }
+}
+
+function statementsIn(sql: string): readonly string[] {
+  const parts = withoutTexts(sql)
+    .split(";")
+    .filter((part) => part.trim() !== "");
+  return parts.length === 0 ? [""] : parts;
+}
+
+function together(statements: readonly Statement[]): Statement {
+  const [first, ...others] = statements.filter(({ kind }) => kind !== "none");
+  if (first === undefined) return statements[0] ?? readStatement("");
+  if (others.length === 0) return first;
+  const all = [first, ...others];
+  const decisive =
+    all.find(({ kind }) => kind === "commit") ??
+    all.find(({ kind }) => kind === "write") ??
+    all.find(({ kind }) => kind !== "begin") ??
+    first;
+  return {
+    text: all.map(({ text }) => text).join("; "),
+    kind: decisive.kind,
+    reads: all.flatMap(({ reads }) => reads),
+    writes: all.flatMap(({ writes }) => writes),
+    touchesAll: all.some(({ touchesAll }) => touchesAll),
+    locks: all.some(({ locks }) => locks),
+  };
+}
+
+export function bytesOf({ messages }: Group): Buffer {
+  return Buffer.concat(messages.map(({ bytes }) => bytes));
+}
+
+/** The same group with a Flush in place of its Sync: the statement is executed, and its commit waits for the Sync. */
+export function withoutCommit({ messages }: Group): Buffer {
+  return Buffer.concat([...messages.slice(0, -1).map(({ bytes }) => bytes), message("H")]);
+}
+
+export const SYNC = message("S");

@@ -1,0 +1,47 @@
+/** The run's PostgreSQL: a server of its own, one in a container, or a database on a server that already runs. */
+import { EMBEDDED } from "../../lab/backend.ts";
+import type { Keeper } from "../../lab/process/keeper.ts";
+import { postgresInContainer } from "./container.ts";
+import { databasePowers } from "./database-faults.ts";
+import { embeddedPostgres } from "./embedded.ts";
+import { postgresOnServer } from "./existing-server.ts";
+import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
+
+const SETTINGS = {
+  /** Enough for 16 replicas with a pool each. */
+  max_connections: 200,
+  /** Only a crash of the operating system needs it, and the data does not outlive the run. */
+  fsync: "off",
+  /** By default two transactions that wait for each other stand still for a second. */
+  deadlock_timeout: "100ms",
+  log_min_messages: "warning",
+  log_line_prefix: "%m [%p] %a ",
+};
+/** A bench counts every statement, and a commit costs what it costs in production. */
+const BENCH_SETTINGS = {
+  fsync: "on",
+  deadlock_timeout: "1s",
+  shared_preload_libraries: "pg_stat_statements",
+  "pg_stat_statements.track": "top",
+};
+
+const OPTIONS: PostgresOptions = { secrets: [], signal: new AbortController().signal };
+
+/** `logs` is the folder for the server's log. */
+export async function startPostgres(keeper: Keeper, logs: string, options = OPTIONS): Promise<PostgresServer> {
+  const server = await startServer(keeper, logs, options);
+  return { ...server, powers: databasePowers(server) };
+}
+
+function startServer(keeper: Keeper, logs: string, options: PostgresOptions): Promise<PostgresServer> {
+  const { database = EMBEDDED, isBench, showsChanges } = options;
+  const settings = { ...SETTINGS, ...(isBench && BENCH_SETTINGS), ...(showsChanges && { wal_level: "logical" }) };
+  switch (database.kind) {
+    case "embedded":
+      return embeddedPostgres(settings, keeper, logs, options);
+    case "container":
+      return postgresInContainer(settings, keeper, logs, options);
+    case "url":
+      return postgresOnServer(database.url, keeper, logs, options);
+  }
+}

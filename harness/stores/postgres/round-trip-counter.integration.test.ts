@@ -1,0 +1,32 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { Keeper } from "../../lab/process/keeper.ts";
+import { startPostgres } from "./postgres.ts";
+import { RoundTripCounter } from "./round-trip-counter.ts";
+import { PostgresSession } from "./session.ts";
+
+let logs = "";
+let keeper: Keeper;
+let url = "";
+beforeAll(async () => {
+  logs = await mkdtemp(join(tmpdir(), "idemproof-round-trips-"));
+  keeper = new Keeper();
+  ({ url } = await startPostgres(keeper, logs));
+});
+afterAll(async () => {
+  await keeper[Symbol.asyncDispose]();
+  await rm(logs, { recursive: true, force: true });
+});
+
+test("one statement is one round trip, and several statements in one query are one too", async () => {
+  await using counter = await RoundTripCounter.open(url);
+  await using client = await PostgresSession.open(counter.url);
+  const before = counter.count;
+  await client.query("select repeat('Z', 200000)");
+  await client.query("select $1::text", ["a"]);
+  expect(counter.count - before).toBe(2);
+  await client.query("begin; select 1; commit");
+  expect(counter.count - before).toBe(3);
+});

@@ -1,0 +1,58 @@
+/** Sessions with a server that the lab did not start, and what to do when it cannot be used. */
+import { messageOf } from "../../core/fail.ts";
+import { PostgresSession, type SessionOptions } from "./session.ts";
+import { sqlStateOf } from "./user-tables.ts";
+
+const NO_SUCH_DATABASE = "3D000";
+
+/**
+ * Opens a session outside the run's own database. A URL without a database leads to `postgres`, which nearly every server
+ * has. Some managed services have only one named after the user, or the template.
+ */
+export async function openServerSession(url: string, options: SessionOptions): Promise<PostgresSession> {
+  const given = new URL(url);
+  if (given.pathname.length > 1) return PostgresSession.open(url, options);
+  const names = ["postgres", decodeURIComponent(given.username), "template1"].filter((name) => name !== "");
+  let missing: unknown;
+  for (const name of names) {
+    try {
+      return await PostgresSession.open(withDatabase(url, name), options);
+    } catch (error) {
+      if (codeOf(error) !== NO_SUCH_DATABASE) throw error;
+      missing ??= error;
+    }
+  }
+  throw missing;
+}
+
+export function withDatabase(url: string, name: string): string {
+  const own = new URL(url);
+  own.pathname = `/${encodeURIComponent(name)}`;
+  return own.href;
+}
+
+const CERTIFICATE_CODES = [
+  "DEPTH_ZERO_SELF_SIGNED_CERT",
+  "SELF_SIGNED_CERT_IN_CHAIN",
+  "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
+  "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
+];
+
+/** What is missing, as the end of a sentence. */
+export function adviceOn(error: unknown): string {
+  const message = messageOf(error);
+  if (CERTIFICATE_CODES.includes(codeOf(error))) {
+    return "add sslrootcert=<file> to the URL, with the certificate of the authority that signed the server's";
+  }
+  if (codeOf(error) === "ERR_TLS_CERT_ALTNAME_INVALID") return "give the server by a name that its certificate has";
+  if (/no encryption|SSL off|SSL required/i.test(message))
+    return "add sslmode=verify-full to the URL: the server asks for TLS";
+  if (/expected 13 or newer/.test(message))
+    return "give another server, or leave --database out for a server of the run's own";
+  return "expected a server on which this user may create a database: correct the URL, or leave --database out for a server of the run's own";
+}
+
+function codeOf(error: unknown): string {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return sqlStateOf(cause ?? error);
+}

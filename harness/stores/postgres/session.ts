@@ -1,0 +1,98 @@
+/** A session with a PostgreSQL server. Only this file opens one. */
+import { Socket } from "node:net";
+import pg from "pg";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { addressOf } from "../../probes/address.ts";
+
+export type { QueryResult, QueryResultRow } from "pg";
+/** The server refused a statement. Every other error means that the session is lost. */
+export { DatabaseError } from "pg";
+
+const CONNECT_MS = 5_000;
+/**
+ * The server may end a statement that takes too long. A server that does not answer is given up after this much longer.
+ */
+const ANSWER_MS = 500;
+/** A server that hangs does not confirm the end of a session. */
+const END_MS = 1_000;
+
+export interface SessionOptions {
+  readonly connectMs?: number;
+  /**
+   * Limit for each statement. Default: none. The session gives up, but the server goes on: see `statementLimit` for a limit
+   * that the server keeps.
+   */
+  readonly statementMs?: number;
+  /** The name of the session in `pg_stat_activity`. */
+  readonly name?: string;
+  /** Ends the session at once when aborted, also while it connects or waits for rows. */
+  readonly signal?: AbortSignal;
+  /** The session does not keep the process alive. */
+  readonly isBackground?: boolean;
+}
+
+/** `await using session = await PostgresSession.open(url)` ends the session whatever happens. */
+export class PostgresSession extends pg.Client implements AsyncDisposable {
+  readonly #socket: Socket;
+
+  private constructor(url: string, options: SessionOptions, socket: Socket) {
+    super(configurationOf(url, options, socket));
+    this.#socket = socket;
+  }
+
+  /** Throws a `Failure` that names the server, without the password of the URL, when there is no connection. */
+  static async open(url: string, options: SessionOptions = {}): Promise<PostgresSession> {
+    const { signal } = options;
+    signal?.throwIfAborted();
+    const socket = new Socket();
+    const session = new PostgresSession(url, options, socket);
+    // The next query reports a connection that broke.
+    session.on("error", () => undefined);
+    const cut = (): void => void socket.destroy();
+    signal?.addEventListener("abort", cut, { once: true });
+    session.once("end", () => signal?.removeEventListener("abort", cut));
+    try {
+      await session.connect();
+      if (options.isBackground) socket.unref();
+      return session;
+    } catch (error) {
+      await session[Symbol.asyncDispose]();
+      signal?.throwIfAborted();
+      throw new Failure("not-ready", `could not connect to PostgreSQL at ${placeOf(url)} (${messageOf(error)})`, {
+        cause: error,
+      });
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const late = setTimeout(() => this.#socket.destroy(), END_MS);
+    await this.end().catch(() => undefined);
+    clearTimeout(late);
+  }
+}
+
+/**
+ * For the beginning of a transaction: the server ends its statements after this time. A setting of the whole session would
+ * stay behind in a pooler's connection, which the target gets next. Poolers also refuse it at the start of a session.
+ */
+export function statementLimit(ms: number): string {
+  return `set local statement_timeout = ${Math.ceil(ms)}`;
+}
+
+function configurationOf(url: string, options: SessionOptions, socket: Socket): pg.ClientConfig {
+  const { connectMs = CONNECT_MS, statementMs, name } = options;
+  return {
+    connectionString: url,
+    stream: () => socket,
+    connectionTimeoutMillis: connectMs,
+    ...(name === undefined ? {} : { application_name: name }),
+    ...(statementMs === undefined ? {} : { query_timeout: statementMs + ANSWER_MS }),
+  };
+}
+
+/** Host and port, or the socket. The rest of the URL may be a secret. */
+export function placeOf(url: string): string {
+  const address = addressOf(url);
+  if ("path" in address) return address.path;
+  return `${address.host.includes(":") ? `[${address.host}]` : address.host}:${address.port}`;
+}

@@ -1,0 +1,45 @@
+/** Locks every table of the target, so that each statement of the target waits, and its connection with it. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Strike } from "../../model/run/powers.ts";
+import { PostgresSession } from "./session.ts";
+import { BEGIN_WITH_LOCKS, DEADLOCK, tryAgainOn, userTables } from "./user-tables.ts";
+
+/** On a busy machine, a target that must open its connections first reaches a table late. */
+const FIRST_WAITER_MS = 2_000;
+const BETWEEN_LOOKS_MS = 20;
+
+const HAS_WAITERS = `
+  select exists (select from pg_locks where not granted and pg_backend_pid() = any(pg_blocking_pids(pid))) as has_waiters`;
+
+/** The cure frees the tables, and says whether a statement waited for one. */
+export async function lockTables(url: string): Promise<() => Promise<Strike>> {
+  const session = await PostgresSession.open(url);
+  try {
+    await lockAll(session);
+    return () => freeTables(session);
+  } catch (error) {
+    await session[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+async function lockAll(session: PostgresSession): Promise<void> {
+  const names = (await userTables(session)).map(({ name }) => name).join(", ");
+  // A transaction of the target may hold one table and wait for another. Then it goes first.
+  await tryAgainOn([DEADLOCK], async () => {
+    await session.query(BEGIN_WITH_LOCKS);
+    if (names !== "") await session.query(`lock table ${names} in access exclusive mode`);
+  });
+}
+
+/** The holder asks itself. Behind a pooler, another session would wait for one of the connections that wait for the holder. */
+async function freeTables(holder: PostgresSession): Promise<Strike> {
+  await using session = holder;
+  const end = performance.now() + FIRST_WAITER_MS;
+  for (;;) {
+    const { rows } = await session.query<{ has_waiters: boolean }>(HAS_WAITERS);
+    const hasStruck = rows[0]?.has_waiters ?? false;
+    if (hasStruck || performance.now() > end) return { hasStruck };
+    await sleep(BETWEEN_LOOKS_MS);
+  }
+}

@@ -1,0 +1,60 @@
+/** What a Redis command does, in the same words as an SQL statement: which keys it reads and writes. */
+import type { Statement } from "../../gate/statement.ts";
+
+/** They set up a connection, and decide nothing. */
+const SETTINGS = new Set(
+  "auth client command config echo hello info ping quit readonly readwrite reset select time".split(" "),
+);
+/** They read the key that follows them. Every other command may write. */
+const READS = new Set(
+  (
+    "exists get getbit getrange hexists hget hgetall hkeys hlen hmget hvals lindex llen lpos lrange mget pttl scard sismember " +
+    "smembers smismember strlen substr ttl type watch xlen xrange zcard zcount zrange zrangebyscore zrank zscore expiretime pexpiretime"
+  ).split(" "),
+);
+/** Every word after them is a key. */
+const MANY_KEYS = new Set("del exists mget touch unlink watch".split(" "));
+const SCRIPTS = new Set("eval evalsha eval_ro evalsha_ro fcall fcall_ro".split(" "));
+const ANY_KEY = new Set("dbsize flushall flushdb keys scan script function publish".split(" "));
+const SUBSCRIBING = new Set("subscribe psubscribe ssubscribe monitor".split(" "));
+
+export function readCommand(words: readonly string[]): Statement {
+  const [first = "", ...rest] = words;
+  const name = first.toLowerCase();
+  const text = [name, ...rest.map(withoutValues)].join(" ").slice(0, 200).trim();
+  const nothing: Statement = { text, kind: "none", reads: [], writes: [], touchesAll: false, locks: false };
+  if (SETTINGS.has(name) || SUBSCRIBING.has(name)) return nothing;
+  if (ANY_KEY.has(name)) return { ...nothing, kind: "write", touchesAll: true, locks: true };
+  const keys = keysOf(name, rest);
+  if (READS.has(name)) return { ...nothing, kind: "read", reads: keys };
+  return { ...nothing, kind: "write", writes: keys, locks: true };
+}
+
+export function isSubscribing([name = ""]: readonly string[]): boolean {
+  return SUBSCRIBING.has(name.toLowerCase());
+}
+
+function keysOf(name: string, rest: readonly string[]): readonly string[] {
+  if (SCRIPTS.has(name)) return rest.slice(2, 2 + Number(rest[1] ?? 0));
+  if (MANY_KEYS.has(name)) return rest;
+  if (name === "mset" || name === "msetnx") return rest.filter((_, index) => index % 2 === 0);
+  return rest.slice(0, 1);
+}
+
+/** Commands with other keys and values read equally, so that two orders can be compared. */
+function withoutValues(word: string): string {
+  if (word.length > 60) return "?";
+  return word.replace(/[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{16,}|ip[0-9a-f]{8}-[0-9a-f]{16}|\d+/gi, "?");
+}
+
+/** Everything between MULTI and EXEC happens at once. */
+export function transaction(commands: readonly Statement[]): Statement {
+  return {
+    text: `multi; ${commands.map(({ text }) => text).join("; ")}; exec`,
+    kind: "write",
+    reads: commands.flatMap(({ reads }) => reads),
+    writes: commands.flatMap(({ writes }) => writes),
+    touchesAll: commands.some(({ touchesAll }) => touchesAll),
+    locks: true,
+  };
+}

@@ -1,0 +1,104 @@
+/** The protocol of Redis. Each command is one step, and so is everything between MULTI and EXEC. */
+import type { Command, Dialect } from "../../gate/dialect.ts";
+import type { StepResult } from "../../gate/held-session.ts";
+import type { Statement } from "../../gate/statement.ts";
+import type { Wire } from "../../gate/wire.ts";
+import { isSubscribing, readCommand, transaction } from "./command.ts";
+import { RespReader, replyText, wordsOf } from "./resp.ts";
+
+const PUSH = ">".charCodeAt(0);
+
+const OUT_OF_MEMORY = "OOM command not allowed when used memory > 'maxmemory'.";
+const DISCARD = Buffer.from("*1\r\n$7\r\nDISCARD\r\n");
+
+export class RedisDialect implements Dialect {
+  /** Redis never makes one session wait for a lock of another. */
+  readonly pid = null;
+  readonly isInTransaction = false;
+  readonly splitCommit = null;
+  hasSaidGoodbye = false;
+  readonly #wire: Wire;
+  readonly #commands = new RespReader();
+  readonly #replies = new RespReader();
+  /** One for each command that has no reply yet. Null: it is no step. */
+  readonly #expected: (((reply: StepResult) => void) | null)[] = [];
+  /** Commands since MULTI. Null: no transaction is open. */
+  #queued: Statement[] | null = null;
+  /** After SUBSCRIBE, replies answer no command. */
+  #isTransparent = false;
+
+  constructor(wire: Wire) {
+    this.#wire = wire;
+  }
+
+  get isQuiet(): boolean {
+    return this.#expected.length === 0;
+  }
+
+  *clientSent(bytes: Buffer): Iterable<Command> {
+    if (this.#isTransparent) this.#wire.toStore(bytes);
+    else for (const command of this.#commands.read(bytes)) yield this.#commandOf(command);
+  }
+
+  storeSent(bytes: Buffer): void {
+    if (this.#isTransparent && this.isQuiet) {
+      this.#wire.toClient(bytes);
+      return;
+    }
+    for (const reply of this.#replies.read(bytes)) {
+      // A message that answers no command.
+      const resolve = reply[0] === PUSH ? null : this.#expected.shift();
+      this.#wire.toClient(reply);
+      const result = replyText(reply);
+      resolve?.({ result, hasFailed: result.startsWith("error") });
+    }
+  }
+
+  #commandOf(bytes: Buffer): Command {
+    const words = wordsOf(bytes);
+    const name = words[0]?.toLowerCase();
+    if (isSubscribing(words)) this.#isTransparent = true;
+    if (name === "quit") this.hasSaidGoodbye = true;
+    const statement = this.#statementOf(words);
+    return {
+      statement,
+      identity: words.join(" "),
+      publishes: () => statement.writes,
+      pass: () => this.#send(bytes, null),
+      execute: () => new Promise((resolve) => this.#send(bytes, resolve)),
+      refuse: () => this.#refuse(name === "exec"),
+    };
+  }
+
+  /** Commands inside a transaction only wait in Redis, so EXEC is the step. */
+  #statementOf(words: readonly string[]): Statement {
+    const statement = readCommand(words);
+    const nothing: Statement = { ...statement, kind: "none" };
+    const name = words[0]?.toLowerCase();
+    if (name === "multi") {
+      this.#queued = [];
+      return nothing;
+    }
+    if (this.#queued === null) return statement;
+    if (name === "exec" || name === "discard") {
+      const commands = this.#queued;
+      this.#queued = null;
+      return name === "exec" ? transaction(commands) : nothing;
+    }
+    this.#queued.push(statement);
+    return nothing;
+  }
+
+  async #refuse(isTransaction: boolean): Promise<StepResult> {
+    // Redis still has the commands since MULTI.
+    if (isTransaction) await new Promise((resolve) => this.#send(DISCARD, resolve));
+    this.#wire.takeKept();
+    this.#wire.toClient(Buffer.from(`-${OUT_OF_MEMORY}\r\n`));
+    return { result: OUT_OF_MEMORY, hasFailed: true };
+  }
+
+  #send(bytes: Buffer, resolve: ((reply: StepResult) => void) | null): void {
+    this.#expected.push(resolve);
+    this.#wire.toStore(bytes);
+  }
+}

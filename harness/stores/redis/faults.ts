@@ -1,0 +1,47 @@
+/** What faults do to the keys of a Redis server that the lab started. */
+import { createConnection } from "node:net";
+import type { StorePowers, Strike } from "../../model/run/powers.ts";
+
+const ANSWER_MS = 5_000;
+/** Each try evicts some hundred keys. */
+const TRIES_MAX = 100;
+
+export function evictionOf(url: string): NonNullable<StorePowers["evict"]> {
+  return () => evictAll(url);
+}
+
+/**
+ * Redis removes keys when its memory is full. By the usual policy it takes only those that have an expiry, and here it
+ * takes all of them.
+ */
+async function evictAll(url: string): Promise<Strike> {
+  const before = await evictedKeys(url);
+  for (let tries = 0; tries < TRIES_MAX; tries += 1) {
+    const keyspace = await ask(url, ["INFO keyspace"]);
+    if (!/expires=[1-9]/.test(keyspace)) break;
+    // In one packet, so that no request of the target finds the memory full.
+    await ask(url, ["CONFIG SET maxmemory-policy volatile-ttl", "CONFIG SET maxmemory 1", "CONFIG SET maxmemory 0"]);
+  }
+  const evicted = (await evictedKeys(url)) - before;
+  return { hasStruck: evicted > 0, place: `${evicted} keys` };
+}
+
+async function evictedKeys(url: string): Promise<number> {
+  return Number(/evicted_keys:(\d+)/.exec(await ask(url, ["INFO stats"]))?.[1] ?? 0);
+}
+
+/** Sends the commands together, and returns the text of all answers. */
+export function ask(url: string, commands: readonly string[]): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const { hostname, port } = new URL(url);
+    const socket = createConnection({ host: hostname, port: Number(port), timeout: ANSWER_MS });
+    let text = "";
+    socket.setEncoding("utf8").on("data", (part: string) => {
+      text += part;
+    });
+    socket.once("timeout", () => socket.destroy(new Error("Redis did not answer in time")));
+    socket.once("error", reject);
+    socket.once("end", () => resolve(text));
+    socket.write([...commands, "QUIT", ""].join("\r\n"));
+  });
+}

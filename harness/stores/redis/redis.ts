@@ -1,0 +1,102 @@
+/** Redis for targets that name it: the server of a URL, a program on PATH, or a container. */
+import { join } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { dockerRun } from "../../lab/docker-run.ts";
+import { givenUrl } from "../../lab/given-server.ts";
+import { checkListening } from "../../lab/port.ts";
+import { type Keeper, type KeptProcess, ownEnvironment } from "../../lab/process/keeper.ts";
+import { outputOf } from "../../lab/program.ts";
+import { restartable } from "../../lab/restartable.ts";
+import type { RunningServer, ServerOptions } from "../../lab/server.ts";
+import { startOnFreePort } from "../../lab/start-on-free-port.ts";
+import { evictionOf } from "./faults.ts";
+import { fallBehind } from "./replica.ts";
+
+const READY_MS = 10_000;
+const IMAGE = "redis:7-alpine";
+const VARIABLE = "IDEMPROOF_REDIS_URL";
+const PROGRAMS = ["redis-server", "valkey-server"] as const;
+/** The first version that can change its port while it runs. */
+const MOVES_FROM = 7;
+
+/** `logs` is the folder for the server's log. */
+export async function startRedis(keeper: Keeper, logs: string, options: ServerOptions): Promise<RunningServer> {
+  const given = await givenUrl({ variable: VARIABLE, title: "Redis", protocols: ["redis", "rediss"], port: 6379 });
+  if (given !== null) return { url: given, ended: () => null };
+  const program = await installedServer();
+  const start = (port: number, settings: readonly string[] = []): Promise<KeptProcess> =>
+    program === null
+      ? startContainer(keeper, port, logs, options)
+      : keeper.start({
+          ...commonOptions(logs, options),
+          file: program.file,
+          args: [...settingsFor(port), "--bind", "127.0.0.1", ...settings],
+        });
+  const { port, process: started } = await startOnFreePort({
+    name: "Redis",
+    start: async (port) => ({ port, process: await start(port) }),
+    check: ({ port }) => checkListening(port),
+    readyMs: READY_MS,
+    signal: options.signal,
+  });
+  const url = `redis://127.0.0.1:${port}`;
+  const primary = restartable({
+    name: "Redis",
+    process: started,
+    start: () => start(port),
+    check: () => checkListening(port),
+    readyMs: READY_MS,
+    signal: options.signal,
+  });
+  const replica = { port, primary, start, readyMs: READY_MS, signal: options.signal };
+  return {
+    url,
+    ended: primary.ended,
+    store: {
+      restart: primary.restart,
+      evict: evictionOf(url),
+      ...(program?.canMove ? { fallBehind: () => fallBehind(replica) } : {}),
+    },
+  };
+}
+
+interface InstalledServer {
+  readonly file: string;
+  /** It can listen at another port without a restart. */
+  readonly canMove: boolean;
+}
+
+async function installedServer(): Promise<InstalledServer | null> {
+  for (const file of PROGRAMS) {
+    const version = await outputOf(file, ["--version"]);
+    if (version !== null) return { file, canMove: Number(/\bv=(\d+)/.exec(version)?.[1]) >= MOVES_FROM };
+  }
+  return null;
+}
+
+/** Nothing is written to a disk. */
+function settingsFor(port: number): readonly string[] {
+  return ["--port", String(port), "--save", "", "--appendonly", "no"];
+}
+
+function commonOptions(logs: string, { secrets }: ServerOptions) {
+  const log = join(logs, "redis.log");
+  return { env: ownEnvironment(), directory: "/", log, secrets, stopSignal: "SIGTERM" as const };
+}
+
+async function startContainer(
+  keeper: Keeper,
+  port: number,
+  logs: string,
+  options: ServerOptions,
+): Promise<KeptProcess> {
+  if ((await outputOf("docker", ["image", "inspect", IMAGE])) === null) {
+    throw new Failure(
+      "unavailable",
+      `the target needs Redis, and none was found: give its URL in ${VARIABLE}, put redis-server or valkey-server on PATH (Debian: apt-get install redis-server), or pull the image ${IMAGE} for a running Docker engine`,
+    );
+  }
+  const common = commonOptions(logs, options);
+  const args = ["--publish", `127.0.0.1:${port}:${port}`, IMAGE, "redis-server", ...settingsFor(port)];
+  return keeper.start({ ...common, ...(await dockerRun(keeper, { server: "redis", env: common.env, logs }, args)) });
+}

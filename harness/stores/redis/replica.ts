@@ -1,0 +1,65 @@
+/** A replica of a Redis server that the lab started. It can take over the address of its primary. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import type { KeptProcess } from "../../lab/process/keeper.ts";
+import type { RestartableServer } from "../../lab/restartable.ts";
+import { startOnFreePort } from "../../lab/start-on-free-port.ts";
+import type { Cure } from "../../model/run/powers.ts";
+import { ask } from "./faults.ts";
+
+export interface ReplicaOptions {
+  /** The port of the primary, which clients know. */
+  readonly port: number;
+  readonly primary: Pick<RestartableServer, "replaceBy">;
+  readonly start: (port: number, settings: readonly string[]) => Promise<KeptProcess>;
+  readonly readyMs: number;
+  readonly signal: AbortSignal;
+}
+
+const BETWEEN_TRIES_MS = 5;
+
+/**
+ * Starts a replica that has everything up to now, and ends the replication, as if the network between the two were slow.
+ * The cure is the failover.
+ */
+export async function fallBehind({ port, primary, start, readyMs, signal }: ReplicaOptions): Promise<Cure> {
+  // Otherwise the primary waits five seconds for further replicas.
+  await ask(urlAt(port), ["CONFIG SET repl-diskless-sync yes", "CONFIG SET repl-diskless-sync-delay 0"]);
+  const settings = ["--repl-diskless-load", "swapdb", "--replicaof", `127.0.0.1 ${port}`];
+  const replica = await startOnFreePort({
+    name: "the replica of Redis",
+    start: async (own) => ({ own, process: await start(own, settings) }),
+    check: ({ own }) => checkFollowing(own),
+    readyMs,
+    signal,
+  });
+  await ask(urlAt(replica.own), ["REPLICAOF NO ONE"]);
+  return () =>
+    primary.replaceBy(async () => {
+      await moveTo(port, replica.own, { readyMs, signal });
+      return replica.process;
+    });
+}
+
+async function checkFollowing(port: number): Promise<void> {
+  const state = await ask(urlAt(port), ["INFO replication"]);
+  if (!state.includes("master_link_status:up")) throw new Error("it does not follow its primary yet");
+}
+
+/** The operating system may give the port of a killed process free a moment later. */
+async function moveTo(
+  port: number,
+  from: number,
+  { readyMs, signal }: Pick<ReplicaOptions, "readyMs" | "signal">,
+): Promise<void> {
+  const end = performance.now() + readyMs;
+  while (!(await ask(urlAt(from), [`CONFIG SET port ${port}`])).startsWith("+OK")) {
+    if (performance.now() > end)
+      throw new Failure("not-ready", `the replica of Redis could not take over port ${port}`);
+    await sleep(BETWEEN_TRIES_MS, undefined, { signal });
+  }
+}
+
+function urlAt(port: number): string {
+  return `redis://127.0.0.1:${port}`;
+}
