@@ -4,6 +4,7 @@
  */
 import { NETWORK_FAULTS, type NetworkFault } from "../harness/model/run/fault.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 /** A client does not wait longer for an answer that may never come. */
@@ -17,6 +18,7 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"],
   faulty: true,
   isLong: true,
+  isCore: hasNoPhaseAfterEffect,
   usesLinks: true,
 
   plan(context) {

@@ -1,5 +1,5 @@
 /** The link to the database fails before the claim, after it, and around the commit. */
-import { databaseLinkCells } from "../harness/plan/fault-cells.ts";
+import { databaseLinkCells, responseLost } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 
 export default faultsAt({
@@ -9,4 +9,6 @@ export default faultsAt({
   cells: databaseLinkCells,
   usesLinks: true,
   together: true,
+  // Where phases come from statements, `fault-after-commit` loses the response of the commit.
+  core: ({ phase }, { seesStatements }) => (phase === "before-commit" && !seesStatements ? [responseLost] : []),
 });

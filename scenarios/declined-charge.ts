@@ -13,6 +13,7 @@ const scenario: Scenario = {
   exercises: ["error-policy-is-kept", "one-downstream-operation", "no-blind-reexecution"],
   faulty: true,
   isLong: true,
+  isCore: () => true,
 
   plan({ callers, endpoints, hasProcessor, samples }) {
     const endpoint = endpoints.find(({ isDownstream }) => isDownstream);

@@ -16,6 +16,8 @@ const PLAIN_ROUNDS = 8;
 const ROUNDS_MIN = 2;
 /** The duplicates arrive from shortly before the first request can finish until after the last one has. */
 const EARLY_MS = 10;
+/** The seed shifts the waves of each round by less than this. */
+const SHIFT_MS = 5;
 const WAVES = 5;
 const BETWEEN_WAVES_MS = 20;
 
@@ -38,7 +40,7 @@ const scenario: Scenario = {
       ];
       return [
         { do: "start", attempts },
-        { do: "wait", ms: Math.max(0, endpoint.slowMs - EARLY_MS) },
+        { do: "wait", ms: Math.max(0, endpoint.slowMs - EARLY_MS - context.random.below(SHIFT_MS)) },
         ...times(WAVES, () => wave).flat(),
         { do: "join" },
         { do: "send", attempts },

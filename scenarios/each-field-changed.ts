@@ -19,7 +19,8 @@ const scenario: Scenario = {
   isBackground: true,
 
   plan(context) {
-    const { samples, endpoints, callers } = context;
+    const { endpoints, callers } = context;
+    const samples = context.isCoreOnly ? 1 : context.samples;
     const changeable = endpoints.filter(({ fields, pairs }) => fields.length + pairs > 0);
     if (changeable.length === 0) return { skip: "the target file names no outcome fields that could be changed" };
     return [

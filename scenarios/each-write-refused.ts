@@ -14,6 +14,8 @@ const scenario: Scenario = {
   exercises: ["atomic-record-and-effect"],
   faulty: true,
   isLong: true,
+  // Without failpoints, only this reaches the writes between the first and the last one.
+  isCore: ({ seesStatements }) => seesStatements,
 
   /** The clients ask again whatever answer they got. One endpoint at a time, so that no key outlives its retention. */
   plan(context) {

@@ -11,11 +11,11 @@ const scenario: Scenario = {
   exercises: ["equal-requests-replay", "at-most-one-effect"],
   isBackground: true,
 
-  plan({ samples, endpoints, callers }) {
+  plan({ samples, endpoints, callers, isCoreOnly }) {
     const spelled = endpoints.filter(({ spellings }) => spellings.length > 0);
     if (spelled.length === 0) return { skip: "the target file and the contract give no second spelling of a request" };
     return spelled.flatMap(({ name: endpoint, spellings }) =>
-      times(samples, (sample) => {
+      times(isCoreOnly ? 1 : samples, (sample) => {
         const first: AttemptPlan = { operation: `${endpoint}-${sample}`, endpoint, caller: callers[0] };
         const again = spellings.map(
           (spelling): AttemptPlan => ({ ...first, payload: { kind: "spelling", ...spelling } }),

@@ -14,14 +14,9 @@ const scenario: Scenario = {
   exercises: ["error-policy-is-kept", "at-most-one-effect"],
 
   plan(context) {
-    const { samples, endpoints, callers, contract } = context;
+    const { samples, endpoints, callers } = context;
     const endpoint = endpoints.find(({ canFail }) => canFail);
     if (endpoint === undefined) return noFailure(context);
-    if (contract.stored.failedBeforeEffect === "undocumented") {
-      return {
-        skip: "the contract does not document failures before any effect (contract.stored.failedBeforeEffect)",
-      };
-    }
     return times(samples, (sample) => {
       const plain: AttemptPlan = { operation: `s${sample}`, endpoint: endpoint.name, caller: callers[0] };
       const failing: AttemptPlan = { ...plain, condition: "fails" };

@@ -2,6 +2,9 @@
  * The operation is executed and recorded, and the client has no answer. A retry must get the stored answer and execute
  * nothing.
  */
+
+import { errorAndCrash } from "../harness/plan/core-faults.ts";
+import { EFFECT_COMMITTED } from "../harness/plan/failpoints.ts";
 import { localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 
@@ -10,4 +13,6 @@ export default faultsAt({
   phases: ["committed"],
   when: "after the commit and before the answer",
   cells: localCells,
+  corePhases: [EFFECT_COMMITTED],
+  core: errorAndCrash,
 });

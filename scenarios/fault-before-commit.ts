@@ -1,5 +1,7 @@
 /** Effect and record are written and not committed. Afterwards both must exist, or neither. */
-import { localCells } from "../harness/plan/fault-cells.ts";
+
+import { errorAndOneCrash } from "../harness/plan/core-faults.ts";
+import { failing, localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 
 export default faultsAt({
@@ -7,4 +9,7 @@ export default faultsAt({
   phases: ["before-commit"],
   when: "before the commit",
   cells: localCells,
+  // A crash here leaves the same behind as one before the completion.
+  core: (place, context) =>
+    place.endpoint.phases.includes("before-completion") ? [failing] : errorAndOneCrash(place, context),
 });

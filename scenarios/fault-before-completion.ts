@@ -1,4 +1,6 @@
 /** The transaction has written the effect and not yet the completed record, which belongs to it. */
+
+import { errorAndOneCrash } from "../harness/plan/core-faults.ts";
 import { localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 
@@ -7,4 +9,5 @@ export default faultsAt({
   phases: ["before-completion"],
   when: "between effect and completed record",
   cells: localCells,
+  core: errorAndOneCrash,
 });

@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
+import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
 import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
@@ -19,6 +20,7 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"],
   faulty: true,
   isLong: true,
+  isCore: hasNoPhaseAfterEffect,
 
   plan(context) {
     const endpoint = slowEndpoint(context);

@@ -25,9 +25,11 @@ const scenario: Scenario = {
   requirement: "A key whose holder is lost is free when its lease has expired, and other keys are served meanwhile",
   exercises: ["every-key-resolves", "unrelated-keys-are-unaffected", "at-most-one-effect"],
   faulty: true,
+  isLong: true,
+  // Otherwise `expired-lease` freezes a holder.
+  isCore: (context) => slowEndpoint(context) === null,
 
   plan(context) {
-    if (slowEndpoint(context) !== null) return { skip: "expired-lease freezes slow requests of this target" };
     const [place] = placesAt(context, [PHASE]);
     if (place === undefined) {
       return { skip: `no operation has a failpoint ${PHASE} (operations.<name>.failpoints in the target file)` };

@@ -9,7 +9,6 @@ export default ordersOf({
     "In whatever order the statements of two callers reach the store, each caller gets an effect and an answer of its own",
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
   share: 0.5,
-  turn: 0,
   isSymmetric: false,
   lacks: ({ callers }) => (callers.length < 2 ? "the target file names only one caller (callers)" : null),
   pair: ({ name }, operation, { callers: [alice, bob = alice] }) => [

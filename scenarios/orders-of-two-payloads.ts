@@ -8,7 +8,6 @@ export default ordersOf({
   requirement: "In whatever order the statements of two payloads reach the store, at most one of them is accepted",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
   share: 1,
-  turn: 1,
   isSymmetric: false,
   lacks: ({ endpoints }) =>
     endpoints.every(({ fields }) => fields.length === 0)

@@ -1,7 +1,7 @@
 /** Every process of the target ends and starts again. Its earlier answers must not have existed only in its memory. */
 
-import type { Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, times } from "../harness/plan/attempts.ts";
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
 
 const scenario: Scenario = {
   id: "restart-after-answers",
@@ -12,15 +12,22 @@ const scenario: Scenario = {
 
   plan({ callers, canKill, endpoints, replicas, samples }) {
     if (!canKill) return { skip: "only a target that the harness starts can be restarted (start)" };
-    const attempts = endpoints.flatMap(({ name }) =>
-      numbered(samples, { operation: name, endpoint: name, caller: callers[0] }),
-    );
-    // Some are killed: a process that saves its state only when it is asked to end loses it then.
-    const restarts = times(replicas, (number): Step => {
+    const attemptsOf = (number: number): readonly AttemptPlan[] =>
+      endpoints.flatMap(({ name }) =>
+        numbered(Math.ceil(samples / replicas), { operation: `${name}-${number}`, endpoint: name, caller: callers[0] }),
+      );
+    // The clients retry after each restart: on a busy machine, several restarts can outlast a short retention.
+    const restarts = times(replicas, (number): readonly Step[] => {
+      const attempts = onReplica(number - 1, attemptsOf(number));
+      // Some are killed: a process that saves its state only when it is asked to end loses it then.
       const fault = number % 2 === 1 ? "kill-replica" : "stop-replica";
-      return { do: "during", fault: { fault, replica: number - 1 }, steps: [] };
+      return [
+        { do: "persist", attempts },
+        { do: "during", fault: { fault, replica: number - 1 }, steps: [] },
+        { do: "send", attempts },
+      ];
     });
-    return [{ do: "persist", attempts }, ...restarts, { do: "send", attempts }, { do: "observe" }];
+    return [...restarts.flat(), { do: "send", attempts: times(replicas, attemptsOf).flat() }, { do: "observe" }];
   },
 };
 

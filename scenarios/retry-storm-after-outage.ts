@@ -7,7 +7,6 @@ import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.
 import { abortedAfter, atAllEndpoints, copies, numbered, slowly, times } from "../harness/plan/attempts.ts";
 import { underFaults } from "../harness/plan/fault-steps.ts";
 import { tooLongLease } from "../harness/plan/lease.ts";
-import { isQuick } from "../harness/plan/quick-run.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const KEYS_AT_WORK = 8;
@@ -27,15 +26,14 @@ const scenario: Scenario = {
 
   plan(context) {
     const outages = outagesOf(context);
-    const chosen = outages[context.seed % outages.length];
-    if (chosen === undefined) {
+    if (outages.length === 0) {
       const { database } = context.links;
       if (typeof database === "object") return database;
       return { skip: "only a target that the harness starts can be shut down as a whole (start)" };
     }
     const tooLong = tooLongLease(context);
     if (tooLong !== null) return tooLong;
-    return (isQuick(context) ? [chosen] : outages).flatMap((outage) => oneOutage(context, outage));
+    return outages.flatMap((outage) => oneOutage(context, outage));
   },
 };
 

@@ -28,6 +28,7 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "single-takeover", "every-key-resolves", "replay-is-identical"],
   faulty: true,
   isLong: true,
+  isCore: () => true,
 
   plan(context) {
     const lease = takeoverLease(context);

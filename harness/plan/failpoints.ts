@@ -6,6 +6,9 @@ export interface Place {
   readonly phase: string;
 }
 
+/** Only statements show this phase: the effect is committed, and the request has more statements to send. */
+export const EFFECT_COMMITTED = "effect-committed";
+
 /** What a target does not do if its statements do not show a phase. */
 const LACKS: Readonly<Record<string, string>> = {
   "before-claim": "no request writes its key to a store of the lab",
@@ -43,7 +46,14 @@ export function noFailure({ seesStatements }: PlanContext): { readonly skip: str
   };
 }
 
-/** Every endpoint that passes one of the phases. Of endpoints with the same phases only the first is taken. */
+/** Every endpoint that passes one of the phases. */
+export function everyPlaceAt({ endpoints }: PlanContext, phases: readonly string[]): readonly Place[] {
+  return phases.flatMap((phase) =>
+    endpoints.filter((endpoint) => endpoint.phases.includes(phase)).map((endpoint) => ({ endpoint, phase })),
+  );
+}
+
+/** The same, but of endpoints with equal phases only the first is taken. */
 export function placesAt({ endpoints }: PlanContext, phases: readonly string[]): readonly Place[] {
   return phases.flatMap((phase) => {
     const byPhases = new Map<string, Place>();

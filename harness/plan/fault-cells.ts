@@ -18,8 +18,6 @@ export interface Cell {
   readonly kind: "alone" | "held" | "own";
   /** It ends the process, and with it every operation that is at the phase: one strike is enough for all of them. */
   readonly isLethal?: boolean;
-  /** It lasts for a certain part of the lease, which must be documented. */
-  readonly needsLease?: boolean;
   /** It strikes only at these phases, where that shows enough. Default: at all phases that a scenario names. */
   readonly phases?: readonly string[];
   isPossible(context: PlanContext, endpoint: Endpoint, phase: string): boolean;
@@ -29,7 +27,7 @@ export interface Cell {
 /** A holder that is delayed goes on this long after its lease has expired. */
 const BEYOND_LEASE_MS = 300;
 
-const killed: Cell = {
+export const killed: Cell = {
   name: "the replica is killed",
   kind: "alone",
   isLethal: true,
@@ -47,7 +45,6 @@ const frozen: Cell = {
 const delayed: Cell = {
   name: "the handler is delayed beyond the lease",
   kind: "own",
-  needsLease: true,
   isPossible: () => true,
   step: (at, leaseMs) => ({ fault: "delay", ms: leaseMs + BEYOND_LEASE_MS, at }),
 };
@@ -117,11 +114,17 @@ function linkCell(link: LinkName, fault: NetworkFault, name: string): Cell {
   };
 }
 
+export const responseLost = linkCell(
+  "database",
+  "reset-after-execution",
+  "the statement is executed and its acknowledgement is lost",
+);
+
 /** What can happen to the link between a replica and its database when the replica is about to send a statement. */
 export const databaseLinkCells: readonly Cell[] = [
   { ...linkCell("database", "undisturbed", "nothing happens to the link"), phases: ["before-claim"] },
   linkCell("database", "link-down", "the link goes down"),
-  linkCell("database", "reset-after-execution", "the statement is executed and its acknowledgement is lost"),
+  responseLost,
   linkCell("database", "reset-before-arrival", "the statement is lost"),
   { ...linkCell("database", "latency", "the answers come late"), phases: ["claimed"] },
 ];

@@ -3,12 +3,12 @@
  * there, each at an operation of its own. Then the clients retry until they have a final answer.
  */
 import type { InvariantId } from "../model/run/invariant.ts";
-import type { AttemptPlan, Plan, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
-import { onReplica, started } from "./attempts.ts";
-import { noPlaceAt, type Place, placesAt } from "./failpoints.ts";
+import { hasLongLease } from "../model/run/patience.ts";
+import type { Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { everyPlaceAt, noPlaceAt, type Place, placesAt } from "./failpoints.ts";
 import type { Cell } from "./fault-cells.ts";
-import { placedAt, underFaults } from "./fault-steps.ts";
-import { takeoverLease, tooLongLease, waitableLease } from "./lease.ts";
+import { type Approach, groupSteps, type Strike } from "./grid-steps.ts";
+import { takeoverLease, tooLongLease } from "./lease.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface PhaseFaults {
@@ -23,24 +23,14 @@ export interface PhaseFaults {
   readonly when: string;
   readonly cells: readonly Cell[];
   readonly usesLinks?: boolean;
-  /**
-   * All phases of an endpoint are played together, since the faults strike quickly. Default: one phase after the other.
-   */
+  /** One endpoint after the other, each with all its phases. Default: all endpoints at once. */
   readonly together?: boolean;
-  /** Steps that bring the operations to where their next attempt passes the phase. Default: none. */
-  readonly before?: (operations: readonly AttemptPlan[], leaseMs: number) => readonly Step[];
+  readonly before?: Approach;
+  /** Further phases, at which only the cells of the core are injected. */
+  readonly corePhases?: readonly string[];
+  /** The cells that every run injects at this place: also a quick run, and whatever the lease. Default: none. */
+  readonly core?: (place: Place, context: PlanContext) => readonly Cell[];
 }
-
-/** A client does not wait longer for its first answer. */
-const PATIENCE_MS = 400;
-/** Faults of the kinds `alone` and `held` strike this replica. */
-const STRUCK_REPLICA = 0;
-/** The other clients ask here, if there is a second replica. */
-const OTHER_REPLICA = 1;
-/** Time for a replica that was frozen or delayed to finish what it still can. */
-const AFTERMATH_MS = 400;
-/** At each phase, a quick run plays this many cells of the kind `alone`. */
-const QUICK_CELLS = 2;
 
 const EXERCISES: readonly InvariantId[] = ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"];
 
@@ -53,55 +43,40 @@ export function faultsAt(faults: PhaseFaults): Scenario {
     exercises: EXERCISES,
     faulty: true,
     isLong: true,
+    isCore: (context) => coreStrikes(context, faults).length > 0,
     ...(usesLinks ? { usesLinks } : {}),
     plan: (context) => planOf(context, faults),
   };
 }
 
-/** A cell and the operation that it strikes. */
-interface Strike {
-  readonly cell: Cell;
-  readonly phase: string;
-  readonly attempt: AttemptPlan;
-}
-
-function planOf(context: PlanContext, { phases, cells, before, usesLinks, together }: PhaseFaults): Plan {
+function planOf(context: PlanContext, faults: PhaseFaults): Plan {
+  const { phases, cells, before, usesLinks, together } = faults;
   const places = placesOf(context, phases);
   if (places.length === 0) return noPlace(context, phases);
   if (usesLinks && typeof context.links.client === "object") return context.links.client;
-  const lease = waitableLease(context);
-  // Most faults need no lease. A key that stays claimed after them is asked for beside the rest of the run.
+  const core = coreStrikes(context, faults);
   const needed = before === undefined ? tooLongLease(context) : takeoverLease(context);
-  if (needed !== null && "skip" in needed) return needed;
-  const leaseMs = "leaseMs" in lease ? lease.leaseMs : null;
-  const able = cells.filter(({ needsLease }) => !needsLease || leaseMs !== null);
-  const possible = places.flatMap((place) => strikesAt(place, able, context));
-  const [first] = possible;
+  if (core.length === 0 && needed !== null && "skip" in needed) return needed;
+  const isCoreOnly = core.length > 0 && (context.isCoreOnly || hasLongLease(context.contract));
+  const others = isCoreOnly ? [] : places.flatMap((place) => strikesAt(place, cells, context));
+  const strikes = [...new Map([...others, ...core].map((strike) => [strike.attempt.operation, strike])).values()];
+  const [first] = strikes;
   if (first === undefined) {
     const reason = usesLinks ? Object.values(context.links).find((state) => typeof state === "object") : undefined;
     return reason ?? { skip: "none of the faults can strike this target" };
   }
-  const strikes = [
-    ...chosen(context, ofKind(possible, "alone")),
-    ...ofKind(possible, "held"),
-    ...ofKind(possible, "own"),
-  ];
   // Played in groups, so that each key gets its final answer within its retention. Operations that need steps before
   // their phase have less time left, and are grouped by endpoint.
   const isByEndpoint = together ?? before !== undefined;
-  const groupOf = ({ phase, attempt }: Strike): string => (isByEndpoint ? attempt.endpoint : phase);
-  const groups = [...new Set(strikes.map(groupOf))];
-  return [
-    ...warmUp(context, first.attempt.endpoint),
-    ...groups.flatMap((group) => {
-      const ofGroup = strikes.filter((strike) => groupOf(strike) === group);
-      return groupSteps(
-        ofGroup,
-        { leaseMs: leaseMs ?? 0, otherReplica: Math.min(OTHER_REPLICA, context.replicas - 1) },
-        before,
-      );
-    }),
-  ];
+  const groupOf = ({ attempt }: Strike): string => (isByEndpoint && !isCoreOnly ? attempt.endpoint : "all");
+  const groups = [...new Set(strikes.map(groupOf))].map((group) => strikes.filter((one) => groupOf(one) === group));
+  return [...warmUp(context, first.attempt.endpoint), ...groups.flatMap((group) => groupSteps(context, group, before))];
+}
+
+/** At every endpoint, even those with equal phases: each has its own code for errors. */
+function coreStrikes(context: PlanContext, { phases, core, corePhases = [] }: PhaseFaults): readonly Strike[] {
+  const places = phases === "anywhere" ? placesOf(context, phases) : everyPlaceAt(context, [...phases, ...corePhases]);
+  return places.flatMap((place) => strikesAt(place, core?.(place, context) ?? [], context));
 }
 
 function placesOf(context: PlanContext, phases: PhaseFaults["phases"]): readonly Place[] {
@@ -124,90 +99,4 @@ function strikesAt({ endpoint, phase }: Place, cells: readonly Cell[], context: 
       const operation = `${endpoint.name} ${phase}: ${cell.name}`;
       return { cell, phase, attempt: { operation, endpoint: endpoint.name, caller: context.callers[0] } };
     });
-}
-
-function ofKind(strikes: readonly Strike[], kind: Cell["kind"]): readonly Strike[] {
-  return strikes.filter(({ cell }) => cell.kind === kind);
-}
-
-/** All of them, or in a quick run a few that the seed chooses. */
-function chosen({ takesTurns, random }: PlanContext, strikes: readonly Strike[]): readonly Strike[] {
-  if (!takesTurns) return strikes;
-  return strikes
-    .map((strike) => ({ strike, order: random.next() }))
-    .sort((one, other) => one.order - other.order)
-    .slice(0, QUICK_CELLS)
-    .map(({ strike }) => strike);
-}
-
-function groupSteps(
-  strikes: readonly Strike[],
-  { leaseMs, otherReplica }: { readonly leaseMs: number; readonly otherReplica: number },
-  before: PhaseFaults["before"],
-): readonly Step[] {
-  const alone = ofKind(strikes, "alone");
-  // A frozen replica cannot be struck a second time.
-  const held = ofKind(strikes, "held").slice(0, 1);
-  const own = ofKind(strikes, "own");
-  const all = [...alone, ...held, ...own].map(({ attempt }) => attempt);
-  return [
-    ...(before?.(all, leaseMs) ?? []),
-    ...oneAfterAnother(alone, leaseMs),
-    ...under([...held, ...own], leaseMs, [
-      ...started(struckOn(STRUCK_REPLICA, held)),
-      ...started(struckOn(otherReplica, own)),
-      ...(held.length + own.length > 0 ? [{ do: "wait", ms: PATIENCE_MS } as const] : []),
-      { do: "persist", attempts: onReplica(otherReplica, all) },
-    ]),
-    { do: "join" },
-    { do: "wait", ms: AFTERMATH_MS },
-    // Every operation is finished, so that a retry gets the same answer as before, at once or after a short wait.
-    { do: "persist", attempts: all },
-    { do: "observe" },
-  ];
-}
-
-/**
- * Strikes that end the replica are played as one, because a restart takes time: all operations but the last hang at the
- * phase, and the replica is killed when the last one arrives there.
- */
-function oneAfterAnother(strikes: readonly Strike[], leaseMs: number): readonly Step[] {
-  const single = (strike: Strike): readonly Step[] =>
-    under([strike], leaseMs, [{ do: "send", attempts: struckOn(STRUCK_REPLICA, [strike]) }, { do: "observe" }]);
-  const others = strikes.filter(({ cell }) => !cell.isLethal).flatMap(single);
-  const lethal = strikes.filter(({ cell }) => cell.isLethal);
-  const last = lethal.at(-1);
-  if (last === undefined) return others;
-  const waiting = lethal.slice(0, -1);
-  if (waiting.length === 0) return [...others, ...single(last)];
-  const hanging = waiting.flatMap(({ phase, attempt }) => placedAt(phase, { fault: "hang" }, [attempt]));
-  return [
-    ...others,
-    ...underFaults(hanging, [
-      { do: "start", attempts: struckOn(STRUCK_REPLICA, waiting) },
-      { do: "until-struck" },
-      ...single(last),
-      { do: "join" },
-    ]),
-  ];
-}
-
-/**
- * The attempts that are struck. Their clients start to lose patience at the strike: a busy machine may reach the phase
- * late.
- */
-function struckOn(replica: number, strikes: readonly Strike[]): readonly AttemptPlan[] {
-  return strikes.map(({ attempt }) => ({
-    ...attempt,
-    replica,
-    abortAfterMs: PATIENCE_MS,
-    patientUntilStruck: true,
-  }));
-}
-
-function under(strikes: readonly Strike[], leaseMs: number, steps: readonly Step[]): readonly Step[] {
-  const faults = strikes.map(({ cell, phase, attempt: { operation } }) =>
-    cell.step({ operation, phase, pass: 1 }, leaseMs),
-  );
-  return underFaults(faults, steps);
 }

@@ -1,19 +1,15 @@
 /** The time for which a key stays claimed. Plans that wait for its end must be able to. */
+
+import { assumedLeaseMs, LEASE_MS_MAX } from "../model/run/patience.ts";
 import type { PlanContext } from "../model/run/scenario.ts";
 
 interface Skip {
   readonly skip: string;
 }
 
-/** A run does not wait for a longer lease. */
-const LEASE_MS_MAX = 10_000;
-
-/** Without a documented lease, holders are away for this long. Whether their keys are free afterwards is seen then. */
-const TRIED_LEASE_MS = 1_000;
-
 /** The lease, or why the plan cannot wait for its end. */
-export function waitableLease({ contract: { leaseMs } }: PlanContext): { readonly leaseMs: number } | Skip {
-  if (leaseMs === "undocumented") return { leaseMs: TRIED_LEASE_MS };
+export function waitableLease({ contract }: PlanContext): { readonly leaseMs: number } | Skip {
+  const leaseMs = assumedLeaseMs(contract);
   if (leaseMs <= LEASE_MS_MAX) return { leaseMs };
   return {
     skip: `a run does not wait for a lease of ${leaseMs} ms; start the target with ${LEASE_MS_MAX} ms or less and set contract.leaseMs`,

@@ -1,8 +1,8 @@
 /** Scenarios that play the orders of the statements of two requests. */
 import type { InvariantId } from "../model/run/invariant.ts";
 import { ORDER_STARTS, type OrderStart } from "../model/run/order.ts";
+import { hasLongLease } from "../model/run/patience.ts";
 import type { AttemptPlan, Endpoint, OrderCase, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
-import { waitableLease } from "./lease.ts";
 import { warmUpInTurn } from "./warm-up.ts";
 
 export interface Orders {
@@ -14,8 +14,6 @@ export interface Orders {
   readonly isSymmetric: boolean;
   /** Where every order is to be played: its part of the time that is left for it and for the scenarios after it. */
   readonly share: number;
-  /** Of the scenarios with a turn, a quick run plays the one that the seed chooses. */
-  readonly turn?: 0 | 1;
   /** Why this target has no such pair, or null. */
   readonly lacks?: (context: PlanContext) => string | null;
   /** Default: every endpoint has such a pair. */
@@ -23,7 +21,7 @@ export interface Orders {
   readonly pair: (endpoint: Endpoint, operation: string, context: PlanContext) => readonly [AttemptPlan, AttemptPlan];
 }
 
-export function ordersOf({ pair, lacks, fits = () => true, isSymmetric, share, turn, ...facts }: Orders): Scenario {
+export function ordersOf({ pair, lacks, fits = () => true, isSymmetric, share, ...facts }: Orders): Scenario {
   return {
     ...facts,
     faulty: true,
@@ -33,14 +31,11 @@ export function ordersOf({ pair, lacks, fits = () => true, isSymmetric, share, t
       const endpoints = context.endpoints.filter(fits);
       const [first] = endpoints;
       if ("skip" in limits) return limits;
-      if (context.takesTurns && turn !== undefined && turn !== context.seed % 2) {
-        return { skip: "a quick run plays the orders of one pair of different requests, which the seed chooses" };
-      }
       const lack = lacks?.(context) ?? null;
       if (lack !== null || first === undefined) return { skip: lack ?? "no operation has such a pair of requests" };
-      const lease = waitableLease(context);
-      const isDocumented = context.contract.leaseMs !== "undocumented";
-      const starts = ORDER_STARTS.filter((start) => start !== "orphaned" || ("leaseMs" in lease && isDocumented));
+      const starts = ORDER_STARTS.filter(
+        (start) => limits.counts?.[start] !== 0 && (start !== "orphaned" || !hasLongLease(context.contract)),
+      );
       const { only } = limits;
       const cases = endpoints.flatMap((endpoint) =>
         starts.map(

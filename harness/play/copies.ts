@@ -21,8 +21,8 @@ export interface CopiesOptions {
   readonly progress: Progress;
 }
 
-/** More copies wait for leases at the same time. But each must be started, and a quick run has no time for that. */
-const FAULTY_COPIES_MAX = { usual: 3, quick: 1 };
+/** More copies wait for leases at the same time. But each must be started, which a short run has less time for. */
+const FAULTY_COPIES_MAX = { usual: 3, quick: 2 };
 
 /** One for each copy of the target, by the name of its stage. */
 export class Labs implements AsyncDisposable {
@@ -86,15 +86,20 @@ export async function openLabs(
   throw failed.reason;
 }
 
+function faultyCopiesMax({ file }: Target, { takesTurns, orders }: RunSize): number {
+  // Copies are prepared one after the other, which can take longer than the waits that a second one saves.
+  if (orders?.isWhole || (takesTurns && file.start?.prepare !== undefined)) return 1;
+  return FAULTY_COPIES_MAX[takesTurns ? "quick" : "usual"];
+}
+
 function stageNames(target: Target, scenarios: readonly Scenario[], size: RunSize): readonly StageName[] {
   // Two copies would take each other's messages.
   if (usesGivenBroker(target.file)) return ["faulty-1"];
   const faulty = scenarios.filter((scenario) => scenario.faulty);
   // One copy plays all scenarios with links.
   const useful = Math.min(faulty.length, faulty.filter(({ usesLinks }) => !usesLinks).length + 1);
-  const copiesMax = FAULTY_COPIES_MAX[size.takesTurns || size.orders?.isWhole ? "quick" : "usual"];
   // A target that the lab does not start exists once, and only the links of its clients can be disturbed.
-  const length = Math.min(useful, target.file.start === undefined ? 1 : copiesMax);
+  const length = Math.min(useful, target.file.start === undefined ? 1 : faultyCopiesMax(target, size));
   const names = Array.from({ length }, (_, index) => `faulty-${index + 1}` as const);
   return length === 0 || faulty.length < scenarios.length ? ["calm", ...names] : names;
 }

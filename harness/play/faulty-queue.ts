@@ -58,8 +58,8 @@ export class FaultyQueue {
  * Orders come first, since they need whole connections. Long scenarios come last: the others need requests that feel
  * nothing of an earlier fault. Among the long ones, those with links come first, since only one copy can play them.
  */
-function rankOf({ usesGate, isLong, usesLinks }: Scenario): number {
+function rankOf({ usesGate, isLong, usesLinks, exercises }: Scenario): number {
   if (usesGate) return 0;
-  if (!isLong) return 1;
+  if (!isLong || exercises.includes("unrelated-keys-are-unaffected")) return 1;
   return usesLinks ? 2 : 3;
 }

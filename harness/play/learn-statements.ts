@@ -12,11 +12,13 @@ import {
 } from "../gate/moments.ts";
 import { readStatement } from "../gate/statement.ts";
 import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
-import { isToldToWait } from "../model/run/patience.ts";
+import { assumedLeaseMs, isFinal, isToldToWait } from "../model/run/patience.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import type { TargetOperation } from "../model/target/target.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
+import { momentOfEffectCommit } from "./effect-commit.ts";
 import { plainWritesOf } from "./plain-writes.ts";
+import type { RunSize } from "./plan-context.ts";
 import { sendAttempt } from "./send-attempt.ts";
 import type { Stage } from "./stage.ts";
 
@@ -38,10 +40,13 @@ const UNDOING_MS = 100;
  * Every copy of a target makes the same statements, so one of them is asked. `withTakeovers`: these take as long as
  * a lease.
  */
-export async function learnStatements(stages: readonly Stage[], withTakeovers: boolean): Promise<void> {
+export async function learnStatements(
+  stages: readonly Stage[],
+  withTakeovers: boolean,
+): Promise<Pick<RunSize, "holdsDuplicates">> {
   const [first, ...others] = stages.filter(({ running }) => running.statements !== null);
   const statements = first?.running.statements;
-  if (first === undefined || !statements) return;
+  if (first === undefined || !statements) return {};
   const { supervision } = first.running;
   // A refused statement can end a replica. No scenario has begun, so its end is not recorded.
   const unfollow = supervision?.follow({ isDisturbed: () => true, ended: () => undefined, returned: () => undefined });
@@ -49,13 +54,19 @@ export async function learnStatements(stages: readonly Stage[], withTakeovers: b
     .filter(([, operation]) => needsStatements(operation))
     .map(([endpoint, { failpoints }]) => new Lesson(first, statements, endpoint, failpoints === undefined));
   for (const lesson of lessons) await lesson.learnUses();
-  const slowMs = (await lessons[0]?.slowMs()) ?? null;
-  if (slowMs !== null) statements.slowDown(slowMs);
+  const toldMs = await lessons.find((lesson) => lesson.canBeHeld)?.toldToWaitMs();
+  const leastMs = Math.min(SLOW_MS, documentedLeaseMs(first) / 4);
+  statements.slowDown(Math.round(Math.max(leastMs, TOLD_SHARE * (toldMs ?? 0))));
   if (withTakeovers) await learnTakeovers(first, lessons);
   await sleep(UNDOING_MS, undefined, { signal: first.signal });
   await supervision?.settled();
   unfollow?.();
   for (const { running } of others) if (running.statements !== null) statements.teach(running.statements);
+  return { holdsDuplicates: toldMs === null };
+}
+
+function documentedLeaseMs({ target: { contract } }: Stage): number {
+  return contract.leaseMs === "undocumented" ? Infinity : contract.leaseMs;
 }
 
 /** Does the target file leave something out that statements can bring about? */
@@ -64,8 +75,8 @@ export function needsStatements({ slow, fails, failpoints }: TargetOperation): b
 }
 
 async function learnTakeovers({ target, signal }: Stage, lessons: readonly Lesson[]): Promise<void> {
-  const { leaseMs } = target.contract;
-  if (leaseMs === "undocumented" || leaseMs > LEASE_MS_MAX) return;
+  const leaseMs = assumedLeaseMs(target.contract);
+  if (leaseMs > LEASE_MS_MAX) return;
   const leaving = lessons.filter((lesson) => lesson.leavesClaims);
   if (leaving.length === 0) return;
   for (const lesson of leaving) await lesson.loseHolder();
@@ -104,27 +115,31 @@ class Lesson {
     const { effects } = this.#stage.target.file;
     const tables = effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : [];
     this.#statements.writes.set(this.#endpoint, plainWritesOf(this.#firstUse, tables));
-    this.#learn(momentsOfFirstUse(this.#firstUse, tables), momentsOfReplay(replay));
+    this.#learn(
+      momentsOfFirstUse(this.#firstUse, tables),
+      momentOfEffectCommit(this.#firstUse, tables),
+      momentsOfReplay(replay),
+    );
   }
 
-  /**
-   * How long a request must be at work so that a duplicate is told to wait. Null: duplicates wait for its answer, though the
-   * contract says otherwise, so that a slow request would show nothing.
-   */
-  async slowMs(): Promise<number | null> {
+  get canBeHeld(): boolean {
+    return this.#isBare && this.#statements.workPhaseOf(this.#endpoint) !== null;
+  }
+
+  /** After what time a duplicate of a request in flight is told to wait. Null: it is not. */
+  async toldToWaitMs(): Promise<number | null> {
     const { contract } = this.#stage.target;
-    const leaseMs = contract.leaseMs === "undocumented" ? Infinity : contract.leaseMs;
-    if (contract.inFlight.answers.length === 0) return Math.min(SLOW_MS, leaseMs / 4);
-    const limitMs = Math.min(TOLD_MS_MAX, leaseMs / 2);
-    let toldMs: number | null = null;
+    const { answers } = contract.inFlight;
     const phase = this.#statements.workPhaseOf(this.#endpoint);
-    if (phase === null || !this.#isBare) return SLOW_MS;
+    if (phase === null || (answers !== "undocumented" && answers.length === 0)) return null;
+    const limitMs = Math.min(TOLD_MS_MAX, documentedLeaseMs(this.#stage) / 2);
+    let toldMs: number | null = null;
     await this.#hang("slow", phase, async () => {
       const from = performance.now();
       const outcome = await this.#request("slow", limitMs);
       if (isToldToWait(contract, outcome)) toldMs = performance.now() - from;
     });
-    return toldMs === null ? null : Math.round(Math.max(Math.min(SLOW_MS, leaseMs / 4), TOLD_SHARE * toldMs));
+    return toldMs;
   }
 
   loseHolder(): Promise<void> {
@@ -145,7 +160,10 @@ class Lesson {
   }
 
   async learnTakeover(): Promise<void> {
-    this.#learn(momentsOfTakeover(await this.#send("lost"), this.#firstUse));
+    const seen = await this.#send("lost");
+    // A lease that is not documented may still run. Then these are the statements of a conflict.
+    const isTakenOver = isFinal(this.#stage.target.contract, await this.#request("lost"));
+    if (isTakenOver) this.#learn(momentsOfTakeover(seen, this.#firstUse));
   }
 
   #learn(...found: readonly Moments[]): void {

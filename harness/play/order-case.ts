@@ -5,6 +5,7 @@ import { type Order, OrderSearch } from "../gate/order-search.ts";
 import { namesOfKey } from "../lab/key-names.ts";
 import type { OrderFault } from "../model/run/fault.ts";
 import type { OrderLimits, Side } from "../model/run/order.ts";
+import { assumedLeaseMs, isToldToWait } from "../model/run/patience.ts";
 import type { AttemptPlan, OrderCase } from "../model/run/scenario.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import { type Played, playOrder, type Request, type TimedStep } from "./conductor.ts";
@@ -19,6 +20,10 @@ const ORPHANS_MS = 300;
 /** Making them may take this part of the time that is left. */
 const ORPHANS_SHARE = 0.2;
 const LEASE_MARGIN_MS = 100;
+/** An interleaving with more statements counts as several, which bounds the work for a large application. */
+const STATEMENTS_PER_COUNT = 30;
+/** An interleaving that could not be held to its end takes seconds, and counts as this many. */
+const CUT_SHORT_COUNT = 4;
 
 export interface OrderTools {
   readonly stage: Stage;
@@ -44,6 +49,8 @@ export class OrderCasePlayer {
   #orphansReadyAt = 0;
   #operations = 0;
   #played = 0;
+  /** How much of `limits.counts` is used. */
+  #counted = 0;
   #cutShort = 0;
   #excused = 0;
   #hasHeld = false;
@@ -62,8 +69,8 @@ export class OrderCasePlayer {
 
   /** The switches of its next order. Null: there is none. */
   get cost(): number | null {
-    const { only, switchesMax } = this.#limits;
-    if (this.#reason !== null) return null;
+    const { only, switchesMax, counts } = this.#limits;
+    if (this.#reason !== null || this.#counted >= (counts?.[this.#case.start] ?? Infinity)) return null;
     if (only !== undefined) return this.#played < only.times ? 0 : null;
     const switches = this.#search.switchesLeft;
     return switches > (switchesMax ?? Number.MAX_SAFE_INTEGER) ? null : switches;
@@ -84,10 +91,8 @@ export class OrderCasePlayer {
 
   /** The least time until its next order can begin. Lost requests that are not made yet have a whole lease before them. */
   get leadMs(): number {
-    const { leaseMs } = this.#tools.stage.target.contract;
-    if (this.#case.start !== "orphaned" || this.#orphans.length > 0 || leaseMs === "undocumented")
-      return this.readyInMs;
-    return ORPHANS_MS + leaseMs + LEASE_MARGIN_MS;
+    if (this.#case.start !== "orphaned" || this.#orphans.length > 0) return this.readyInMs;
+    return ORPHANS_MS + assumedLeaseMs(this.#tools.stage.target.contract) + LEASE_MARGIN_MS;
   }
 
   /** Plays one order. Or, if it needs lost requests and there are none, makes some, whose leases then have to end. */
@@ -108,6 +113,7 @@ export class OrderCasePlayer {
       until,
     });
     this.#played += 1;
+    this.#counted += Math.max(played.isCutShort ? CUT_SHORT_COUNT : 1, played.steps.length / STATEMENTS_PER_COUNT);
     if (played.isCutShort) this.#cutShort += 1;
     if (played.steps.length > 0) this.#hasHeld = true;
     this.#excuse(pair, played, from);
@@ -182,8 +188,7 @@ export class OrderCasePlayer {
 
   async #makeOrphans(): Promise<void> {
     const { stage, until } = this.#tools;
-    const { leaseMs } = stage.target.contract;
-    if (leaseMs === "undocumented") throw new Error("only a documented lease can be waited for");
+    const leaseMs = assumedLeaseMs(stage.target.contract);
     const { only } = this.#limits;
     const endAt = performance.now() + (until - leaseMs - performance.now()) * ORPHANS_SHARE;
     do await this.#makeOrphan();
@@ -214,8 +219,13 @@ export class OrderCasePlayer {
   /** A client that retries shows whether the key resolved, and with which answer. */
   async #askAgain(number: number): Promise<void> {
     const { pair, isSymmetric } = this.#case;
+    const { contract } = this.#tools.stage.target;
+    const isLeaseAssumed = this.#case.start === "orphaned" && contract.leaseMs === "undocumented";
     for (const [side, plan] of (isSymmetric ? pair.slice(0, 1) : pair).entries()) {
-      await this.#tools.send(this.#build(plan, number, 1 - side));
+      const retry = await this.#tools.send(this.#build(plan, number, 1 - side));
+      if (isLeaseAssumed && side === 0 && retry !== undefined && isToldToWait(contract, retry.outcome)) {
+        this.#reason = `the claim of a lost request outlasted ${assumedLeaseMs(contract)} ms; set contract.leaseMs`;
+      }
     }
   }
 

@@ -7,8 +7,6 @@ import type { OrderCase, Step } from "../model/run/scenario.ts";
 import { PostgresSession } from "../stores/postgres/session.ts";
 import { OrderCasePlayer, type OrderTools } from "./order-case.ts";
 
-/** How much longer a run may take for orders with one switch, compared with the time that it gives to all orders. */
-const LATE_SHARE = 3;
 /** An order that began in time may end so much later. */
 const LAST_MS = 1_000;
 /** After so many orders the next case has its turn. A fresh key shows most races. */
@@ -24,18 +22,12 @@ export async function playOrders(
   const blockersOf = async (pid: number): Promise<readonly number[]> =>
     (await session?.query<{ pids: number[] }>("select pg_blocking_pids($1) as pids", [pid]))?.rows[0]?.pids ?? [];
   const until = Math.min(performance.now() + limits.ms, limits.endsAt ?? Infinity);
-  // On a busy machine the orders that show most races are still played.
-  const lateUntil = limits.isWhole ? until : until + LATE_SHARE * limits.ms;
-  const caseTools: OrderTools = { ...tools, blockersOf, until: Math.max(lateUntil, performance.now()) + LAST_MS };
+  const caseTools: OrderTools = { ...tools, blockersOf, until: Math.max(until, performance.now()) + LAST_MS };
   const players = cases.map((one: OrderCase) => new OrderCasePlayer(one, limits, caseTools));
-  for (let isFirst = true; isFirst || performance.now() < lateUntil; isFirst = false) {
+  for (let isFirst = true; isFirst || performance.now() < until; isFirst = false) {
     signal.throwIfAborted();
-    const isLate = performance.now() >= until;
-    const leftMs = lateUntil - performance.now();
-    const left = players.filter(
-      ({ cost, isFresh, leadMs }) =>
-        cost !== null && (leadMs === 0 || leadMs < leftMs) && (!isLate || (isFresh && cost <= 1)),
-    );
+    const leftMs = until - performance.now();
+    const left = players.filter(({ cost, leadMs }) => cost !== null && (leadMs === 0 || leadMs < leftMs));
     const waitMs = Math.min(...left.map(({ readyInMs }) => readyInMs));
     if (left.length === 0) break;
     // While the leases of lost requests run, other cases are played.

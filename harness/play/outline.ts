@@ -2,7 +2,7 @@ import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
 import { expectedParts } from "./expected-parts.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
-import { longScenariosLeftOut, ONE_OF_THE_LONG } from "./running-order.ts";
+import { planOf, sizeFor } from "./run-plan.ts";
 
 export interface Outline {
   readonly target: string;
@@ -20,9 +20,8 @@ export function outlineOf(target: Target, scenarios: readonly Scenario[], size: 
   const faults = new Map<string, number>();
   const played: string[] = [];
   const skipped: { id: string; reason: string }[] = [];
-  const leftOut = longScenariosLeftOut({ target, running }, scenarios, size);
-  for (const scenario of scenarios.filter((one) => !leftOut.has(one))) {
-    const plan = scenario.plan(planContextOf(target, running, size, scenario));
+  for (const scenario of scenarios) {
+    const plan = planOf(scenario, planContextOf(target, running, sizeFor(scenarios, size), scenario));
     if ("skip" in plan) skipped.push({ id: scenario.id, reason: plan.skip });
     else if ("lacking" in plan) skipped.push({ id: scenario.id, reason: plan.lacking });
     else {
@@ -36,7 +35,7 @@ export function outlineOf(target: Target, scenarios: readonly Scenario[], size: 
     requests: Object.fromEntries(requests),
     faults: Object.fromEntries(faults),
     scenarios: played,
-    skipped: [...skipped, ...[...leftOut].map(({ id }) => ({ id, reason: ONE_OF_THE_LONG }))],
+    skipped,
   };
 }
 

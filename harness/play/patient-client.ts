@@ -9,9 +9,6 @@ import { OWN_TURNS_MAX, PATIENCE_MS, RETRY_MS } from "../model/run/tolerances.ts
 import type { Contract } from "../model/target/contract.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
 
-/** How long a scenario waits for a key whose lease is not documented. */
-const SCENARIO_WAITS_MS = 3_000;
-
 export interface Tried {
   readonly outcome: Outcome;
   readonly completedAt: Micros;
@@ -25,6 +22,10 @@ export interface PatientClient {
   readonly slowMs: number | null;
   /** `patienceMs` of the target file. */
   readonly patienceMs: number | undefined;
+  /** The client gives up after this time, even if a lease may still run. */
+  readonly limitMs?: number;
+  /** The least wait before the next attempt. */
+  readonly pauseMs?: () => number;
   readonly now: () => Micros;
   readonly signal: AbortSignal;
   /** Sends the request once more. Null: it was not sent. */
@@ -39,7 +40,7 @@ export async function askUntilFinal(client: PatientClient): Promise<void> {
       ? (client.patienceMs ?? PATIENCE_MS)
       : resolvesWithinMs(contract.leaseMs, slowMs);
   // The judge counts from the first answer, so the last attempt must begin after the whole time.
-  const patienceMicros = (patientMs + RETRY_MS) * 1000;
+  const patienceMicros = (Math.min(patientMs, client.limitMs ?? Infinity) + RETRY_MS) * 1000;
   let giveUpAt = Infinity;
   let ownTurns = 0;
   while (!signal.aborted) {
@@ -52,34 +53,58 @@ export async function askUntilFinal(client: PatientClient): Promise<void> {
       ownTurns += 1;
       giveUpAt = Infinity;
     } else if (isLast) return;
-    await sleep(retryAfterMs(tried.outcome), undefined, { signal }).catch(() => undefined);
+    const pauseMs = Math.min(client.pauseMs?.() ?? 0, (giveUpAt - now()) / 1000 + RETRY_MS);
+    await sleep(Math.max(retryAfterMs(tried.outcome), pauseMs), undefined, { signal }).catch(() => undefined);
   }
 }
 
-/** Clients that go on asking while other scenarios are played. */
-export class BackgroundClients {
-  readonly #asking = new Set<Promise<void>>();
-  readonly #scenarios = new Set<string>();
-  readonly #stop = new AbortController();
+/** How long a scenario waits for a key whose lease is long or not documented. */
+const SCENARIO_WAITS_MS = 3_000;
+/** After a longer `Retry-After`, the scenario gives the first retry this much time. */
+const FIRST_RETRY_MS = 300;
+/** How long a client retries at most, unless the target file gives `patienceMs`. */
+const LIMIT_MS = { usual: 120_000, quick: 6_000 };
+/** In the background a client pauses for this share of its time so far, so that it disturbs later scenarios little. */
+const PAUSE_SHARE = 1 / 3;
 
-  /**
-   * Waits for the client for a moment. If it has no answer by then, it goes on in the background. One client of each
-   * scenario is enough to show what becomes of such keys; the others stop.
-   */
-  async waitFor(scenario: string, client: PatientClient): Promise<void> {
-    const own = new AbortController();
-    const signal = AbortSignal.any([client.signal, this.#stop.signal, own.signal]);
-    const asking = askUntilFinal({ ...client, signal });
-    const isOver = asking.then(() => true);
-    const isLate = sleep(SCENARIO_WAITS_MS, false, { signal }).catch(() => true);
-    if (await Promise.race([isOver, isLate])) return;
-    if (this.#scenarios.has(scenario)) {
-      own.abort();
-      return asking;
-    }
-    this.#scenarios.add(scenario);
-    const work = asking.finally(() => this.#asking.delete(work));
-    this.#asking.add(work);
+/** Clients that keep retrying while other scenarios run. Each has a fixed time, however long the rest of the run takes. */
+export class BackgroundClients {
+  /** By operation. */
+  readonly #asking = new Map<string, Promise<void>>();
+  readonly #stop = new AbortController();
+  #limitMs = LIMIT_MS.usual;
+
+  /** Gives later clients the shorter time of a quick run. */
+  shorten(): void {
+    this.#limitMs = LIMIT_MS.quick;
+  }
+
+  /** Waits for the client for a moment. If it has no final response by then, it continues in the background. */
+  async waitFor(operation: string, client: PatientClient): Promise<void> {
+    if (this.#asking.has(operation)) return;
+    const signal = AbortSignal.any([client.signal, this.#stop.signal]);
+    const from = client.now();
+    const elapsedMs = (): number => (client.now() - from) / 1000;
+    let firstRetryMs: number | undefined;
+    const asking = askUntilFinal({
+      ...client,
+      signal,
+      limitMs: Math.max(this.#limitMs, client.patienceMs ?? 0),
+      pauseMs: () => (elapsedMs() < SCENARIO_WAITS_MS ? 0 : elapsedMs() * PAUSE_SHARE),
+      send: async () => {
+        const tried = await client.send();
+        if (tried !== null) firstRetryMs ??= elapsedMs() + retryAfterMs(tried.outcome) + FIRST_RETRY_MS;
+        return tried;
+      },
+    });
+    if (await endsWithin(asking, SCENARIO_WAITS_MS)) return;
+    if (await endsWithin(asking, (firstRetryMs ?? 0) - elapsedMs())) return;
+    const work = Promise.all([this.#asking.get(operation), asking]).then(() => {
+      if (this.#asking.get(operation) === work) this.#asking.delete(operation);
+    });
+    // `end` throws its error. Until then the error must not end the process.
+    work.catch(() => undefined);
+    this.#asking.set(operation, work);
   }
 
   get count(): number {
@@ -89,6 +114,10 @@ export class BackgroundClients {
   /** Waits until all of them are done, or stops them at once. */
   async end(isAtOnce: boolean): Promise<void> {
     if (isAtOnce) this.#stop.abort();
-    await Promise.all(this.#asking);
+    await Promise.all(this.#asking.values());
   }
+}
+
+function endsWithin(work: Promise<void>, ms: number): Promise<boolean> {
+  return Promise.race([work.then(() => true), sleep(Math.max(0, ms), false, { ref: false })]);
 }

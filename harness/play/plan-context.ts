@@ -17,14 +17,16 @@ export interface RunSize {
   readonly samples: number;
   /** The largest burst. */
   readonly concurrency: number;
-  /** A quick run of all scenarios: it plays one long scenario and some of the faults, and the seed chooses them. */
+  /** A quick run of all scenarios: of the long ones it includes only the core. Reports store it under this name. */
   readonly takesTurns?: boolean | undefined;
-  /** Which orders of statements are played. Default: those with up to two switches, for some seconds. */
+  /** Which orders of statements are played. Default: a fixed number of those with the fewest switches. */
   readonly orders?: OrderLimits | undefined;
   /** No scenario begins that would probably end after this time, by the clock of `performance.now`. */
   readonly scenariosUntil?: number | undefined;
   /** False: the target was seen to refuse a reference that it already has, even with a new key. */
   readonly repeatsReference?: boolean;
+  /** A duplicate of a request in flight was not told to wait, whatever the contract says. */
+  readonly holdsDuplicates?: boolean;
 }
 
 /** What plans ask of a running target. A dry run describes these parts without starting them. */
@@ -45,8 +47,7 @@ export function planContextOf(target: Target, running: LabParts, size: RunSize, 
     random: randomOf(size.seed).fork(scenario.id),
     rounds: size.rounds,
     samples: size.samples,
-    seed: size.seed,
-    takesTurns: size.takesTurns ?? false,
+    isCoreOnly: size.takesTurns ?? false,
     repeatsReference: size.repeatsReference ?? true,
     bursts: burstSizes(size.concurrency),
     gates,
@@ -89,8 +90,11 @@ function wayOf({ deliveries }: Target["file"], name: string): Endpoint["delivery
   return delivery.queue === undefined ? "webhook" : "queue";
 }
 
-const ORDERS_MS = { usual: 4_000, quick: 1_000 };
-const SWITCHES_MAX = 2;
+/** One switch shows most races. The counts apply to each pair of requests. */
+const ORDER_LIMITS = {
+  usual: { switchesMax: 2, counts: { fresh: 32, finished: 8, orphaned: 8 } },
+  quick: { switchesMax: 1, counts: { fresh: 12, finished: 2, orphaned: 0 } },
+};
 
 function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSize): PlanContext["orders"] {
   if (file.start === undefined) return { skip: "the lab did not start the target, so it cannot hold its statements" };
@@ -104,7 +108,7 @@ function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSiz
     return { skip: "the URL of the database asks for TLS, where no statement can be held" };
   }
   const kind = size.takesTurns ? "quick" : "usual";
-  return size.orders ?? { switchesMax: SWITCHES_MAX, ms: ORDERS_MS[kind], isWhole: false };
+  return size.orders ?? { ...ORDER_LIMITS[kind], ms: Infinity, isWhole: false };
 }
 
 function endpointOf(

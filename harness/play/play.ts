@@ -2,8 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../burst/receipt.ts";
 import type { Watch } from "../lab/process/supervision.ts";
-import { isRetryInTime } from "../model/run/patience.ts";
+import { hasLongLease, isRetryInTime } from "../model/run/patience.ts";
 import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
+import { RETRY_MS } from "../model/run/tolerances.ts";
+import type { Outcome } from "../model/target/operation.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./attempt-builder.ts";
 import { Disturbances } from "./disturbances.ts";
 import { FaultPlayer } from "./fault-player.ts";
@@ -210,17 +212,24 @@ class Player {
 
   /**
    * Sends it, and again where it failed on its way to the phase at which a fault waits for it: a pool may still hold
-   * connections that an earlier fault has cut.
+   * connections that an earlier fault has cut, or that fault has ended the replica.
    */
   async #approach(plan: AttemptPlan): Promise<void> {
     for (let tries = 1; ; tries += 1) {
       const built = this.#builder.build(plan);
       const [landed] = await this.#sender.send([built], "none");
       if (!plan.patientUntilStruck || tries >= APPROACHES_MAX || this.#stage.signal.aborted) return;
-      const hasFailed = landed?.outcome.kind === "responded" && landed.outcome.status >= 500;
+      const hasFailed = landed !== undefined && isFailure(landed.outcome);
       const placed = this.#disturbances.placedAt(built.attempt.operation);
       if (!hasFailed || placed.length === 0 || placed.some(({ hasStruck }) => hasStruck)) return;
+      if (landed.outcome.kind !== "responded") await this.#awaitRestart();
     }
+  }
+
+  async #awaitRestart(): Promise<void> {
+    // The end of a process is noticed a moment after its connections close.
+    await sleep(RETRY_MS);
+    await this.#stage.running.supervision?.settled();
   }
 
   #persist(plan: AttemptPlan): Promise<void> {
@@ -242,7 +251,8 @@ class Player {
         return landed ?? null;
       },
     };
-    return contract.leaseMs === "undocumented" ? background.waitFor(this.#scenario, client) : askUntilFinal(client);
+    if (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) return askUntilFinal(client);
+    return background.waitFor(this.#builder.namesOf(plan.operation).operation, client);
   }
 
   async #observe(): Promise<void> {
@@ -257,6 +267,11 @@ class Player {
     work.catch(() => undefined);
     this.#started.push(work);
   }
+}
+
+function isFailure(outcome: Outcome): boolean {
+  if (outcome.kind === "responded") return outcome.status >= 500;
+  return outcome.kind === "refused" || outcome.reason === "reset";
 }
 
 function flightOf({ attempt }: BuiltAttempt, landed: Landed | undefined): Flight {

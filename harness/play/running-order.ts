@@ -7,47 +7,54 @@ import { setMaxListeners } from "node:events";
 import { Failure } from "../core/fail.ts";
 import type { Plan, Scenario } from "../model/run/scenario.ts";
 import { FaultyQueue, type Turn } from "./faulty-queue.ts";
-import { type LabParts, planContextOf, type RunSize } from "./plan-context.ts";
+import { planContextOf, type RunSize } from "./plan-context.ts";
 import { type Again, play } from "./play.ts";
 import type { Progress } from "./progress.ts";
+import { exercisesOf, planOf, sizeFor } from "./run-plan.ts";
 import type { Stage } from "./stage.ts";
 
 /** One of them is `calm`, unless every scenario is `faulty`. The others play the faulty scenarios. */
 export type Stages = readonly [Stage, ...Stage[]];
 
-export const ONE_OF_THE_LONG = "a quick run plays only one of the long scenarios, which the seed chooses";
+const ENDED_EARLY = "left out, because the run ended early";
 const BUDGET_SPENT = "left out, because the time of --budget was over";
 
-/** Throws the first error. That error also stops all other scenarios. */
+/** Throws the first error, which also stops all other scenarios. The history names every scenario, even then. */
 export async function playAll(
   stages: Stages,
   scenarios: readonly Scenario[],
-  size: RunSize,
+  given: RunSize,
   progress: Progress,
 ): Promise<void> {
-  let begun = 0;
+  const size = sizeFor(scenarios, given);
+  if (size.takesTurns) for (const { background } of stages) background.shorten();
+  const waiting = new Set(scenarios);
+  try {
+    await playWaiting(stages, waiting, size, progress);
+  } finally {
+    for (const scenario of waiting) skip(stages[0], scenario, { reason: ENDED_EARLY });
+  }
+}
+
+/** Removes each scenario from `waiting` when its turn comes. */
+async function playWaiting(stages: Stages, waiting: Set<Scenario>, size: RunSize, progress: Progress): Promise<void> {
+  const scenarios = [...waiting];
   const until = size.scenariosUntil ?? Infinity;
   const calm = stages.find(({ name }) => name === "calm") ?? stages[0];
   const faulty = stages.filter(({ name }) => name !== "calm");
-  const [first = calm] = faulty;
-  const leftOut = longScenariosLeftOut(first, scenarios, size);
   const playEach = async (turns: Iterable<Turn> | AsyncIterable<Turn>): Promise<void> => {
     const again: Again[] = [];
     let longestMs = 0;
     for await (const { stage: on, scenario } of turns) {
+      waiting.delete(scenario);
       if (performance.now() + longestMs > until) {
         skip(on, scenario, { reason: BUDGET_SPENT });
         continue;
       }
-      // A lacking Toxiproxy is reported whatever the seed chose, so that the verdict does not change with the seed.
-      if (leftOut.has(scenario) && !(scenario.usesLinks && "lacking" in planOf(on, scenario, size))) {
-        skip(on, scenario, { reason: ONE_OF_THE_LONG });
-        continue;
-      }
-      begun += 1;
-      progress.scenario(begun, Math.max(begun, scenarios.length - leftOut.size), scenario.title);
+      const plan = planOf(scenario, planContextOf(on.target, on.running, size, scenario));
+      if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
       const from = performance.now();
-      const missed = await playOne(on, scenario, size);
+      const missed = await playOne(on, { ...scenario, exercises: exercisesOf(scenario, size) }, plan);
       longestMs = Math.max(longestMs, performance.now() - from);
       if (missed !== null) again.push(missed);
     }
@@ -78,31 +85,8 @@ export async function playAll(
  */
 const AGAIN_MAX = 2;
 
-/**
- * All long scenarios but one. The one is chosen from those that this target can play: a skipped scenario would show
- * nothing.
- */
-export function longScenariosLeftOut(
-  on: Planned,
-  scenarios: readonly Scenario[],
-  size: RunSize,
-): ReadonlySet<Scenario> {
-  if (!size.takesTurns) return new Set();
-  const playable = scenarios.filter((scenario) => scenario.isLong && Array.isArray(planOf(on, scenario, size)));
-  const chosen = playable[size.seed % playable.length];
-  return new Set(playable.filter((scenario) => scenario !== chosen));
-}
-
-/** What a plan depends on, beside the size of the run. */
-type Planned = Pick<Stage, "target"> & { readonly running: LabParts };
-
-function planOf(stage: Planned, scenario: Scenario, size: RunSize): Plan {
-  return scenario.plan(planContextOf(stage.target, stage.running, size, scenario));
-}
-
 /** Resolves to a function that plays the scenario again, or to null when that is not needed. */
-async function playOne(stage: Stage, scenario: Scenario, size: RunSize): Promise<Again | null> {
-  const plan = planOf(stage, scenario, size);
+async function playOne(stage: Stage, scenario: Scenario, plan: Plan): Promise<Again | null> {
   if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip });
   if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, isLacking: true });
   const again = await orSkip(stage, scenario, () => play(stage, scenario, plan));

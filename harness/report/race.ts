@@ -18,9 +18,8 @@ export function raceOf(receipts: readonly RaceReceipt[]): Report["race"] {
 }
 
 /**
- * The shortest race window that n bursts find with 95 % probability. A burst finds a window that is longer than the
- * distance between its two closest arrivals. If a share p of bursts does, then n bursts miss it with probability (1 -
- * p)^n. So p must be at least 1 - 0.05^(1/n), and the window is that quantile of the distances.
+ * A low quantile, 1 - 0.05^(1/n), of the distance between the two closest arrivals in each of n bursts. It describes
+ * arrival times and not a race inside the target, so only the JSON report has it.
  */
 function windowFound(closest: readonly number[]): number | null {
   const n = closest.length;

@@ -5,7 +5,7 @@ import { randomOf } from "../../core/random.ts";
 import type { Endpoint, PlanContext, Scenario } from "../../model/run/scenario.ts";
 
 /** Everything that a plan may know, except the random numbers, which each scenario draws for itself. */
-export type TargetFacts = Omit<PlanContext, "random">;
+export type TargetFacts = Omit<PlanContext, "random"> & { readonly seed: number };
 
 export function contextFor(facts: TargetFacts, { id }: Scenario): PlanContext {
   return { ...facts, random: randomOf(facts.seed).fork(id) };
@@ -71,7 +71,7 @@ export const richTarget: TargetFacts = {
   seed: 1,
   rounds: 2,
   samples: 3,
-  takesTurns: false,
+  isCoreOnly: false,
   repeatsReference: true,
   bursts: [2, 10],
   gates: ["last-body-byte", "last-header-byte", "http2"],
@@ -100,7 +100,7 @@ export const smallTarget: TargetFacts = {
   ...richTarget,
   seesStatements: true,
   samples: 2,
-  takesTurns: true,
+  isCoreOnly: true,
   bursts: [2, 10],
   gates: ["last-body-byte", "last-header-byte"],
   canSkewClock: false,
@@ -132,7 +132,7 @@ export const smallTarget: TargetFacts = {
 export const poorTarget: TargetFacts = {
   ...smallTarget,
   seesStatements: false,
-  takesTurns: false,
+  isCoreOnly: false,
   replicas: 1,
   canPause: false,
   canKill: false,
@@ -170,8 +170,7 @@ function withEndpoints(change: Partial<Endpoint>): TargetFacts {
 
 /** The rich target, each time without one thing that plans ask for. */
 export const poorerTargets = {
-  /** Random numbers choose which faults strike. */
-  quickRun: { ...richTarget, takesTurns: true, samples: 2 },
+  quickRun: { ...richTarget, isCoreOnly: true, samples: 2 },
   oneReplica: { ...richTarget, replicas: 1 },
   oneCaller: { ...richTarget, callers: ["alice"] },
   oneCredential: { ...richTarget, credentials: {} },

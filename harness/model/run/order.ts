@@ -17,6 +17,8 @@ export type OrderStart = (typeof ORDER_STARTS)[number];
 export interface OrderLimits {
   /** A switch leaves a request that could have gone on. Null: no limit. */
   readonly switchesMax: number | null;
+  /** A run has these limits instead of a time limit, so that it covers the same on every machine. */
+  readonly counts?: Readonly<Record<OrderStart, number>>;
   /** No further order begins after this time. */
   readonly ms: number;
   /** Nor after this moment, on the clock of `performance.now()`. */

@@ -28,6 +28,20 @@ export function resolvesWithinMs(leaseMs: number, slowMs: number | null): number
   return Math.max(leaseMs, slowMs ?? 0) + RESOLVE_MARGIN_MS;
 }
 
+/** A scenario does not wait for a longer lease. */
+export const LEASE_MS_MAX = 10_000;
+
+export function hasLongLease({ leaseMs }: Contract): boolean {
+  return leaseMs !== "undocumented" && leaseMs > LEASE_MS_MAX;
+}
+
+/** Without a documented lease, holders are away for this long. The retries show whether their keys are free by then. */
+const ASSUMED_LEASE_MS = 1_000;
+
+export function assumedLeaseMs({ leaseMs }: Contract): number {
+  return leaseMs === "undocumented" ? ASSUMED_LEASE_MS : leaseMs;
+}
+
 /**
  * Did the attempt hold the key itself, and fail to finish within its lease? Then the waiting starts again. Such an
  * attempt ends with a server error or a timeout.

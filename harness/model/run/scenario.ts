@@ -29,8 +29,10 @@ export interface Scenario {
    * Other scenarios would feel its faults, so it is played on a faulty copy of the target, which plays one at a time.
    */
   readonly faulty?: boolean;
-  /** A quick run of all scenarios plays only one of the long ones. The seed chooses it. */
+  /** A quick run of all scenarios leaves it out, unless it is part of the core. */
   readonly isLong?: boolean;
+  /** For long scenarios: is it part of the core that every quick run of this target includes? Default: no. */
+  readonly isCore?: (context: PlanContext) => boolean;
   /** Some of its faults strike a link. Only for scenarios that are `faulty`. */
   readonly usesLinks?: boolean;
   /** It holds statements at the gate before the store. Only for scenarios that are `faulty`. */
@@ -45,12 +47,12 @@ export interface Scenario {
 export type Plan = readonly Step[] | { readonly skip: string } | { readonly lacking: string };
 
 export interface PlanContext {
+  /** For values and timing only. It never chooses a fault, a phase, an operation, or a field. */
   readonly random: Random;
-  /** A quick run of all scenarios: only some of the faults strike, and the seed chooses them. */
-  readonly takesTurns: boolean;
+  /** A quick run of all scenarios, which injects only the faults of the core. */
+  readonly isCoreOnly: boolean;
   /** The target accepts a second request with a reference that it already has. Some targets keep references unique. */
   readonly repeatsReference: boolean;
-  readonly seed: number;
   /** How often a race is repeated. */
   readonly rounds: number;
   /** How often a situation without a race is repeated. */

@@ -19,7 +19,8 @@ type JsonObject = Readonly<Record<string, unknown>>;
 export function spellingsOf(operation: TargetOperation, contract: Contract): readonly Spelling[] {
   const own = operation.equal.map((_, listed) => ({ name: `equal-${listed + 1}`, listed }));
   const body = plainBody(operation);
-  if (body === null || contract.fingerprint !== "canonical") return own;
+  // With an unknown fingerprint the target may refuse another spelling, but it must not execute it again.
+  if (body === null || (contract.fingerprint !== "canonical" && contract.fingerprint !== "undocumented")) return own;
   const spaced = { name: "spaced" };
   return Object.keys(body).length > 1 ? [{ name: "reordered" }, spaced, ...own] : [spaced, ...own];
 }

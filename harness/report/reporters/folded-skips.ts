@@ -6,7 +6,7 @@ import { counted } from "./counted.ts";
 const ENTRY =
   /operations\.<name>\.\w+|callers\.<name>\.\w+|contract(?:\.\w+)+|\$\{\w+\}|\bstart\.\w+|(?<=\()(?:callers|start)\b/g;
 const ENTRIES_MAX = 3;
-const BUDGET = /^left out, because/;
+const LEFT_OUT = /^left out, because/;
 
 export function foldedSkips({ scenarios, starts }: Report): readonly string[] {
   const skipped = scenarios.filter(({ verdict }) => verdict === "skip");
@@ -17,9 +17,11 @@ export function foldedSkips({ scenarios, starts }: Report): readonly string[] {
       (reason) => `${skipped.flatMap(({ id, reasons }) => (reasons[0] === reason ? id : [])).join(", ")}: ${reason}`,
     );
   }
-  const late = skipped.filter(({ reasons }) => BUDGET.test(reasons[0] ?? ""));
-  const others = skipped.filter((one) => !late.includes(one));
-  const lines = late.length === 0 ? [] : [`${late[0]?.reasons[0]}: ${late.map(({ id }) => id).join(", ")}`];
+  const leftOut = skipped.filter(({ reasons }) => LEFT_OUT.test(reasons[0] ?? ""));
+  const others = skipped.filter((one) => !leftOut.includes(one));
+  const lines = [...new Set(leftOut.map(({ reasons }) => reasons[0]))].map(
+    (reason) => `${reason}: ${leftOut.flatMap(({ id, reasons }) => (reasons[0] === reason ? id : [])).join(", ")}`,
+  );
   if (others.length === 0) return lines;
   const counts = new Map<string, number>();
   for (const { reasons } of others) {

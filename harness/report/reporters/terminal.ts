@@ -64,10 +64,9 @@ function head(report: Report, colors: Colors): string[] {
 }
 
 function raceLine(race: NonNullable<Report["race"]>): string {
-  const { medianArrivalSpreadMicros: arrival, medianReleaseSpreadMicros: release, windowFoundMicros: found } = race;
+  const { medianArrivalSpreadMicros: arrival, medianReleaseSpreadMicros: release } = race;
   const spread = arrival === null ? `released within ${release} µs` : `arrived within ${arrival} µs`;
-  const window = found === null ? "" : `; they find a race window of ${found} µs with 95 % probability`;
-  return `${counted(race.bursts, "burst")}, ${race.overlapped} overlapped, ${spread}, ${race.medianInFlight} in flight (medians)${window}`;
+  return `${counted(race.bursts, "burst")}, ${race.overlapped} overlapped, ${spread}, ${race.medianInFlight} in flight (medians)`;
 }
 
 function scenarios(report: Report, colors: Colors): string[] {

@@ -1,0 +1,112 @@
+import { assumedLeaseMs } from "../model/run/patience.ts";
+import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
+import { onReplica, started, times } from "./attempts.ts";
+import type { Cell } from "./fault-cells.ts";
+import { failing } from "./fault-cells.ts";
+import { placedAt, underFaults } from "./fault-steps.ts";
+
+/** A cell and the operation that it strikes. */
+export interface Strike {
+  readonly cell: Cell;
+  readonly phase: string;
+  readonly attempt: AttemptPlan;
+}
+
+/** Steps that bring the operations to where their next attempt passes the phase. */
+export type Approach = (operations: readonly AttemptPlan[], leaseMs: number) => readonly Step[];
+
+/** A client does not wait longer for its first answer. */
+const PATIENCE_MS = 400;
+/** Faults of the kinds `alone` and `held` strike this replica. */
+const STRUCK_REPLICA = 0;
+/** The other clients ask here, if there is a second replica. */
+const OTHER_REPLICA = 1;
+/** Time for a replica that was frozen or delayed to finish what it still can. */
+const AFTERMATH_MS = 400;
+/** Each operation that waits for a kill holds a connection, and a pool may be small. */
+const OPERATIONS_PER_KILL = 4;
+
+export function groupSteps(context: PlanContext, strikes: readonly Strike[], before?: Approach): readonly Step[] {
+  const leaseMs = assumedLeaseMs(context.contract);
+  const otherReplica = Math.min(OTHER_REPLICA, context.replicas - 1);
+  const alone = ofKind(strikes, "alone");
+  // A frozen replica cannot be struck a second time.
+  const held = ofKind(strikes, "held").slice(0, 1);
+  const own = ofKind(strikes, "own");
+  // A failure at a statement can cut a connection that requests share, so these requests go one at a time.
+  const inTurn = own.filter(({ cell }) => cell === failing && context.seesStatements);
+  const atOnce = own.filter((strike) => !inTurn.includes(strike));
+  const all = [...alone, ...held, ...own].map(({ attempt }) => attempt);
+  return [
+    ...(before?.(all, leaseMs) ?? []),
+    ...oneAfterAnother(alone, leaseMs),
+    ...under([...held, ...own], leaseMs, [
+      ...(inTurn.length > 0 ? [{ do: "send", attempts: struckOn(otherReplica, inTurn) } as const] : []),
+      ...started(struckOn(STRUCK_REPLICA, held)),
+      ...started(struckOn(otherReplica, atOnce)),
+      ...(held.length + atOnce.length > 0 ? [{ do: "wait", ms: PATIENCE_MS } as const] : []),
+      { do: "persist", attempts: onReplica(otherReplica, all) },
+    ]),
+    { do: "join" },
+    { do: "wait", ms: AFTERMATH_MS },
+    // Every operation is finished, so that a retry gets the same answer as before, at once or after a short wait.
+    { do: "persist", attempts: all },
+    { do: "observe" },
+  ];
+}
+
+function oneAfterAnother(strikes: readonly Strike[], leaseMs: number): readonly Step[] {
+  const lethal = strikes.filter(({ cell }) => cell.isLethal);
+  const kills = times(Math.ceil(lethal.length / OPERATIONS_PER_KILL), (number) =>
+    lethal.slice((number - 1) * OPERATIONS_PER_KILL, number * OPERATIONS_PER_KILL),
+  );
+  return [
+    ...strikes.filter(({ cell }) => !cell.isLethal).flatMap((strike) => single(strike, leaseMs)),
+    ...kills.flatMap((kill) => oneKill(kill, leaseMs)),
+  ];
+}
+
+function single(strike: Strike, leaseMs: number): readonly Step[] {
+  return under([strike], leaseMs, [{ do: "send", attempts: struckOn(STRUCK_REPLICA, [strike]) }, { do: "observe" }]);
+}
+
+/**
+ * Operations share a kill, because a restart takes time: all but the last hang at the phase, and the replica is killed
+ * when the last one arrives there.
+ */
+function oneKill(strikes: readonly Strike[], leaseMs: number): readonly Step[] {
+  const kill = strikes.slice(-1).flatMap((last) => single(last, leaseMs));
+  const waiting = strikes.slice(0, -1);
+  if (waiting.length === 0) return kill;
+  const hanging = waiting.flatMap(({ phase, attempt }) => placedAt(phase, { fault: "hang" }, [attempt]));
+  return underFaults(hanging, [
+    { do: "start", attempts: struckOn(STRUCK_REPLICA, waiting) },
+    { do: "until-struck" },
+    ...kill,
+    { do: "join" },
+  ]);
+}
+
+/**
+ * The attempts that are struck. Their clients start to lose patience at the strike: a busy machine may reach the phase
+ * late.
+ */
+function struckOn(replica: number, strikes: readonly Strike[]): readonly AttemptPlan[] {
+  return strikes.map(({ attempt }) => ({
+    ...attempt,
+    replica,
+    abortAfterMs: PATIENCE_MS,
+    patientUntilStruck: true,
+  }));
+}
+
+function under(strikes: readonly Strike[], leaseMs: number, steps: readonly Step[]): readonly Step[] {
+  const faults = strikes.map(({ cell, phase, attempt: { operation } }) =>
+    cell.step({ operation, phase, pass: 1 }, leaseMs),
+  );
+  return underFaults(faults, steps);
+}
+
+function ofKind(strikes: readonly Strike[], kind: Cell["kind"]): readonly Strike[] {
+  return strikes.filter(({ cell }) => cell.kind === kind);
+}

@@ -1,0 +1,33 @@
+/** What a run makes of a scenario: its steps, or why it is not run. */
+import type { InvariantId } from "../model/run/invariant.ts";
+import type { Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import type { RunSize } from "./plan-context.ts";
+
+const NOT_IN_CORE = "left out, because --quick runs only the core of the long scenarios";
+
+export function planOf(scenario: Scenario, context: PlanContext): Plan {
+  const plan = scenario.plan(context);
+  const isLeftOut = context.isCoreOnly && scenario.isLong && !scenario.isCore?.(context);
+  return isLeftOut && Array.isArray(plan) ? { skip: NOT_IN_CORE } : plan;
+}
+
+/**
+ * A single scenario runs with all its faults. `replay` depends on that: the quick run of an earlier release may have
+ * found its violation outside the core.
+ */
+export function sizeFor(scenarios: readonly Scenario[], size: RunSize): RunSize {
+  return scenarios.length > 1 ? size : { ...size, takesTurns: false };
+}
+
+/** These invariants take their evidence from duplicates that were told to wait. */
+const NEED_CONFLICTS: readonly InvariantId[] = [
+  "conflict-only-while-in-flight",
+  "conflict-invites-retry",
+  "single-takeover",
+  "zombie-is-fenced",
+];
+
+/** The invariants that must find something to check at this target. All invariants are checked in any case. */
+export function exercisesOf({ exercises }: Scenario, { holdsDuplicates }: RunSize): readonly InvariantId[] {
+  return holdsDuplicates ? exercises.filter((id) => !NEED_CONFLICTS.includes(id)) : exercises;
+}
