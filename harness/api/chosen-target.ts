@@ -1,6 +1,8 @@
 /** The target that a command line chooses: a target file, a name, a URL with its options, or the reference. */
+
 import { join } from "node:path";
 import { Failure } from "../core/fail.ts";
+import { warn } from "../core/warning.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { readTarget } from "../target-file/target-file.ts";
@@ -14,8 +16,12 @@ export async function chosenTarget(path: string | undefined, options: DirectOpti
     options.url !== undefined
       ? await directTarget(options)
       : await readTarget(path === undefined ? join(packageRoot, "targets", "reference") : await pathOfTarget(path));
-  for (const warning of target.warnings ?? []) console.error(`idemproof: warning: ${withoutEnvironment(warning)}`);
+  warnAbout(target);
   return target;
+}
+
+export function warnAbout({ warnings = [] }: DescribedTarget): void {
+  for (const warning of warnings) warn(`warning: ${withoutEnvironment(warning)}`);
 }
 
 const WITH_URL = ["request", "body", "header", "success", "outcome", "contract"] as const;

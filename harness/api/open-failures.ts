@@ -2,17 +2,24 @@
  * Failures that are not repaired yet. The next run replaces its report directory, so the evidence of each failure is
  * copied to `.idemproof/failures/<target>/`. `idemproof again` replays what is on the list there.
  */
+
+import { randomUUID } from "node:crypto";
 import { constants } from "node:fs";
 import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../core/fail.ts";
+import { warn } from "../core/warning.ts";
+import { ReportDirectory } from "../recording/report-directory.ts";
 import type { Report } from "../report/report.ts";
 import { toldCauses } from "../report/reporters/told-causes.ts";
 
 const ROOT = join(".idemproof", "failures");
 const LIST = "open.json";
 const FILES = ["history.ndjson", "report.json", "report.html"];
+/** A run holds the lock for milliseconds. Half a minute is enough on a busy machine. */
+const LOCK = { triesMax: 600, pauseMs: 50 };
 
 const openFailure = z.strictObject({
   violation: z.string(),
@@ -30,10 +37,10 @@ export interface FailureList {
   readonly failures: readonly OpenFailure[];
 }
 
-/** An error must not change the verdict of the run, so it is only printed. */
+/** An error must not change the verdict of the run, so it is only a warning. */
 export async function keepFailures(report: Report, reports: string): Promise<void> {
   await keep(report, reports).catch((error: unknown) => {
-    console.error(`idemproof: the failures were not kept for \`again\` (${messageOf(error)})`);
+    warn(`the failures were not kept for \`again\` (${messageOf(error)})`);
   });
 }
 
@@ -42,12 +49,14 @@ async function keep(report: Report, reports: string): Promise<void> {
   const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
   if (report.verdict !== "fail" || report.recipe === null || causes.length === 0) return;
   const directory = join(ROOT, folderNameOf(report.target));
-  const run = folderNameOf(report.startedAt);
+  // Two runs can begin in the same millisecond.
+  const run = folderNameOf(`${report.startedAt}-${randomUUID().slice(0, 8)}`);
   await mkdir(join(directory, run), { recursive: true });
   await Promise.all(
     FILES.map((name) => copyFile(join(reports, name), join(directory, run, name), constants.COPYFILE_FICLONE)),
   );
   const found = causes.map(({ lead: { id, invariant, message } }) => ({ violation: id, invariant, message, run }));
+  await using _ = await lock(directory);
   const before = await listIn(directory);
   const failures = [...found, ...before.filter(({ invariant }) => !found.some((one) => one.invariant === invariant))];
   await writeList(directory, failures);
@@ -70,8 +79,23 @@ export async function openFailures(): Promise<readonly FailureList[]> {
 
 /** Takes a failure off the list. Its files stay. */
 export async function closeFailure(directory: string, { violation, run }: OpenFailure): Promise<void> {
+  await using _ = await lock(directory);
   const left = (await listIn(directory)).filter((one) => one.violation !== violation || one.run !== run);
   await writeList(directory, left);
+}
+
+/** Runs that end together change the list in turn. Otherwise one would drop the entries of the other. */
+async function lock(directory: string): Promise<AsyncDisposable> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await ReportDirectory.claim(directory);
+    } catch (error) {
+      // A failure with a cause comes from the file system, and waiting does not help.
+      const isTaken = error instanceof Failure && error.cause === undefined;
+      if (!isTaken || tries === LOCK.triesMax) throw error;
+      await sleep(LOCK.pauseMs);
+    }
+  }
 }
 
 async function listIn(directory: string): Promise<readonly OpenFailure[]> {

@@ -1,7 +1,7 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
 import { join } from "node:path";
 import { Command } from "commander";
-import { checkHosts } from "../api/hosts.ts";
+import type { LabChoices } from "../api/backends.ts";
 import { closeFailure, type OpenFailure, openFailures } from "../api/open-failures.ts";
 import { recordedViolation } from "../api/recorded-violation.ts";
 import type { GivenAgain } from "../api/target-source.ts";
@@ -10,9 +10,9 @@ import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
-import { addLabOptions, type LabChoices } from "./lab-options.ts";
+import { addLabOptions } from "./lab-options.ts";
 import { collect, several, upTo } from "./options.ts";
-import { repeatsOf } from "./replay.ts";
+import { repeatsOf } from "./repeats.ts";
 
 /** As often as a race needs to show again on most machines. */
 const TIMES = 10;
@@ -35,9 +35,7 @@ const MARKS: Readonly<Record<Outcome["result"], string>> = {
 };
 
 export function againCommand(): Command {
-  const command = new Command("again")
-    .description("replay the failures that earlier runs found and that are not fixed yet")
-    .argument("[target]", "only the failures of this target, by its name");
+  const command = new Command("again").argument("[target]", "only the failures of this target, by its name");
   return addLabOptions(command)
     .option("--times <number>", "how many times to play each; the first failure ends it", upTo(TIMES_MAX), TIMES)
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
@@ -80,7 +78,6 @@ async function outcomeOf(
     const { header, times } = options;
     const replay = await recordedViolation(path, violation, header === undefined ? {} : { header });
     if (target !== undefined && replay.report.target !== target) return null;
-    checkHosts(replay.target.file, options.allowHost ?? []);
     const reportDir = join(".idemproof", "again");
     await using _ = await ReportDirectory.claim(reportDir);
     const repeats = await repeatsOf(replay, { ...options, times, reportDir, endsAtFailure: true }, signal);

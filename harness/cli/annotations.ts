@@ -1,16 +1,12 @@
 /** On GitHub, each cause of a failure becomes an annotation, which pull requests show. */
+import { failingCauses } from "../api/failing-causes.ts";
 import type { Report } from "../report/report.ts";
-import { toldCauses } from "../report/reporters/told-causes.ts";
 
 /** GitHub shows no more of one kind in a step. */
 const ANNOTATIONS_MAX = 10;
 
 export function annotationsOf(report: Report): readonly string[] {
-  const isNew = ({ invariant, scenario }: { invariant: string; scenario: string }): boolean =>
-    report.known === undefined ||
-    report.known.new.some((one) => one.invariant === invariant && one.scenario === scenario);
-  return toldCauses(report)
-    .filter(({ isAdvice, lead, others }) => !isAdvice && [lead, ...others].some(isNew))
+  return failingCauses(report)
     .slice(0, ANNOTATIONS_MAX)
     .map(({ title, lead }) => {
       const text = `${lead.message}\nin ${lead.scenario}: ${lead.requirement}\nagain: ${lead.repeat}`;

@@ -13,7 +13,6 @@ interface Options {
 
 export function checkCommand(): Command {
   return new Command("check")
-    .description("judge a stored history again")
     .argument("<history>", "a history.ndjson of an earlier run")
     .option("--json", "print report.json instead of the readable report")
     .option("--report-dir <path>", "also write the reports to this folder", folderPath)

@@ -19,7 +19,6 @@ const LAST_REPORT = join("reports", "latest", "report.json");
 
 export function contractCommand(): Command {
   return new Command("contract")
-    .description("write the page that clients of an API need to retry correctly")
     .argument("<target>", "a target file, or a folder with a target.yaml")
     .option("--markdown", "print Markdown, which is the only format")
     .option(

@@ -1,5 +1,6 @@
 /** `idemproof detect`: prints how a service treats keys, beside the contract that its target file claims. */
 import { Command } from "commander";
+import { backendsOf, type LabChoices } from "../api/backends.ts";
 import { chosenTarget } from "../api/chosen-target.ts";
 import { checkHosts } from "../api/hosts.ts";
 import { contracts } from "../contracts/list.ts";
@@ -11,7 +12,7 @@ import { observe } from "../detect/promises/observe.ts";
 import type { Target } from "../model/target/target.ts";
 import { exitCodes } from "./exit.ts";
 import { firstLook } from "./first-look.ts";
-import { addDatabaseOption, backendsOf, type LabChoices } from "./lab-options.ts";
+import { addDatabaseOption } from "./lab-options.ts";
 import { several } from "./options.ts";
 
 interface Options extends LabChoices {
@@ -20,11 +21,7 @@ interface Options extends LabChoices {
 }
 
 export function detectCommand(): Command {
-  return addDatabaseOption(
-    new Command("detect")
-      .description("print how a service treats keys, beside the contract that its target file claims")
-      .argument("<target>", "a target file, or a folder with a target.yaml"),
-  )
+  return addDatabaseOption(new Command("detect").argument("<target>", "a target file, or a folder with a target.yaml"))
     .option("--allow-host <host>", "send requests to a host that is not this machine (repeatable)", several)
     .option("--json", "print JSON")
     .action(async (path: string, options: Options) => {

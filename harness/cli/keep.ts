@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { join, relative } from "node:path";
 import type { Copies } from "../api/engine.ts";
 import { kindOf } from "../core/placeholder.ts";
+import { shellWord } from "../core/shell-word.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
 import type { StageName } from "../model/run/event.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
-import { shellWord } from "./options.ts";
 
 /** Prints how to connect, and resolves when the user stops the command. The run then ends everything as always. */
 export async function keepUntilStopped(

@@ -1,17 +1,14 @@
 /** `--database` and `--toxiproxy`: where the lab gets PostgreSQL and Toxiproxy. */
-import { type Command, InvalidArgumentError } from "commander";
-import { type Backend, type Backends, EMBEDDED } from "../lab/backend.ts";
 
-export interface LabChoices {
-  readonly database?: Backend;
-  readonly toxiproxy?: Backend;
-}
+import { type Command, InvalidArgumentError } from "commander";
+import { backendIn, expectedBackend, type LabChoices } from "../api/backends.ts";
+import type { Backend } from "../lab/backend.ts";
 
 export function addLabOptions(command: Command): Command {
   return addDatabaseOption(command).option(
     "--toxiproxy <where>",
     "the lab's Toxiproxy: embedded (default), container, or the URL of one on this machine",
-    backendAt(["http:", "https:"], "http://127.0.0.1:8474"),
+    backendFor("toxiproxy"),
   );
 }
 
@@ -19,35 +16,16 @@ export function addDatabaseOption(command: Command): Command {
   return command.option(
     "--database <where>",
     "the lab's PostgreSQL: embedded (default), container, or the URL of a server, where each run creates its own database",
-    backendAt(["postgres:", "postgresql:"], "postgres://user@127.0.0.1:5432"),
+    backendFor("database"),
   );
 }
 
-export function backendsOf({ database = EMBEDDED, toxiproxy }: LabChoices): Backends {
-  return { database, ...(toxiproxy === undefined ? {} : { toxiproxy }) };
-}
-
-/** The options as arguments, for the command that repeats a run. Passwords are left out. */
-export function labArguments({ database, toxiproxy }: LabChoices): string[] {
-  return [
-    ...(database === undefined ? [] : ["--database", inWords(database)]),
-    ...(toxiproxy === undefined ? [] : ["--toxiproxy", inWords(toxiproxy)]),
-  ];
-}
-
-function backendAt(protocols: readonly string[], example: string): (text: string) => Backend {
+function backendFor(server: keyof LabChoices): (text: string) => Backend {
   return (text) => {
-    if (text === "embedded" || text === "container") return { kind: text };
-    // libpq allows a URL without a host, whose socket stands behind `?host=`.
-    const url = /[?&]host=/.test(text) ? text.replace("@/", "@localhost/") : text;
-    if (URL.canParse(url) && protocols.includes(new URL(url).protocol)) return { kind: "url", url };
-    throw new InvalidArgumentError(`Expected embedded, container, or a URL such as ${example}.`);
+    const backend = backendIn(text, server);
+    if (backend === null) throw new InvalidArgumentError(`Expected ${expectedBackend(server)}.`);
+    return backend;
   };
 }
 
-function inWords(backend: Backend): string {
-  if (backend.kind !== "url") return backend.kind;
-  const url = new URL(backend.url);
-  if (url.password !== "") url.password = "…";
-  return decodeURI(url.href);
-}
+export type { LabChoices };

@@ -36,7 +36,6 @@ type Kind = keyof typeof KINDS;
 
 export function listCommand(): Command {
   return new Command("list")
-    .description("list scenarios, invariants, contracts, and targets")
     .addArgument(new Argument("[kind]", "list only this kind").choices(Object.keys(KINDS)))
     .option("--json", "print JSON")
     .action(async (kind: Kind | undefined, { json }: { readonly json?: boolean }) => {

@@ -1,16 +1,12 @@
 /** One run of a command that runs several target files. Its progress names the target. */
 
 import { type RunOptions, run } from "../api/engine.ts";
-import { version } from "../api/package.ts";
+import { type EngineChoices, engineOptionsOf } from "../api/engine-options.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
-import { backendsOf, type LabChoices, labArguments } from "./lab-options.ts";
-import { type SizeOptions, shellWord, sizeArguments } from "./options.ts";
-import { ownCommand } from "./own-command.ts";
 import { progressOn } from "./progress.ts";
-import { recipeOf } from "./recipe.ts";
 
 export interface NamedTarget {
   readonly name: string;
@@ -19,29 +15,16 @@ export interface NamedTarget {
   readonly target: DescribedTarget;
 }
 
-export interface NamedRunOptions
-  extends SizeOptions,
-    LabChoices,
-    Pick<RunOptions, "size" | "timeoutMs" | "directory" | "signal"> {
+export interface NamedRunOptions extends EngineChoices, Pick<RunOptions, "size" | "directory" | "signal"> {
   readonly scenarios: readonly Scenario[];
 }
 
 export function namedRun({ name, path, target }: NamedTarget, options: NamedRunOptions): Promise<Judgement> {
-  const { scenarios, size, timeoutMs, directory, signal } = options;
   const { step, end } = progressOn(process.stderr);
-  const words = [path, ...sizeArguments(options), ...labArguments(options)];
-  return run(target, scenarios, invariants, {
-    size,
-    timeoutMs,
-    directory,
-    signal,
-    version,
-    backends: backendsOf(options),
-    command: [ownCommand(), ...words.map(shellWord)].join(" "),
-    recipe: recipeOf(target, { kind: "file", path }, options),
-    progress: {
-      step: (text) => step(`${name}: ${text}`),
-      scenario: (number, of, title) => step(`${name}: [${number}/${of}] ${title}`),
-    },
-  }).finally(end);
+  const progress: RunOptions["progress"] = {
+    step: (text) => step(`${name}: ${text}`),
+    scenario: (number, of, title) => step(`${name}: [${number}/${of}] ${title}`),
+  };
+  const runOptions = engineOptionsOf({ target, source: { kind: "file", path } }, options, { ...options, progress });
+  return run(target, options.scenarios, invariants, runOptions).finally(end);
 }

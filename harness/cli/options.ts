@@ -1,22 +1,7 @@
 /** Options that several commands share, and the functions that read their values. */
-import { randomInt } from "node:crypto";
+
 import { type Command, InvalidArgumentError } from "commander";
-import type { RunSize } from "../play/plan-context.ts";
-
-export interface SizeOptions {
-  readonly seed?: number;
-  readonly quick?: boolean;
-  readonly rounds?: number;
-  readonly concurrency?: number;
-}
-
-const ROUNDS = { usual: 50, quick: 8 };
-const SAMPLES = { usual: 5, quick: 2 };
-const CONCURRENCY = 50;
-/** More sockets at once would be a load test, and would exceed the limit of open files on many systems. */
-const CONCURRENCY_MAX = 500;
-const ROUNDS_MAX = 10_000;
-export const SEED_MAX = 2 ** 31 - 1;
+import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../api/run-size.ts";
 
 /** `quickScenarios` says which scenarios a quick run plays. */
 export function addSizeOptions(
@@ -36,27 +21,6 @@ export function addSizeOptions(
       `the number of requests in the largest burst (default: ${CONCURRENCY})`,
       upTo(CONCURRENCY_MAX, 2),
     );
-}
-
-/** `isWhole`: the run plays all scenarios, not only those that were named. */
-export function sizeOf({ seed, quick, rounds, concurrency }: SizeOptions, isWhole = true): RunSize {
-  const kind = quick ? "quick" : "usual";
-  return {
-    seed: seed ?? randomInt(SEED_MAX),
-    rounds: rounds ?? ROUNDS[kind],
-    samples: SAMPLES[kind],
-    concurrency: concurrency ?? CONCURRENCY,
-    takesTurns: quick === true && isWhole,
-  };
-}
-
-/** The options as arguments, for the command that repeats a run. The report adds the seed. */
-export function sizeArguments({ quick, rounds, concurrency }: SizeOptions): string[] {
-  return [
-    ...(quick ? ["--quick"] : []),
-    ...(rounds === undefined ? [] : ["--rounds", String(rounds)]),
-    ...(concurrency === undefined ? [] : ["--concurrency", String(concurrency)]),
-  ];
 }
 
 /** Reads a whole number within limits. */
@@ -86,7 +50,5 @@ export function collect(value: string, before: readonly string[] | undefined): r
   return [...(before ?? []), value];
 }
 
-/** A word, quoted for a shell if necessary. */
-export function shellWord(text: string): string {
-  return /^[\w./:@=+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}
+export { SEED_MAX, type SizeOptions, sizeOf } from "../api/run-size.ts";
+export { shellWord } from "../core/shell-word.ts";

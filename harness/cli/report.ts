@@ -3,11 +3,10 @@ import { stat } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { pageOf } from "../api/page.ts";
+import { PAGE, writeReportFiles } from "../api/save-reports.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { openPage } from "./open-page.ts";
 import { folderPath } from "./options.ts";
-import { writeReportFiles } from "./report-writer.ts";
-import { PAGE } from "./run-reports.ts";
 
 interface Options {
   readonly reportDir?: string;
@@ -16,7 +15,6 @@ interface Options {
 
 export function reportCommand(): Command {
   return new Command("report")
-    .description("write report.html, which shows each failure as a picture, for a stored history")
     .argument("<history>", "a history.ndjson of an earlier run")
     .option("--report-dir <path>", "the folder for report.html (default: the folder of the history)", folderPath)
     .option("--open", "open the report in the browser")

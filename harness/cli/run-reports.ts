@@ -1,5 +1,7 @@
 /** The reports of a run: one is printed, and all are written beside the history. For a client, `judgement` is null. */
+
 import { join, relative } from "node:path";
+import { PAGE, saveReports } from "../api/save-reports.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Report } from "../report/report.ts";
 import { jsonReport } from "../report/reporters/json.ts";
@@ -7,9 +9,7 @@ import { markdownReport } from "../report/reporters/markdown.ts";
 import { type TerminalOptions, terminalReport } from "../report/reporters/terminal.ts";
 import { annotationsOf } from "./annotations.ts";
 import { hasColor } from "./color.ts";
-import { writeJobSummary, writeReportFiles } from "./report-writer.ts";
-
-export const PAGE = "report.html";
+import { writeJobSummary } from "./job-summary.ts";
 
 /** `directory`: where the reports are written. Null: nowhere. */
 export function printReport(
@@ -28,24 +28,20 @@ export function terminalOptions(judgement: Judgement | null, directory: string |
   };
 }
 
-/** `history`: the file that was judged. */
+/** `history`: the file that was judged, if it is not in the folder. */
 export async function writeReports(
   report: Report,
   judgement: Judgement | null,
   directory: string,
-  history = join(directory, "history.ndjson"),
+  history?: string,
 ): Promise<void> {
-  const markdown = markdownReport(report);
-  // Loading their libraries takes as long as a whole short command, and most commands write no report.
-  const { junitReport } = await import("../report/reporters/junit.ts");
-  const { pageOf } = await import("../api/page.ts");
-  await writeReportFiles(directory, {
-    "report.json": jsonReport(report),
-    "junit.xml": junitReport(report),
-    "report.md": markdown,
-    [PAGE]: await pageOf(report, judgement, history),
-  });
-  await writeJobSummary(markdown);
+  await saveReports(report, judgement, directory, history);
+  await showOnGitHub(report);
+}
+
+/** Does nothing outside GitHub Actions. */
+export async function showOnGitHub(report: Report): Promise<void> {
+  await writeJobSummary(markdownReport(report));
   // On stderr, because stdout may be JSON. GitHub reads both.
   if (process.env["GITHUB_ACTIONS"] === "true") for (const line of annotationsOf(report)) console.error(line);
 }

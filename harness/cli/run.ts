@@ -1,66 +1,38 @@
 /** `idemproof run [target.yaml]`: plays the scenarios, judges what happened, and writes the reports. */
-import { join, relative, resolve } from "node:path";
+
+import { join, relative } from "node:path";
 import { Command } from "commander";
-import { chosenTarget } from "../api/chosen-target.ts";
 import type { DirectOptions } from "../api/direct-target.ts";
-import { run } from "../api/engine.ts";
-import { checkHosts } from "../api/hosts.ts";
-import { knownReports } from "../api/known-reports.ts";
-import { keepFailures } from "../api/open-failures.ts";
-import { version } from "../api/package.ts";
-import { loadScenarios } from "../api/scenarios.ts";
-import { sourceArguments, sourceOf } from "../api/target-source.ts";
-import { invariants } from "../judge/invariants/list.ts";
-import type { Judgement } from "../judge/judge.ts";
-import type { DescribedTarget } from "../model/target/target.ts";
-import { outlineOf } from "../play/outline.ts";
-import { ReportDirectory } from "../recording/report-directory.ts";
-import { reportOf } from "../report/make-report.ts";
+import { worstOf } from "../api/finished-run.ts";
+import { TIMEOUT_MS, TIMEOUT_MS_MAX } from "../api/run-size.ts";
+import { outlinesOf, type RunChoices, runTarget } from "../api/run-target.ts";
+import { PAGE } from "../api/save-reports.ts";
+import { partsAt } from "../api/target-parts.ts";
 import { budgetOf } from "./budget.ts";
-import { exitCodeOf, exitCodes, worse } from "./exit.ts";
+import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { keepUntilStopped } from "./keep.ts";
-import { addLabOptions, backendsOf, type LabChoices, labArguments } from "./lab-options.ts";
+import { addLabOptions } from "./lab-options.ts";
 import { openPage } from "./open-page.ts";
-import {
-  addSizeOptions,
-  collect,
-  folderPath,
-  type SizeOptions,
-  several,
-  shellWord,
-  sizeArguments,
-  sizeOf,
-  upTo,
-} from "./options.ts";
+import { addSizeOptions, collect, folderPath, several, upTo } from "./options.ts";
 import { outlineText } from "./outline-text.ts";
-import { ownCommand } from "./own-command.ts";
 import { progressOn } from "./progress.ts";
-import { recipeOf } from "./recipe.ts";
-import { PAGE, printReport, writeReports } from "./run-reports.ts";
+import { printReport, showOnGitHub } from "./run-reports.ts";
 
-interface Options extends SizeOptions, LabChoices, DirectOptions {
-  readonly only?: readonly string[];
-  readonly except?: readonly string[];
+interface Options extends RunChoices, DirectOptions {
   readonly budget?: number;
-  readonly known?: readonly string[];
   readonly dryRun?: boolean;
   readonly keep?: boolean;
   readonly json?: boolean;
-  readonly failOnLimits?: boolean;
   readonly open?: boolean;
-  readonly reportDir: string;
   readonly timeout: number;
-  readonly allowHost?: readonly string[];
 }
 
 export function runCommand(): Command {
-  const command = new Command("run")
-    .description("play the scenarios against a target, judge what happened, and write the reports")
-    .argument(
-      "[target]",
-      "a target file, a folder with a target.yaml, or a name from `idemproof list targets` (default: reference)",
-    );
+  const command = new Command("run").argument(
+    "[target]",
+    "a target file, a folder with a target.yaml, or a name from `idemproof list targets` (default: reference)",
+  );
   return addLabOptions(addSizeOptions(command))
     .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
@@ -72,7 +44,7 @@ export function runCommand(): Command {
       "after a failure, leave the databases and replicas running until Ctrl-C, and print how to connect",
     )
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
-    .option("--timeout <ms>", "how long to wait for an answer", upTo(600_000), 10_000)
+    .option("--timeout <ms>", "how long to wait for an answer", upTo(TIMEOUT_MS_MAX), TIMEOUT_MS)
     .option("--json", "print report.json instead of the readable report")
     .option("--fail-on-limits", "fail also on harm that the target file documents as a limit")
     .option("--open", "open report.html in the browser when the run has ended")
@@ -93,69 +65,40 @@ export function runCommand(): Command {
     )
     .option("--contract <id>", "with --url: the contract that the target must keep (default: strict)")
     .action(async (path: string | undefined, options: Options) => {
-      process.exitCode = await runEachPart(path, options);
+      process.exitCode = await runAndPrint(path, options);
     });
 }
 
-/** A file can have deliveries beside its operations. They keep another contract, so they get a run and reports of their own. */
-async function runEachPart(path: string | undefined, options: Options): Promise<number> {
-  const target = await chosenTarget(path, options);
-  const exitCode = await runOnce(target, path, options);
-  if (target.alsoHas === undefined || exitCode === exitCodes.interrupted) return exitCode;
-  const part = `${path}#${target.alsoHas}`;
-  const reportDir = join(options.reportDir, target.alsoHas);
-  return worse(exitCode, await runOnce(await chosenTarget(part), part, { ...options, reportDir }));
-}
-
-async function runOnce(target: DescribedTarget, path: string | undefined, options: Options): Promise<number> {
-  checkHosts(target.file, options.allowHost ?? []);
-  const scenarios = await loadScenarios(options.only, options.except);
-  const size = sizeOf(options, options.only === undefined);
+async function runAndPrint(path: string | undefined, options: Options): Promise<number> {
+  const { json = false } = options;
+  const parts = await partsAt(path, options);
+  const choices = { ...options, budgetMs: options.budget, timeoutMs: options.timeout };
   if (options.dryRun) {
-    process.stdout.write(outlineText(outlineOf(target, scenarios, size), options.json === true));
+    for (const outline of await outlinesOf(parts, choices)) process.stdout.write(outlineText(outline, json));
     return exitCodes.pass;
   }
-  const compared = await knownReports(options.known);
   const progress = progressOn(process.stderr);
   const signal = interruption();
-  const directory = resolve(options.reportDir);
-  await using _ = await ReportDirectory.claim(directory);
-  const source = sourceOf(target, path, options);
-  /** Prints and writes the reports, and returns the exit code. */
-  const conclude = async (judgement: Judgement): Promise<number> => {
-    progress.end();
-    const report = compared(reportOf(judgement));
-    printReport(report, judgement, { json: options.json, directory });
-    await writeReports(report, judgement, directory);
-    if (!options.json) process.stdout.write(`reports in ${relative(process.cwd(), directory) || "."}\n`);
-    await keepFailures(report, directory);
-    if (options.open) await openPage(join(directory, PAGE));
-    if (signal.aborted) return exitCodes.interrupted;
-    const fails = options.failOnLimits === true && report.limits !== undefined;
-    return fails ? exitCodes.violated : exitCodeOf(report.known?.result ?? judgement.result);
-  };
-  let exitCode: number | undefined;
-  const judgement = await run(target, scenarios, invariants, {
-    size: { ...size, scenariosUntil: options.budget },
-    backends: backendsOf(options),
-    timeoutMs: options.timeout,
-    directory,
-    version,
-    command: [
-      ownCommand(),
-      ...[...sourceArguments(source), ...sizeArguments(options), ...labArguments(options)].map(shellWord),
-    ].join(" "),
-    recipe: recipeOf(target, source, { size, timeoutMs: options.timeout, directory }),
+  let wasKept = false;
+  const finished = await runTarget(parts, choices, {
     signal,
     progress,
-    // A target that the run did not start keeps running anyway.
-    ...(options.keep &&
-      target.file.start !== undefined && {
-        whileUp: async (judged, copies) => {
-          exitCode = await conclude(judged);
-          if (exitCode === exitCodes.violated) await keepUntilStopped(judged, copies, directory, signal);
-        },
-      }),
+    onJudged: ({ report, judgement, directory }) => {
+      progress.end();
+      printReport(report, judgement, { json, directory });
+    },
+    onSaved: async ({ report, directory }) => {
+      await showOnGitHub(report);
+      if (!json) process.stdout.write(`reports in ${relative(process.cwd(), directory) || "."}\n`);
+      if (options.open) await openPage(join(directory, PAGE));
+    },
+    ...(options.keep && {
+      inspect: ({ judgement, directory }, copies) => {
+        wasKept = true;
+        return keepUntilStopped(judgement, copies, directory, signal);
+      },
+    }),
   }).finally(progress.end);
-  return exitCode ?? conclude(judgement);
+  // Ctrl-C is the usual end of --keep.
+  return signal.aborted && !wasKept ? exitCodes.interrupted : exitCodeOf(worstOf(finished.map(({ result }) => result)));
 }

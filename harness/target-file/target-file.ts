@@ -53,8 +53,9 @@ export function parseTarget(
   input: unknown,
   directory: string,
   failureFor: (mistakes: readonly { readonly message: string }[]) => Failure,
+  part: Part | null = null,
 ): DescribedTarget {
-  const target = check(input, directory);
+  const target = check(input, directory, part);
   if ("mistakes" in target) throw failureFor(target.mistakes.map((mistake) => ({ message: lineOf(mistake) })));
   return target;
 }

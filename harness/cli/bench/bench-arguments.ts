@@ -1,9 +1,11 @@
 /** The options of `idemproof bench`: how the command line describes them, and the arguments that repeat a bench. */
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { type LabChoices, labArguments } from "../../api/backends.ts";
+import { SEED_MAX } from "../../api/run-size.ts";
 import { PACES, type Pace } from "../../report/bench-report.ts";
 import type { Volume } from "../../report/storage-report.ts";
-import { addDatabaseOption, type LabChoices, labArguments } from "../lab-options.ts";
-import { collect, folderPath, SEED_MAX, several, upTo } from "../options.ts";
+import { addDatabaseOption } from "../lab-options.ts";
+import { collect, folderPath, several, upTo } from "../options.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
 
 export interface BenchArguments extends LabChoices {

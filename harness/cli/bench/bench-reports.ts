@@ -1,11 +1,13 @@
 /** The reports of a bench: one is printed, and all are written beside the histories. */
+
+import { writeReportFiles } from "../../api/save-reports.ts";
 import { type BenchReport, benchSchema } from "../../report/bench-report.ts";
 import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
 import { differencesPlot, percentilesPlot } from "../../report/reporters/bench-plots.ts";
 import { benchTerminal } from "../../report/reporters/bench-terminal.ts";
 import { storagePlot } from "../../report/reporters/storage-plot.ts";
 import { hasColor } from "../color.ts";
-import { writeJobSummary, writeReportFiles } from "../report-writer.ts";
+import { writeJobSummary } from "../job-summary.ts";
 
 export function printBench(report: BenchReport, asJson: boolean): void {
   process.stdout.write(asJson ? jsonOf(report) : benchTerminal(report, hasColor()));

@@ -2,28 +2,30 @@
 import { randomInt } from "node:crypto";
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
+import { backendsOf } from "../../api/backends.ts";
 import { chosenTarget } from "../../api/chosen-target.ts";
 import { checkHosts } from "../../api/hosts.ts";
+import { ownCommand } from "../../api/own-command.ts";
 import { version } from "../../api/package.ts";
+import { SEED_MAX } from "../../api/run-size.ts";
 import { bench } from "../../bench/bench.ts";
 import { thresholdOf } from "../../bench/threshold.ts";
 import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Target } from "../../model/target/target.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
-import { backendsOf } from "../lab-options.ts";
-import { SEED_MAX, shellWord } from "../options.ts";
-import { ownCommand } from "../own-command.ts";
 import { progressOn } from "../progress.ts";
 import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
 import { printBench, writeBench } from "./bench-reports.ts";
 
 export function benchCommand(): Command {
-  const command = new Command("bench")
-    .description("measure what the key layer costs: no key, first use, replay, conflict, and mismatch in one run")
-    .argument("[targets...]", "target files or names to measure side by side (default: reference)");
+  const command = new Command("bench").argument(
+    "[targets...]",
+    "target files or names to measure side by side (default: reference)",
+  );
   return addBenchOptions(command).action(async (paths: readonly string[], options: BenchArguments) => {
     process.exitCode = await benchOnce(paths, options);
   });

@@ -1,12 +1,13 @@
 /** The options of `client`, `stutter`, and `serve`, and the program that a command line names. */
 import { type Command, InvalidArgumentError } from "commander";
+import { ownCommand } from "../../api/own-command.ts";
 import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import type { ClientFacts } from "../../model/client/client-history.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { ClientRunOptions } from "../../play/client/play-client.ts";
 import { type ClientChoices, readClient } from "../../target-file/client-file.ts";
-import { collect, folderPath, several, shellWord, upTo } from "../options.ts";
-import { ownCommand } from "../own-command.ts";
+import { collect, folderPath, several, upTo } from "../options.ts";
 
 export const URL_VARIABLE = "API_URL";
 

@@ -6,9 +6,7 @@ import { addProgramOptions, chosenProgram, type ProgramOptions } from "./client-
 import { runProgram } from "./client-run.ts";
 
 export function clientCommand(): Command {
-  const command = new Command("client").description(
-    "start a client program against a server that fails on purpose, and judge how it retries",
-  );
+  const command = new Command("client");
   return addProgramOptions(command)
     .option(
       "--timeout <time>",

@@ -17,9 +17,7 @@ interface Options extends ServerOptions {
 }
 
 export function serveCommand(): Command {
-  const command = new Command("serve")
-    .description("run a mock API that honours keys as a contract promises, until Ctrl-C")
-    .argument("[client.yaml]", "a client file that says how the answers look");
+  const command = new Command("serve").argument("[client.yaml]", "a client file that says how the answers look");
   const faults = Object.entries(MISHAPS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
   return addServerOptions(command)
     .option("--fault <names>", "what happens to the first requests with each key, such as lost,503", mishapsOf)

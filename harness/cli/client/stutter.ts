@@ -20,9 +20,11 @@ const TESTS_MINUTES = 10;
 const CONNECT_MS = 5_000;
 
 export function stutterCommand(): Command {
-  const command = new Command("stutter")
-    .description("run your end-to-end tests through a proxy that repeats keyed requests and loses answers")
-    .requiredOption("--to <url>", "the running API, such as http://127.0.0.1:3000", apiUrl);
+  const command = new Command("stutter").requiredOption(
+    "--to <url>",
+    "the running API, such as http://127.0.0.1:3000",
+    apiUrl,
+  );
   return addProgramOptions(command)
     .option("--timeout <time>", `how long one run of the tests may take (default: ${TESTS_MINUTES}m)`, durationMs)
     .option("--allow-host <host>", "allow an API on this host outside this machine", several)

@@ -3,8 +3,11 @@ import { existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { Command } from "commander";
+import { labArguments } from "../../api/backends.ts";
+import { ownCommand } from "../../api/own-command.ts";
 import { counted } from "../../core/counted.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { oneLine } from "../../detect/client.ts";
 import { additionsTo } from "../../detect/proposal/additions.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
@@ -12,9 +15,6 @@ import type { ProposedOperation } from "../../detect/proposal/proposal.ts";
 import { type Candidates, untriedProposal } from "../../detect/proposal/propose.ts";
 import { targetText } from "../../detect/proposal/target-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { labArguments } from "../lab-options.ts";
-import { shellWord } from "../options.ts";
-import { ownCommand } from "../own-command.ts";
 import { Dialog } from "./init-dialog.ts";
 import { addInitOptions, checkInitOptions, databaseOf, type InitOptions, startOf } from "./init-options.ts";
 import { initSource } from "./init-source.ts";
@@ -34,9 +34,10 @@ const EXAMPLE_URL = "http://localhost:3000";
 
 export function initCommand(): Command {
   return addInitOptions(
-    new Command("init")
-      .description("write a target file from an OpenAPI document, a curl command, or one request")
-      .argument("[source...]", "an OpenAPI document, the URL of an operation, or -- and a whole curl command"),
+    new Command("init").argument(
+      "[source...]",
+      "an OpenAPI document, the URL of an operation, or -- and a whole curl command",
+    ),
   ).action(async (words: readonly string[], options: InitOptions) => {
     const summary = await init(words, options);
     process.stdout.write(

@@ -1,7 +1,10 @@
 /** `idemproof matrix <targets…>`: runs several targets, one after the other, and compares them in one table. */
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
+import type { LabChoices } from "../../api/backends.ts";
 import { version } from "../../api/package.ts";
+import { type SizeOptions, sizeOf } from "../../api/run-size.ts";
+import { writeReportFiles } from "../../api/save-reports.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { Failure } from "../../core/fail.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -13,12 +16,13 @@ import { columnOf } from "../../report/matrix-column.ts";
 import { matrixMarkdown } from "../../report/reporters/matrix-markdown.ts";
 import { matrixTerminal } from "../../report/reporters/matrix-terminal.ts";
 import { hasColor } from "../color.ts";
-import { exitCodeOf, exitCodes, reportFailure } from "../exit.ts";
+import { exitCodeOf, exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
-import { addLabOptions, type LabChoices } from "../lab-options.ts";
+import { writeJobSummary } from "../job-summary.ts";
+import { addLabOptions } from "../lab-options.ts";
 import type { NamedTarget } from "../named-run.ts";
-import { addSizeOptions, folderPath, type SizeOptions, several, sizeOf, upTo } from "../options.ts";
-import { writeJobSummary, writeReportFiles } from "../report-writer.ts";
+import { addSizeOptions, folderPath, several, upTo } from "../options.ts";
+import { reportFailure } from "../report-failure.ts";
 import { writeReports } from "../run-reports.ts";
 import { judgementOf, type MatrixRunOptions } from "./matrix-run.ts";
 import { matrixTargets } from "./matrix-targets.ts";
@@ -36,9 +40,10 @@ interface Options extends SizeOptions, LabChoices {
 const WORST_FIRST = [exitCodes.violated, exitCodes.usage, exitCodes.inconclusive];
 
 export function matrixCommand(): Command {
-  const command = new Command("matrix")
-    .description("run several targets, and compare their harms and promises in one table")
-    .argument("<targets...>", "target files, folders with a target.yaml, or names from `idemproof list targets`");
+  const command = new Command("matrix").argument(
+    "<targets...>",
+    "target files, folders with a target.yaml, or names from `idemproof list targets`",
+  );
   return addLabOptions(addSizeOptions(command))
     .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)

@@ -2,11 +2,13 @@
  * Starts everything that a run needs through the keeper, a process that outlives the harness by seconds. So nothing is
  * left behind, however the harness ends.
  */
+
 import { type ChildProcess, fork } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFile, rm } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
 import { type CleanupCommand, cleanUp } from "../cleanup-command.ts";
 import type { FromKeeper, Owner, StartCommand, ToKeeper } from "./keeper-messages.ts";
@@ -155,7 +157,7 @@ export class Keeper implements AsyncDisposable {
 
 /** The run is over and its verdict holds, but the user has to remove what is left. */
 function reportLeft(left: string): void {
-  console.error(`idemproof: left behind: ${left}`);
+  warn(`left behind: ${left}`);
 }
 
 function keeperLost(): Failure {

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { writeJobSummary } from "./report-writer.ts";
+import { writeJobSummary } from "./job-summary.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 

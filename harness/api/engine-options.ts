@@ -1,0 +1,62 @@
+/** Turns what a user chose into the options of the engine. Every run gets them here, so none skips the host check. */
+import { join, relative } from "node:path";
+import { shellWord } from "../core/shell-word.ts";
+import { digestOf, type Recipe, type Source } from "../model/run/recipe.ts";
+import type { DescribedTarget } from "../model/target/target.ts";
+import { backendsOf, type LabChoices, labArguments } from "./backends.ts";
+import type { RunOptions } from "./engine.ts";
+import { checkHosts } from "./hosts.ts";
+import { ownCommand } from "./own-command.ts";
+import { version } from "./package.ts";
+import { type SizeOptions, sizeArguments, TIMEOUT_MS } from "./run-size.ts";
+import type { TargetPart } from "./target-parts.ts";
+import { headerArguments, sourceArguments } from "./target-source.ts";
+
+export interface EngineChoices extends SizeOptions, LabChoices {
+  readonly timeoutMs?: number;
+  readonly allowHost?: readonly string[];
+}
+
+type Setting = Pick<RunOptions, "size" | "directory" | "signal" | "progress">;
+
+/** Stands in a command line for a target that has no file. */
+const NO_FILE = "<target file>";
+
+/** Throws a `usage` failure for a host that is not allowed. */
+export function engineOptionsOf(
+  { target, source }: TargetPart,
+  choices: EngineChoices,
+  { size, directory, signal, progress }: Setting,
+): RunOptions {
+  checkHosts(target.file, choices.allowHost ?? []);
+  const words = [
+    ...(source === null ? [NO_FILE] : sourceArguments(source)),
+    ...sizeArguments(choices),
+    ...labArguments(choices),
+  ];
+  const options: RunOptions = {
+    size,
+    directory,
+    signal,
+    progress,
+    version,
+    timeoutMs: choices.timeoutMs ?? TIMEOUT_MS,
+    backends: backendsOf(choices),
+    command: [ownCommand(), ...words.map(shellWord)].join(" "),
+  };
+  return source === null ? options : { ...options, recipe: recipeOf(target, source, options) };
+}
+
+function recipeOf(target: DescribedTarget, source: Source, { size, timeoutMs, directory }: RunOptions): Recipe {
+  const report = relative(process.cwd(), join(directory, "report.json"));
+  const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
+  const { seed, rounds, samples, concurrency, takesTurns } = size;
+  return {
+    source,
+    digest: digestOf(target),
+    digestCovers: "written",
+    size: { seed, rounds, samples, concurrency, ...(takesTurns === undefined ? {} : { takesTurns }) },
+    timeoutMs,
+    command: [ownCommand("replay"), ...words.map(shellWord)].join(" "),
+  };
+}

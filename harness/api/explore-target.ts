@@ -1,0 +1,95 @@
+/** What `idemproof explore` and `explore()` do: run every interleaving of two requests, and repeat the first that fails. */
+import { join, resolve } from "node:path";
+import { Failure } from "../core/fail.ts";
+import { invariants } from "../judge/invariants/list.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import type { DescribedTarget } from "../model/target/target.ts";
+import { ReportDirectory } from "../recording/report-directory.ts";
+import { reportOf } from "../report/make-report.ts";
+import { countOf } from "../report/replay.ts";
+import type { Report } from "../report/report.ts";
+import type { LabChoices } from "./backends.ts";
+import { type RunOptions, run } from "./engine.ts";
+import { engineOptionsOf } from "./engine-options.ts";
+import { ExploreBudget } from "./explore-budget.ts";
+import { type FinishedRun, finish, type Observer } from "./finished-run.ts";
+import { forOrders, playOrderAgain } from "./order-again.ts";
+import { withRepeatCalls } from "./repeat-calls.ts";
+import { sizeOf } from "./run-size.ts";
+import { loadScenarios } from "./scenarios.ts";
+import type { TargetParts } from "./target-parts.ts";
+
+const BUDGET_MS = 20_000;
+const REPEATS = 10;
+const DELIVERIES_LEFT_OUT =
+  "the deliveries were not explored: add #deliveries to the path of the target file, or use run";
+
+export interface ExploreChoices extends LabChoices {
+  /** Counts from the start of the process. Each command, and each call of the API, has its own. */
+  readonly budgetMs?: number | undefined;
+  readonly reportDir: string;
+}
+
+/** Explores the first part. */
+export async function exploreTarget(
+  [part, ...others]: TargetParts,
+  choices: ExploreChoices,
+  observer: Observer,
+): Promise<FinishedRun> {
+  const { target } = part;
+  const { signal, progress } = observer;
+  checkStart(target);
+  const ms = choices.budgetMs ?? BUDGET_MS;
+  const budget = new ExploreBudget(ms, choices.budgetMs !== undefined);
+  const scenarios = (await loadScenarios()).filter(({ usesGate }) => usesGate).map((one) => budget.limit(one));
+  const directory = resolve(choices.reportDir);
+  const size = { ...sizeOf({ quick: true }, false), orders: { switchesMax: null, ms, isWhole: true } };
+  const options = engineOptionsOf(part, choices, { size, directory, signal, progress });
+  await using _ = await ReportDirectory.claim(directory);
+  const judgement = await run(forOrders(target), scenarios, invariants, options);
+  const found = reportOf(judgement);
+  const noted = {
+    ...found,
+    notes: [...found.notes, ...budget.notes, ...(others.length > 0 ? [DELIVERIES_LEFT_OUT] : [])],
+  };
+  const hasTime = !signal.aborted && budget.hasTimeForRepeats;
+  const repeated = hasTime ? await withRepeats(noted, target, scenarios, options) : noted;
+  const report = part.source === null ? withRepeatCalls(repeated, () => "await explore(target)") : repeated;
+  return await finish({ report, judgement, directory, result: report.verdict }, observer);
+}
+
+function checkStart({ file }: DescribedTarget): void {
+  if (file.start !== undefined) return;
+  throw new Failure(
+    "unavailable",
+    `no order was played: ${file.name} is already running, so nothing can stand between it and its database. Say in \`start\` how to start it`,
+  );
+}
+
+/** Plays the order again that shows the first cause. */
+async function withRepeats(
+  report: Report,
+  target: DescribedTarget,
+  scenarios: readonly Scenario[],
+  options: RunOptions,
+): Promise<Report> {
+  const [cause] = report.causes ?? [];
+  const violation = report.invariants.flatMap(({ violations }) => violations).find(({ id }) => id === cause?.violation);
+  const scenario = scenarios.find(({ id }) => id === violation?.scenario);
+  if (violation?.order === undefined || scenario === undefined) return report;
+  const { order } = violation;
+  const directory = join(options.directory, "again");
+  const { repeats } = await playOrderAgain(target, scenario, { ...violation, order }, REPEATS, {
+    ...options,
+    directory,
+  });
+  if (repeats.length === 0) return report;
+  const again = { times: repeats.length, failed: countOf(repeats, "failed") };
+  return {
+    ...report,
+    invariants: report.invariants.map((invariant) => ({
+      ...invariant,
+      violations: invariant.violations.map((one) => (one === violation ? { ...one, order: { ...order, again } } : one)),
+    })),
+  };
+}

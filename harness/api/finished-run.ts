@@ -1,0 +1,40 @@
+/** The end of a run: its result for the caller, and the files that it leaves. */
+import type { Judgement } from "../judge/judge.ts";
+import type { Result } from "../model/run/invariant.ts";
+import type { Progress } from "../play/progress.ts";
+import type { Report } from "../report/report.ts";
+import { keepFailures } from "./open-failures.ts";
+import { saveReports } from "./save-reports.ts";
+
+export interface FinishedRun {
+  readonly report: Report;
+  readonly judgement: Judgement;
+  readonly directory: string;
+  /** The verdict after `--known` and `--fail-on-limits`. */
+  readonly result: Result;
+}
+
+/** How the command line or the API follows a run. */
+export interface Observer {
+  readonly signal: AbortSignal;
+  readonly progress: Progress;
+  /** Called before the reports are saved, so that a full disk does not hide the result. */
+  readonly onJudged?: (finished: FinishedRun) => void;
+  readonly onSaved?: (finished: FinishedRun) => Promise<void>;
+}
+
+export async function finish(finished: FinishedRun, { onJudged, onSaved }: Observer): Promise<FinishedRun> {
+  const { report, judgement, directory } = finished;
+  onJudged?.(finished);
+  await saveReports(report, judgement, directory);
+  await keepFailures(report, directory);
+  await onSaved?.(finished);
+  return finished;
+}
+
+const WORST_FIRST = ["fail", "inconclusive", "skip", "pass"] as const;
+
+/** Several runs pass together only if each passes. */
+export function worstOf(results: readonly Result[]): Result {
+  return WORST_FIRST.find((result) => results.includes(result)) ?? "inconclusive";
+}

@@ -1,0 +1,54 @@
+/** The command that runs this program, for lines to paste. It depends on how the user called it. */
+
+import { existsSync, realpathSync } from "node:fs";
+import { delimiter, dirname, join, relative, resolve, sep } from "node:path";
+import { shellWord } from "../core/shell-word.ts";
+import { packageRoot } from "./package.ts";
+
+export interface Caller {
+  /** The path of the program, as Node.js was given it. */
+  readonly program: string;
+  /** The folder in which the user works. */
+  readonly directory: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+export function ownCommand(
+  command: "run" | "replay" | "bench" | "check" | "client" | "stutter" = "run",
+  caller = currentCaller(),
+): string {
+  if (caller.env["npm_lifecycle_event"] === "start") {
+    return command === "run" ? "npm start --" : `npm run -s idemproof -- ${command}`;
+  }
+  return `${programIn(caller)} ${command}`;
+}
+
+const MAIN = join(packageRoot, "dist", "harness", "cli", "main.js");
+
+function currentCaller(): Caller {
+  const [, program = ""] = process.argv;
+  const directory = process.cwd();
+  if (isMain(program)) return { program, directory, env: process.env };
+  // Another program has called the API. Its name and its npm script do not run this one.
+  const link = join(packageRoot, "..", ".bin", "idemproof");
+  return { program: isMain(link) ? link : MAIN, directory, env: {} };
+}
+
+function isMain(path: string): boolean {
+  return existsSync(path) && realpathSync(path) === realpathSync(MAIN);
+}
+
+/** `npx idemproof` where no folder above has it installed would download a package of that name. */
+function programIn({ program, directory, env }: Caller): string {
+  const folder = dirname(program);
+  if (folder.endsWith(join("node_modules", ".bin")) && isWithin(directory, resolve(folder, "..", ".."))) {
+    return "npx idemproof";
+  }
+  // npx adds the folder of a package to PATH for one command only.
+  const isOnPath = !folder.split(sep).includes("node_modules") && (env["PATH"] ?? "").split(delimiter).includes(folder);
+  return isOnPath ? "idemproof" : `node ${shellWord(relative(directory, program))}`;
+}
+
+function isWithin(directory: string, parent: string): boolean {
+  return directory === parent || directory.startsWith(parent + sep);
+}

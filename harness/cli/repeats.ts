@@ -1,0 +1,121 @@
+/** Runs a recorded violation several times, for `replay` and `again`. */
+
+import { resolve } from "node:path";
+import type { LabChoices } from "../api/backends.ts";
+import { type RunOptions, run } from "../api/engine.ts";
+import { engineOptionsOf } from "../api/engine-options.ts";
+import { hasOtherStatements, playOrderAgain, whyNotPlayed } from "../api/order-again.ts";
+import type { RecordedViolation } from "../api/recorded-violation.ts";
+import { invariants } from "../judge/invariants/list.ts";
+import type { Judgement } from "../judge/judge.ts";
+import type { Progress } from "../play/progress.ts";
+import { reportOf } from "../report/make-report.ts";
+import { countOf, type Repeat, repeatIn } from "../report/replay.ts";
+import type { ReportedViolation } from "../report/report.ts";
+import { progressOn } from "./progress.ts";
+import { writeReports } from "./run-reports.ts";
+
+const OTHER_STATEMENTS = "the target now sends other statements than in the report; `explore` plays all their orders";
+
+interface Repeating extends LabChoices {
+  readonly times: number;
+  readonly reportDir: string;
+  readonly allowHost?: readonly string[];
+  /** One failure is enough for the caller. */
+  readonly endsAtFailure?: boolean;
+}
+
+/** Plays a violation's scenario, or its order of statements, several times. */
+export async function repeatsOf(
+  replay: RecordedViolation,
+  options: Repeating,
+  signal: AbortSignal,
+  said: (repeat: Repeat, number: number) => void = () => {},
+): Promise<readonly Repeat[]> {
+  const repeats: Repeat[] = [];
+  const add = (repeat: Repeat): void => {
+    repeats.push(repeat);
+    said(repeat, repeats.length);
+  };
+  const { order } = replay.violation;
+  if (order !== undefined) for (const repeat of await ordersPlayed(replay, order, options, signal)) add(repeat);
+  while (order === undefined && repeats.length < options.times) {
+    const judgement = await played(replay, repeats.length + 1, options, signal);
+    if (judgement === null) break;
+    add(repeatIn(judgement, replay.violation));
+    if (options.endsAtFailure && countOf(repeats, "failed") > 0) break;
+  }
+  return repeats;
+}
+
+/** One run plays the order several times, each time with another key. */
+async function ordersPlayed(
+  replay: RecordedViolation,
+  order: NonNullable<ReportedViolation["order"]>,
+  options: Repeating,
+  signal: AbortSignal,
+): Promise<readonly Repeat[]> {
+  const { violation, scenario, target } = replay;
+  const directory = resolve(options.reportDir);
+  const progress = progressOn(process.stderr);
+  const runOptions = runOptionsOf(replay, { options, directory, signal, progress });
+  try {
+    const { judgement, repeats } = await playOrderAgain(
+      target,
+      scenario,
+      { ...violation, order },
+      options.times,
+      runOptions,
+    );
+    await writeReports(reportOf(judgement), judgement, directory);
+    if (signal.aborted) return repeats;
+    if (countOf(repeats, "failed") === 0 && hasOtherStatements(judgement, order)) {
+      progress.end();
+      process.stderr.write(`note: ${OTHER_STATEMENTS}\n`);
+    }
+    const unplayed: Repeat = { result: "inconclusive", because: whyNotPlayed(judgement) };
+    return Array.from({ length: options.times }, (_, index) => repeats[index] ?? unplayed);
+  } finally {
+    progress.end();
+  }
+}
+
+/** Plays the scenario once more. Null after an interruption, since half a run proves nothing. */
+async function played(
+  replay: RecordedViolation,
+  number: number,
+  options: Repeating,
+  signal: AbortSignal,
+): Promise<Judgement | null> {
+  const directory = resolve(options.reportDir, String(number));
+  const progress = progressOn(process.stderr);
+  const told = prefixed(`repeat ${number} of ${options.times}: `, progress);
+  const runOptions = runOptionsOf(replay, { options, directory, signal, progress: told });
+  try {
+    const judgement = await run(replay.target, [replay.scenario], invariants, runOptions);
+    await writeReports(reportOf(judgement), judgement, directory);
+    return signal.aborted ? null : judgement;
+  } catch (error) {
+    if (signal.aborted) return null;
+    throw error;
+  } finally {
+    progress.end();
+  }
+}
+
+/** As in the run that found the violation. */
+function runOptionsOf(
+  { report, recipe, target }: RecordedViolation,
+  { options, ...given }: Pick<RunOptions, "directory" | "signal" | "progress"> & { readonly options: Repeating },
+): RunOptions {
+  const { source, size, timeoutMs } = recipe;
+  const runOptions = engineOptionsOf({ target, source }, { ...options, timeoutMs }, { ...given, size });
+  return { ...runOptions, command: report.command };
+}
+
+function prefixed(words: string, { step, scenario }: Progress): Progress {
+  return {
+    step: (text) => step(words + text),
+    scenario: (number, of, title) => scenario(number, of, words + title),
+  };
+}

@@ -1,0 +1,27 @@
+/** The message and the exit code of a command that ended without a verdict. */
+import { Failure, type FailureCode, messageOf } from "../core/fail.ts";
+import { withoutEnvironment } from "../model/target/secrets.ts";
+import { exitCodes } from "./exit.ts";
+
+const BY_FAILURE: Record<FailureCode, number> = {
+  usage: exitCodes.usage,
+  "not-ready": exitCodes.usage,
+  unavailable: exitCodes.inconclusive,
+  "target-lost": exitCodes.usage,
+};
+
+/** Prints the error. Only a bug of the harness comes with a stack, since the user cannot correct it. */
+export function reportFailure(error: unknown): number {
+  if (error instanceof Failure) {
+    const prefix = error.code === "unavailable" ? "skipped: " : "";
+    console.error(`idemproof: ${prefix}${withoutEnvironment(error.message)}`);
+    return BY_FAILURE[error.code];
+  }
+  if (error instanceof Error && error.name === "AbortError") {
+    console.error("idemproof: interrupted");
+    return exitCodes.interrupted;
+  }
+  console.error(`idemproof: this is a bug of idemproof, please report it: ${withoutEnvironment(messageOf(error))}`);
+  if (error instanceof Error && error.stack) console.error(withoutEnvironment(error.stack));
+  return exitCodes.harness;
+}

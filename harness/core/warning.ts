@@ -1,0 +1,11 @@
+/** Warnings: what the user should know, and what changes no verdict. They go to stderr unless they are redirected. */
+let listener = (text: string): void => console.error(`idemproof: ${text}`);
+
+export function warn(text: string): void {
+  listener(text);
+}
+
+/** Applies to the whole process. */
+export function redirectWarnings(to: (text: string) => void): void {
+  listener = to;
+}
