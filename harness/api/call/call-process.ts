@@ -1,0 +1,64 @@
+/** The process of one call of the API. It does one job, sends progress and the report to the caller, and ends. */
+import { setMaxListeners } from "node:events";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { redirectWarnings } from "../../core/warning.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { Progress as EngineProgress } from "../../play/progress.ts";
+import type { Progress } from "../public-types.ts";
+import { withOptionNames } from "./checked-options.ts";
+import { doJob } from "./do-job.ts";
+import type { Ending, FromCall, Job, ToCall } from "./messages.ts";
+
+/** After an abort or the report, the process has this long to end in order. */
+const ENDING_MS_MAX = 30_000;
+
+const controller = new AbortController();
+// Every server of the run listens to it.
+setMaxListeners(0, controller.signal);
+
+const progress: EngineProgress = {
+  step: (message) => tell({ type: "step", message }),
+  scenario: (number, total, message) => tell({ type: "scenario", message, number, total }),
+};
+
+redirectWarnings((message) => tell({ type: "warning", message }));
+process.on("uncaughtException", (error) => send(endingFor(error), quit));
+process.on("disconnect", quit);
+// The caller may have gone while this program was loading.
+if (!process.connected) quit();
+process.on("message", (message: ToCall) => {
+  if (message !== "abort") return void work(message);
+  controller.abort();
+  setTimeout(quit, ENDING_MS_MAX).unref();
+});
+
+async function work(job: Job): Promise<void> {
+  const ending = await doJob(job, { signal: controller.signal, progress }).then((report) => ({ report }), endingFor);
+  send(ending, () => {
+    // The process ends by itself after its last child, so that the caller finds nothing running.
+    process.channel?.unref();
+    setTimeout(quit, ENDING_MS_MAX).unref();
+  });
+}
+
+function endingFor(error: unknown): Ending {
+  if (error instanceof Failure) {
+    return { error: { code: error.code, message: withOptionNames(withoutEnvironment(error.message)) } };
+  }
+  const details = withoutEnvironment((error instanceof Error && error.stack) || messageOf(error));
+  return { error: { code: "internal", message: `this is a bug of idemproof, please report it: ${details}` } };
+}
+
+function tell(news: Progress): void {
+  send({ progress: { ...news, message: withoutEnvironment(news.message) } });
+}
+
+/** `then` is also called if the caller has gone. */
+function send(message: FromCall, then: () => void = () => undefined): void {
+  process.send?.(message, undefined, undefined, then);
+}
+
+/** The reaper then ends what the run has started. */
+function quit(): never {
+  process.exit(1);
+}

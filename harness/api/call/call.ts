@@ -1,0 +1,83 @@
+/**
+ * Each call of the API gets a process of its own. So calls share no secrets, clock, or event loop, and the caller's fake
+ * timers, network mocks, and blocking code cannot change what a run measures.
+ */
+import { type ChildProcess, fork } from "node:child_process";
+import { join } from "node:path";
+import { messageOf } from "../../core/fail.ts";
+import { IdemproofError } from "../idemproof-error.ts";
+import type { CheckOptions, Progress } from "../public-types.ts";
+import type { Ending, FromCall, Job, JobReport, ToCall } from "./messages.ts";
+
+/** Enough for the error with which Node.js has ended. */
+const STDERR_CHARACTERS_MAX = 2_000;
+
+/** Settles when the process has ended. It uses no timer, since the caller's timers may be fake. */
+export async function call<Returned extends JobReport>(
+  job: Job,
+  { signal, onProgress, cwd }: CheckOptions,
+): Promise<Returned> {
+  signal?.throwIfAborted();
+  const child = fork(join(import.meta.dirname, "call-process.js"), {
+    cwd,
+    // The caller's flags would load its test runner, or run its `--eval` again.
+    execArgv: [],
+    // Ctrl-C is the caller's business. The process ends when the caller's does.
+    detached: true,
+    stdio: ["ignore", "ignore", "pipe", "ipc"],
+  });
+  const warnings: string[] = [];
+  const ended = endingOf(child, listenerOf(onProgress, warnings));
+  send(child, job);
+  // `check` starts nothing that needs cleaning up, and reads no message while it judges.
+  const abort = (): void => (job.name === "check" ? void child.kill("SIGKILL") : send(child, "abort"));
+  // Many calls may share a signal. Node.js would warn about so many listeners on it.
+  const own = signal && AbortSignal.any([signal]);
+  own?.addEventListener("abort", abort);
+  const ending = await ended;
+  own?.removeEventListener("abort", abort);
+  signal?.throwIfAborted();
+  if ("error" in ending) throw new IdemproofError(ending.error.code, ending.error.message);
+  return { ...ending.report, warnings } as Returned;
+}
+
+/** If the process has gone, its ending says why. */
+function send(child: ChildProcess, message: ToCall): void {
+  if (child.connected) child.send(message, () => undefined);
+}
+
+function endingOf(child: ChildProcess, listener: (progress: Progress) => void): Promise<Ending> {
+  let ending: Ending | undefined;
+  let stderr = "";
+  child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+    stderr = (stderr + text).slice(-STDERR_CHARACTERS_MAX);
+  });
+  // Under `node --watch`, Node.js sends messages of its own too.
+  child.on("message", (message: FromCall) => {
+    if ("progress" in message) listener(message.progress);
+    else if ("report" in message || "error" in message) ending ??= message;
+  });
+  return new Promise((resolve) => {
+    const lost = (how: string): Ending => ({
+      error: { code: "internal", message: `the process of the call ${how}\n${stderr}`.trim() },
+    });
+    child.on("error", (error) => resolve(lost(`did not start (${error.message})`)));
+    child.on("close", (code, signal) =>
+      resolve(ending ?? lost(`ended without a report (${signal ?? `exit code ${code}`})`)),
+    );
+  });
+}
+
+/** Collects the warnings. The first error of `onProgress` becomes one too. */
+function listenerOf(onProgress: CheckOptions["onProgress"], warnings: string[]): (progress: Progress) => void {
+  let hasThrown = false;
+  return async (progress) => {
+    if (progress.type === "warning") warnings.push(progress.message);
+    try {
+      await onProgress?.(progress);
+    } catch (error) {
+      if (!hasThrown) warnings.push(`onProgress threw: ${messageOf(error)}`);
+      hasThrown = true;
+    }
+  };
+}

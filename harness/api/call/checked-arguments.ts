@@ -1,0 +1,48 @@
+/** Checks the first argument of a call, since JavaScript callers have no compiler. */
+import { fileURLToPath } from "node:url";
+import { IdemproofError } from "../idemproof-error.ts";
+
+/** The schema of a target is checked later. Here, the object must be data that reaches another process unchanged. */
+export function checkedTarget(target: unknown): string | object {
+  if (kindOf(target) !== "Object")
+    return checkedPath("target", target, "the path of a target file, or a target object");
+  checkData(target, "target", []);
+  return target as object;
+}
+
+export function checkedPath(name: string, path: unknown, expected: string): string {
+  if (isText(path)) return path;
+  if (kindOf(path) !== "URL" || (path as URL).protocol !== "file:") throw wrongValue(name, path, expected);
+  // The fragment chooses a part of a target file.
+  return fileURLToPath(String(path)) + (path as URL).hash;
+}
+
+function checkData(value: unknown, place: string, parents: readonly unknown[]): void {
+  if (value === null || ["string", "boolean", "undefined"].includes(typeof value) || Number.isFinite(value)) return;
+  if (!["Object", "Array"].includes(kindOf(value))) throw wrongValue(place, value, "a value that JSON can hold");
+  if (parents.includes(value)) throw wrongValue(place, value, "one that does not contain itself");
+  for (const [key, part] of Object.entries(value as object)) checkData(part, `${place}.${key}`, [...parents, value]);
+}
+
+export function isText(value: unknown): value is string {
+  return typeof value === "string" && value.trim() !== "" && !value.includes("\0");
+}
+
+/** Unlike `instanceof`, it also knows values from the sandbox of a test runner. */
+export function kindOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice("[object ".length, -1);
+}
+
+export function wrongValue(name: string, value: unknown, expected: string): IdemproofError {
+  return new IdemproofError("usage", `${name}: found ${described(value)}, expected ${expected}`);
+}
+
+/** Never quotes a string, which may hold a password. */
+function described(value: unknown): string {
+  if (value === null || ["number", "boolean", "undefined"].includes(typeof value)) return String(value);
+  if (value === "") return "an empty string";
+  if (Array.isArray(value))
+    return `[${[...new Set(value.map((one) => (Array.isArray(one) ? "an Array" : described(one))))].join(", ")}]`;
+  const kind = typeof value === "object" ? kindOf(value) : typeof value;
+  return `${/^[AEIO]/.test(kind) ? "an" : "a"} ${kind}`;
+}

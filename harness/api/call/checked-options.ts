@@ -1,0 +1,99 @@
+/** Checks the options of a call. An unknown name is an error: a mistyped `failOnLimits` must not lead to a pass. */
+import { existsSync, statSync } from "node:fs";
+import { suggestion } from "../../target-file/nearest-name.ts";
+import { backendIn, expectedBackend, type LabChoices } from "../backends.ts";
+import { IdemproofError } from "../idemproof-error.ts";
+import type { CheckOptions, ExploreOptions, RunOptions } from "../public-types.ts";
+import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run-size.ts";
+import { isText, kindOf, wrongValue } from "./checked-arguments.ts";
+import type { Choices, Job } from "./messages.ts";
+
+interface Rule {
+  readonly expected: string;
+  readonly accepts: (value: unknown) => boolean;
+}
+
+/** Less than a second was probably meant as seconds. */
+const BUDGET_MS = { least: 1_000, most: 24 * 3_600_000 };
+const BOOLEAN: Rule = { expected: "true or false", accepts: (value) => typeof value === "boolean" };
+
+const check: Record<keyof CheckOptions, Rule> = {
+  signal: { expected: "an AbortSignal", accepts: (value) => kindOf(value) === "AbortSignal" },
+  onProgress: { expected: "a function", accepts: (value) => typeof value === "function" },
+  cwd: {
+    expected: "the path of a folder that exists",
+    accepts: (value) => isText(value) && existsSync(value) && statSync(value).isDirectory(),
+  },
+  reportDir: { expected: "the path of a folder", accepts: isText },
+};
+
+const explore: Record<keyof ExploreOptions, Rule> = {
+  ...check,
+  budgetMs: wholeNumber(BUDGET_MS.least, BUDGET_MS.most),
+  database: backend("database"),
+  toxiproxy: backend("toxiproxy"),
+};
+
+const run: Record<keyof RunOptions, Rule> = {
+  ...explore,
+  quick: BOOLEAN,
+  seed: wholeNumber(0, SEED_MAX),
+  rounds: wholeNumber(1, ROUNDS_MAX),
+  concurrency: wholeNumber(2, CONCURRENCY_MAX),
+  only: arrayOf("scenario ids"),
+  except: arrayOf("scenario ids"),
+  timeoutMs: wholeNumber(1, TIMEOUT_MS_MAX),
+  known: arrayOf("paths of report.json files"),
+  failOnLimits: BOOLEAN,
+  allowHost: arrayOf("host names"),
+};
+
+/** Returns the options that the process of the call needs. */
+export function checkedOptions(job: Job["name"], options: RunOptions): Choices {
+  if (kindOf(options) !== "Object") throw wrongValue("options", options, "an object");
+  const rules = new Map(Object.entries({ run, explore, check }[job]));
+  for (const [name, value] of Object.entries(options)) {
+    const rule = rules.get(name);
+    if (rule === undefined) throw unknownOption(job, name, [...rules.keys()]);
+    if (value !== undefined && !rule.accepts(value)) throw wrongValue(name, value, rule.expected);
+  }
+  const { signal: _, onProgress: __, cwd: ___, database, toxiproxy, except, known, ...others } = options;
+  const choices = {
+    ...others,
+    database: database && backendIn(database, "database"),
+    toxiproxy: toxiproxy && backendIn(toxiproxy, "toxiproxy"),
+    except: except?.length ? except : undefined,
+    known: known?.length ? known : undefined,
+  };
+  return Object.fromEntries(Object.entries(choices).filter(([, value]) => value !== undefined));
+}
+
+/** Messages of the engine name flags of the command line. This adds the options that stand for them. */
+export function withOptionNames(message: string): string {
+  const flags = new Set(message.match(/--[a-z-]+/g));
+  const hints = Object.keys(run).flatMap((name) => {
+    const flag = `--${name.replace(/Ms$/, "").replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    return flags.has(flag) ? [`In the API, ${flag} is the option ${name}`] : [];
+  });
+  return [message, ...hints].join("\n");
+}
+
+function unknownOption(job: string, name: string, names: readonly string[]): IdemproofError {
+  const expected = `expected one of ${names.join(", ")}${suggestion(name, names)}`;
+  return new IdemproofError("usage", `${job}: found the option ${JSON.stringify(name)}, ${expected}`);
+}
+
+function wholeNumber(least: number, most: number): Rule {
+  return {
+    expected: `a whole number from ${least} to ${most}`,
+    accepts: (value) => typeof value === "number" && Number.isInteger(value) && value >= least && value <= most,
+  };
+}
+
+function arrayOf(items: string): Rule {
+  return { expected: `an array of ${items}`, accepts: (value) => Array.isArray(value) && [...value].every(isText) };
+}
+
+function backend(server: keyof LabChoices): Rule {
+  return { expected: expectedBackend(server), accepts: (value) => isText(value) && backendIn(value, server) !== null };
+}

@@ -1,0 +1,35 @@
+/** Does the job of a call with the functions that the command line uses. It loads only the code of that job. */
+import { randomUUID } from "node:crypto";
+import { join, resolve } from "node:path";
+import type { Observer } from "../finished-run.ts";
+import { saveReports } from "../save-reports.ts";
+import type { Choices, Job, JobReport } from "./messages.ts";
+import { returnedReport } from "./returned-report.ts";
+
+export async function doJob(job: Job, observer: Observer): Promise<JobReport> {
+  if (job.name === "check") return check(job.path, job.choices, observer);
+  const { partsAt, partsOfObject } = await import("../target-parts.ts");
+  const parts = typeof job.target === "string" ? await partsAt(job.target) : partsOfObject(job.target);
+  const choices = { reportDir: newReportDir(parts[0].target.file.name), ...job.choices };
+  observer.signal.throwIfAborted();
+  if (job.name === "run") {
+    const { runTarget } = await import("../run-target.ts");
+    return returnedReport(await runTarget(parts, choices, observer));
+  }
+  const { exploreTarget } = await import("../explore-target.ts");
+  return returnedReport([await exploreTarget(parts, choices, observer)]);
+}
+
+async function check(path: string, { reportDir }: Choices, { progress }: Observer): Promise<JobReport> {
+  const { storedRun } = await import("../stored-run.ts");
+  progress.step("judging");
+  const { report, judgement } = await storedRun(path);
+  if (reportDir !== undefined) await saveReports(report, judgement, resolve(reportDir), path);
+  return { ...report, passed: report.verdict === "pass", warnings: [] };
+}
+
+/** The names sort by time. */
+function newReportDir(target: string): string {
+  const time = new Date().toISOString().slice(0, 19).replaceAll(":", "-");
+  return join(".idemproof", "runs", `${time}-${target.slice(0, 80)}-${randomUUID().slice(0, 8)}`);
+}

@@ -1,0 +1,19 @@
+/** What the caller's process and the process of a call send each other. */
+import type { IdemproofError } from "../idemproof-error.ts";
+import type { Progress, Report } from "../public-types.ts";
+import type { RunChoices } from "../run-target.ts";
+
+export type Choices = Partial<RunChoices>;
+
+export type Job =
+  | { readonly name: "run" | "explore"; readonly target: string | object; readonly choices: Choices }
+  | { readonly name: "check"; readonly path: string; readonly choices: Choices };
+
+/** `check` may have no folder. */
+export type JobReport = Omit<Report, "reportDir">;
+
+export type ToCall = Job | "abort";
+
+export type Ending = { readonly report: JobReport } | { readonly error: Pick<IdemproofError, "code" | "message"> };
+
+export type FromCall = { readonly progress: Progress } | Ending;

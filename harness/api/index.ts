@@ -1,0 +1,33 @@
+/** The public API: `import { run } from "idemproof"`. Every export is a promise to users; docs/api.md describes them. */
+import { call } from "./call/call.ts";
+import { checkedPath, checkedTarget } from "./call/checked-arguments.ts";
+import { checkedOptions } from "./call/checked-options.ts";
+import type { CheckOptions, ExploreOptions, Report, RunOptions, Target } from "./public-types.ts";
+
+export { IdemproofError } from "./idemproof-error.ts";
+export type { CheckOptions, ExploreOptions, Progress, Report, RunOptions, Target } from "./public-types.ts";
+
+/**
+ * Runs the scenarios against a target, judges what happened, and writes the reports. `target` is an object, a target
+ * file, or a folder with a target.yaml. Resolves whatever the verdict is, and rejects with an `IdemproofError` if there
+ * is none.
+ */
+export async function run(target: string | URL | Target, options: RunOptions = {}): Promise<Report> {
+  return call({ name: "run", target: checkedTarget(target), choices: checkedOptions("run", options) }, options);
+}
+
+/** Like `run`, but runs every interleaving of the statements that two requests send to the database. Needs `start`. */
+export async function explore(target: string | URL | Target, options: ExploreOptions = {}): Promise<Report> {
+  return call({ name: "explore", target: checkedTarget(target), choices: checkedOptions("explore", options) }, options);
+}
+
+/** Judges the history.ndjson of an earlier run again. It sends nothing, and writes reports only with `reportDir`. */
+export async function check(history: string | URL, options: CheckOptions = {}): Promise<Omit<Report, "reportDir">> {
+  const path = checkedPath("history", history, "the path of a history.ndjson");
+  return call({ name: "check", path, choices: checkedOptions("check", options) }, options);
+}
+
+/** Returns its argument, so that the compiler checks it. A run checks it completely. */
+export function defineTarget(target: Target): Target {
+  return target;
+}

@@ -1,0 +1,61 @@
+/** What `toBeIdempotent` says about a report. */
+import { join } from "node:path";
+import { printable } from "../report/reporters/printable.ts";
+import { limitText } from "../report/reporters/told-causes.ts";
+import { failingCauses } from "./failing-causes.ts";
+import type { Report, RunOptions } from "./public-types.ts";
+
+/** The report has the rest. */
+const REASONS_MAX = 5;
+
+export function matcherResult(
+  whole: Report,
+  { failOnLimits = false }: RunOptions,
+  isNot: boolean,
+): { readonly pass: boolean; readonly message: () => string } {
+  const report = printable(whole);
+  const parts = [report, ...(report.deliveries ? [report.deliveries] : [])];
+  const told = (pass: boolean, but: string, lines: readonly string[]) => ({
+    pass,
+    message: () =>
+      [`expected ${report.target} ${isNot ? "not " : ""}to be idempotent, but ${but}`, ...lines].join("\n  "),
+  });
+  if (report.passed) return told(true, "it passed", parts.map(pageLine));
+  if ((report.known?.result ?? report.verdict) === "fail") {
+    const found = [...parts.map(causeLines), ...(failOnLimits ? parts.map(limitLines) : [])];
+    return told(false, "it failed", found.find((lines) => lines !== null) ?? parts.map(pageLine));
+  }
+  // Vitest fails the test if `pass` equals `isNot`. An inconclusive run proves neither claim.
+  const reasons = [...new Set(parts.flatMap(reasonsOf))].slice(0, REASONS_MAX);
+  return told(isNot, "the run was inconclusive", [...reasons, ...parts.map(pageLine)]);
+}
+
+function causeLines(report: Report): readonly string[] | null {
+  const [cause] = failingCauses(report);
+  if (cause === undefined) return null;
+  const { title, lead } = cause;
+  return [
+    `${title} (${lead.invariant} in ${lead.scenario})`,
+    lead.message,
+    `expected  ${lead.expected}`,
+    `actual    ${lead.actual}`,
+    `again     ${lead.repeat}`,
+    pageLine(report),
+  ];
+}
+
+function limitLines(report: Report): readonly string[] | null {
+  const [limit] = report.limits ?? [];
+  return limit === undefined ? null : [`A documented limit: ${limitText(limit)}`, limit.message, pageLine(report)];
+}
+
+/** Skipped scenarios are a reason only if no other one ran. */
+function reasonsOf({ reasons, scenarios }: Report): readonly string[] {
+  const isAllSkipped = scenarios.every(({ verdict }) => verdict === "skip");
+  const open = scenarios.filter(({ verdict }) => isAllSkipped || verdict === "inconclusive");
+  return [...reasons, ...open.flatMap((one) => one.reasons.map((reason) => `${one.id}: ${reason}`))];
+}
+
+function pageLine({ reportDir }: Report): string {
+  return `report    ${join(reportDir, "report.html")}`;
+}

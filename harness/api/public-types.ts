@@ -1,0 +1,79 @@
+/** The types of the public API. Users compile what this file imports, so it must not reach types of Node.js or a store. */
+import type { z } from "zod";
+import type { targetSchema } from "../model/target/target.ts";
+import type { Report as SavedReport } from "../report/report.ts";
+
+type Written = z.input<typeof targetSchema>;
+
+/** Accepts an object with `as const` too. */
+type DeepReadonly<Value> = Value extends readonly (infer Item)[]
+  ? readonly DeepReadonly<Item>[]
+  : Value extends object
+    ? { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> }
+    : Value;
+
+/** What a target file holds, as an object. */
+export interface Target extends DeepReadonly<Omit<Written, "contract">> {
+  /** The id of a profile, or a profile with the promises that differ from it. */
+  readonly contract?: string | DeepReadonly<Written["contract"]>;
+}
+
+/** The fields of report.json, and a few more. `verdict` and `known.result` cover `deliveries` and `failOnLimits` too. */
+export interface Report extends SavedReport {
+  /** Whether the command line would exit with 0. Never true for an inconclusive result. */
+  passed: boolean;
+  /** The absolute path of the folder with report.html, report.json, report.md, and junit.xml. */
+  reportDir: string;
+  /** What went wrong without changing the verdict. */
+  warnings: string[];
+  /** The second run of a target that has deliveries beside its operations. */
+  deliveries?: Report;
+}
+
+/** The messages are for people, and may change between releases. */
+export type Progress =
+  | { readonly type: "step" | "warning"; readonly message: string }
+  | { readonly type: "scenario"; readonly message: string; readonly number: number; readonly total: number };
+
+export interface CheckOptions {
+  /** Stops the call. It rejects with the signal's reason after everything that it started has ended. */
+  readonly signal?: AbortSignal | undefined;
+  /** It is not awaited. If it throws or rejects, the call goes on and reports a warning. */
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /** Where relative paths start, and where `.idemproof/` is. Default: the current folder. */
+  readonly cwd?: string | undefined;
+  /** The folder for the reports. Default: a new one in `.idemproof/runs/`; `check` writes none. */
+  readonly reportDir?: string | undefined;
+}
+
+export interface ExploreOptions extends CheckOptions {
+  /** How long the call may take. No scenario begins that would end later. Default: 20 s for `explore`, none for `run`. */
+  readonly budgetMs?: number | undefined;
+  /** PostgreSQL: `"embedded"` (default), `"container"`, or the URL of a server. */
+  readonly database?: string | undefined;
+  /** Toxiproxy: `"embedded"` (default), `"container"`, or the URL of one on this machine. */
+  readonly toxiproxy?: string | undefined;
+}
+
+export interface RunOptions extends ExploreOptions {
+  /** A shorter run, as with `--quick`. */
+  readonly quick?: boolean | undefined;
+  /** The seed for all random choices. Default: a new one, which the report names. */
+  readonly seed?: number | undefined;
+  /** How many times each race is repeated. */
+  readonly rounds?: number | undefined;
+  /** The number of requests in the largest burst. */
+  readonly concurrency?: number | undefined;
+  /** Runs only the scenarios with these ids. */
+  readonly only?: readonly string[] | undefined;
+  /** Leaves out the scenarios with these ids. */
+  readonly except?: readonly string[] | undefined;
+  /** How long a request waits for its response. Default: 10 s. */
+  readonly timeoutMs?: number | undefined;
+  /** Paths of earlier report.json files. Violations that they have do not count against `passed`. */
+  readonly known?: readonly string[] | undefined;
+  /** Fails also on harm that the target documents as a limit. */
+  readonly failOnLimits?: boolean | undefined;
+  /** Hosts outside this machine that may be tested. */
+  readonly allowHost?: readonly string[] | undefined;
+}
