@@ -97,16 +97,16 @@ async function record(path: string, { target, scenarios, labs, secrets }: Settin
   const looked = await checkPlainRequests(first);
   const found = { ...looked, notes: [...notes, ...looked.notes] };
   for (const { running } of stages) for (const gate of running.gates) gate.stopLearning();
-  if (scenarios.some((scenario) => !scenario.usesGate)) {
-    await learnStatements(stages, !options.size.takesTurns && scenarios.some(({ isLong }) => isLong));
-  }
+  const learned = scenarios.some((scenario) => !scenario.usesGate)
+    ? await learnStatements(stages, !options.size.takesTurns && scenarios.some(({ isLong }) => isLong))
+    : {};
   const { repeatsReference } = found;
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found });
   journal.record({ type: "run", format: 1, at: first.now(), run });
   if (!repeatsReference) {
     options.progress.step("the target takes a reference once: no request is sent with the body of another key's");
   }
-  const size = { ...options.size, repeatsReference };
+  const size = { ...options.size, ...learned, repeatsReference };
   const lostSince = watchLosses(stages);
   const played = await playToTheEnd(stages, scenarios, { ...options, size });
   await endBackground(stages, options);
@@ -123,11 +123,10 @@ async function record(path: string, { target, scenarios, labs, secrets }: Settin
   });
 }
 
-/** A quick run does not wait for keys that have no documented lease. */
-async function endBackground(stages: Stages, { size, signal, progress }: RunOptions): Promise<void> {
+async function endBackground(stages: Stages, { signal, progress }: RunOptions): Promise<void> {
   const count = stages.reduce((sum, { background }) => sum + background.count, 0);
   if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients ask again`);
-  await Promise.all(stages.map(({ background }) => background.end(size.takesTurns || signal.aborted)));
+  await Promise.all(stages.map(({ background }) => background.end(signal.aborted)));
 }
 
 function setStages(

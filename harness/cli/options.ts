@@ -6,7 +6,7 @@ import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../a
 /** `quickScenarios` says which scenarios a quick run plays. */
 export function addSizeOptions(
   command: Command,
-  quickScenarios = "only one of the longest scenarios, which the seed chooses",
+  quickScenarios = "a fixed core of the long scenarios",
 ): Command {
   return command
     .option(
