@@ -9,7 +9,7 @@ inputs:
     description: Further arguments of `idemproof run`, quoted as in a shell, such as `--quick --known known.json`
     default: ""
   version:
-    description: A tag or commit of Idemproof to run. Default is that of this action
+    description: A tag or commit of Idemproof to run. It comes from the repository of this action. Default is the checkout of this action
     default: ""
   artifact:
     description: The name of the artifact with the reports. Jobs of one workflow need different names
@@ -17,14 +17,21 @@ inputs:
 runs:
   using: composite
   steps:
+    - id: before
+      shell: bash
+      run: printf 'path=%s\nrepository=%s\n' "$PATH" "$REPOSITORY" >>"$GITHUB_OUTPUT"
+      env:
+        REPOSITORY: ${{ github.action_repository }}
     - uses: actions/setup-node@v5
-      with: { node-version: 24 }
+      with: { node-version: 24, package-manager-cache: false }
     - shell: bash
       run: '"$GITHUB_ACTION_PATH/.github/action/run.sh"'
       env:
         IDEMPROOF_TARGET: ${{ inputs.target }}
         IDEMPROOF_ARGUMENTS: ${{ inputs.arguments }}
         IDEMPROOF_VERSION: ${{ inputs.version }}
+        IDEMPROOF_REPOSITORY: ${{ steps.before.outputs.repository }}
+        IDEMPROOF_JOB_PATH: ${{ steps.before.outputs.path }}
     - if: always()
       uses: actions/upload-artifact@v4
       with:

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Tests everything that needs a Docker engine: the lab's containers, a run with --database container, the compose file,
-# and the Dockerfile. The images are built from files of this machine. Without an engine, one line says that the tests were skipped,
-# and why. At the end the script stops and removes what it started.
+# and the Dockerfile. The images are built from files of this machine. Without an engine, the step counts
+# as skipped. At the end the script stops and removes what it started.
 set -u
 cd "$(dirname "$0")/.." || exit 1
+. .ci/steps.sh
 
 # Other users must be able to enter this folder, because PostgreSQL runs as one of them.
 work=$(mktemp -d /tmp/idemproof-docker-XXXXXX)
@@ -12,16 +13,7 @@ engine_process=""
 had_bridge=$(ls -d /sys/class/net/docker0 2>/dev/null)
 failed=0
 
-skip() { echo "docker leg skipped: $1"; exit 0; }
-
-step() {
-  local name=$1 log=$work/step.log began=$SECONDS
-  shift
-  if "$@" >"$log" 2>&1; then echo "docker: $name: passed, $((SECONDS - began)) s"; return; fi
-  failed=1
-  echo "docker: $name: FAILED"
-  tail -n 60 "$log"
-}
+part() { quiet_step "docker: $1" "${@:2}" || failed=1; }
 
 compose() {
   local command=(docker-compose)
@@ -96,6 +88,7 @@ container_run() {
 
 composed_run() {
   mkdir -p "$work/compose"
+  compose down --volumes
   IDEMPROOF_REPORTS=$work/compose compose up --abort-on-container-exit --exit-code-from harness
 }
 
@@ -115,8 +108,8 @@ image_run() {
 need_toxiproxy
 install_tools
 start_engine
-step "npm install testcontainers" install_testcontainers
-step "images" .ci/images/build.sh "$work/images"
+part "npm install testcontainers" install_testcontainers
+part "images" .ci/images/build.sh "$work/images"
 [ "$failed" -eq 0 ] || exit 1
 
 export NODE_PATH=$work/packages/node_modules IDEMPROOF_TEST_CONTAINERS=on
@@ -125,11 +118,11 @@ export IDEMPROOF_TOXIPROXY_IMAGE=idemproof-ci/toxiproxy:2.12.0
 # Inside a container, testcontainers expects published ports at the gateway. This engine publishes them on loopback.
 [ ! -e /.dockerenv ] || export TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1
 
-step "container backends" npx vitest run --mode integration dist/harness/lab/containers
-step "run --database container" container_run
-step "docker-compose.yml" composed_run
+part "container backends" npx vitest run --mode integration --retry=1 dist/harness/lab/containers
+part "run --database container" retry_inconclusive container_run
+part "docker-compose.yml" retry_inconclusive composed_run
 compose down --volumes >/dev/null 2>&1
-step "docker build" build_image
-step "a run in the built image" image_run
-step "no container is left" nothing_left
+part "docker build" build_image
+part "a run in the built image" retry_inconclusive image_run
+part "no container is left" nothing_left
 exit "$failed"

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Installs the package in the five ways that the README names, each with empty caches, and runs one scenario with it:
+# Installs the package in five ways, each with empty caches, and runs one scenario with it:
 # from the tarball and from git in a project, with npx, with a global prefix, and as an ordinary user.
 set -u
 cd "$(dirname "$0")/.." || exit 1
+. .ci/steps.sh
 
 work=$(mktemp -d /tmp/idemproof-install-XXXXXX)
 user=idemproof-guest
@@ -22,7 +23,7 @@ chmod 644 "$package"
 
 # Runs a shell line in a new folder whose home, caches, and temporary files belong to it alone.
 way() {
-  local name=$1 line=$2 began=$SECONDS home
+  local name=$1 line=$2 home
   home=$work/$(tr -c 'a-z\n' - <<<"$name")
   mkdir -p "$home/shop"
   local command=(env -u npm_lifecycle_event "HOME=$home" "npm_config_cache=$home/npm" "XDG_CACHE_HOME=$home/cache"
@@ -32,21 +33,22 @@ way() {
     chown -R "$user" "$home"
     command=(setpriv "--reuid=$user" "--regid=$(id -g "$user")" --clear-groups "${command[@]}")
   fi
-  if "${command[@]}" >"$home.log" 2>&1; then echo "install: $name: passed, $((SECONDS - began)) s"; return; fi
-  failed=1
-  echo "install: $name: FAILED"
-  tail -n 40 "$home.log"
+  quiet_step "install: $name" retry_inconclusive "${command[@]}"
 }
 
 run="run --quick --only retry-after-answer --report-dir reports"
 
-way "a tarball" "npm install '$package' && npx idemproof $run"
-way "a git URL" "npm install 'git+file://$PWD' && npx idemproof $run"
-way "npx" "npx --yes --package '$package' idemproof $run"
-way "a global prefix" "npm install --global --prefix '$work/a-global-prefix' '$package' && idemproof $run"
+# The git URL compiles the project, so the other ways run beside it.
+way "a git URL" "npm install 'git+file://$PWD' && npx idemproof $run" &
+from_git=$!
+way "a tarball" "npm install '$package' && npx idemproof $run" || failed=1
+way "npx" "npx --yes --package '$package' idemproof $run" || failed=1
+way "a global prefix" "npm install --global --prefix '$work/a-global-prefix' '$package' && idemproof $run" || failed=1
+# Without root, every way above ran as an ordinary user.
 if [ "$(id -u)" = 0 ]; then
-  useradd --no-create-home "$user" && way "an ordinary user" "npm install '$package' && npx idemproof $run"
-else
-  echo "install: an ordinary user: every way above ran as one"
+  id "$user" >/dev/null 2>&1 || useradd --no-create-home "$user"
+  way "an ordinary user" "npm install '$package' && npx idemproof $run" || failed=1
 fi
+wait "$from_git" || failed=1
+quiet_step "install: the API in a TypeScript project" bash harness/dev/consumer/try.sh "$package" || failed=1
 exit "$failed"

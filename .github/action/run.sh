@@ -3,10 +3,30 @@
 # annotations and the job summary.
 set -euo pipefail
 
+# Only Idemproof uses the Node.js of the action. The service and later steps keep the PATH of the job.
+[ -z "${IDEMPROOF_JOB_PATH:-}" ] || echo "$IDEMPROOF_JOB_PATH" >>"$GITHUB_PATH"
+
 place=$RUNNER_TEMP/idemproof
 mkdir -p "$place"
+
+# xargs reads quotes as a shell does, and runs nothing of what they contain.
+arguments=()
+if [[ ${IDEMPROOF_ARGUMENTS:-} =~ [^[:space:]] ]]; then
+  if ! xargs printf '%s\0' <<<"$IDEMPROOF_ARGUMENTS" >"$place/arguments"; then
+    echo "::error::The input 'arguments' has an open quote. Close each quote on the line that opens it." >&2
+    exit 2
+  fi
+  while IFS= read -r -d '' argument; do arguments+=("$argument"); done <"$place/arguments"
+fi
+
 if [ -n "${IDEMPROOF_VERSION:-}" ]; then
-  npm install --prefix "$place" --no-audit --no-fund "git+https://github.com/idemproof/idemproof.git#$IDEMPROOF_VERSION"
+  # An action that a workflow names by its path has no repository but its own clone.
+  origin=file://$(cd "$GITHUB_ACTION_PATH" && pwd)
+  [ -z "${IDEMPROOF_REPOSITORY:-}" ] || origin=$GITHUB_SERVER_URL/$IDEMPROOF_REPOSITORY.git
+  if ! npm install --prefix "$place" --no-audit --no-fund "git+$origin#$IDEMPROOF_VERSION"; then
+    echo "::error::The input 'version' cannot be installed from $origin. Name a tag or commit that git can read there, or remove the input." >&2
+    exit 2
+  fi
   program=$place/node_modules/idemproof/dist/harness/cli/main.js
 else
   program=$GITHUB_ACTION_PATH/dist/harness/cli/main.js
@@ -14,9 +34,6 @@ else
   [ -f "$program" ] || (cd "$GITHUB_ACTION_PATH" && npm ci --no-audit --no-fund)
 fi
 
-# xargs reads quotes as a shell does, and runs nothing of what they contain.
-arguments=()
-while IFS= read -r argument; do arguments+=("$argument"); done < <(
-  [ -z "${IDEMPROOF_ARGUMENTS:-}" ] || xargs -n 1 printf '%s\n' <<<"$IDEMPROOF_ARGUMENTS"
-)
-exec node "$program" run "$IDEMPROOF_TARGET" --report-dir "$place/reports" ${arguments[@]+"${arguments[@]}"}
+node=$(command -v node)
+export PATH=${IDEMPROOF_JOB_PATH:+$IDEMPROOF_JOB_PATH:}$PATH
+exec "$node" "$program" run "$IDEMPROOF_TARGET" --report-dir "$place/reports" ${arguments[@]+"${arguments[@]}"}

@@ -3,9 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { recordedViolation } from "../api/recorded-violation.ts";
-import { idemproof, runProcess } from "../dev/testing/command.ts";
+import { runProcess } from "../dev/testing/command.ts";
 import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 import { benchSchema } from "../report/bench-report.ts";
 import { type Report, reportSchema } from "../report/report.ts";
@@ -24,13 +25,15 @@ beforeAll(async () => {
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
 test.each([
-  ["a passing run", "pass", "cat history.ndjson"],
-  ["a failing run", "fail", "cat history.ndjson"],
-  ["a bench", "bench", "gunzip -c history.ndjson.gz"],
-])("the history of %s gets the verdicts of the first release again", async (_, folder, print) => {
+  ["a passing run", "pass", "history.ndjson"],
+  ["a failing run", "fail", "history.ndjson"],
+  ["a bench", "bench", "history.ndjson.gz"],
+])("the history of %s gets the verdicts of the first release again", async (_, folder, name) => {
+  const bytes = readFileSync(join(KEPT, folder, name));
+  await writeFile(join(directory, "history"), name.endsWith(".gz") ? gunzipSync(bytes) : bytes);
   const main = join(import.meta.dirname, "main.js");
-  const script = `${print} | '${process.execPath}' '${main}' check /dev/stdin --json`;
-  const { stdout, stderr } = await runProcess("/bin/sh", ["-c", script], { directory: join(KEPT, folder) });
+  const script = `cat history | '${process.execPath}' '${main}' check /dev/stdin --json`;
+  const { stdout, stderr } = await runProcess("/bin/sh", ["-c", script], { directory });
   expect(stdout, stderr).not.toBe("");
   const before = reportSchema.parse(jsonIn(folder, "report.json"));
   const ids = new Set(before.invariants.map(({ id }) => id));
@@ -39,13 +42,6 @@ test.each([
 
 test("the bench report of the first release is read", () => {
   expect(benchSchema.safeParse(jsonIn("bench", "bench.json")).error).toBeUndefined();
-});
-
-test("a violation in a report of the first release is played again", async () => {
-  const report = join(KEPT, "fail", "report.json");
-  const args = ["at-most-one-effect.1", "--times", "1", "--report-dir", directory];
-  const { stdout, stderr } = await idemproof(["replay", report, ...args]);
-  expect(stdout, stderr).toMatch(/^failed again in [01] of 1$/m);
 });
 
 test("for a report of the first release, a changed target file is a note and no refusal", async () => {

@@ -7,6 +7,6 @@ reported and fails nothing, and so is an **info**. A contract can give an invari
 ([\`levels\`](contracts.md#levels)).`;
 
 export function invariantsPage(): string {
-  const rows = invariants.map(({ id, level, statement }) => [`[${code(id)}](${id}.ts)`, level, text(statement)]);
+  const rows = invariants.map(({ id, level, statement }) => [code(id), level, text(statement)]);
   return ["# All invariants", INTRODUCTION, table(["invariant", "level", "what must hold"], rows)].join("\n\n");
 }

@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
-import { dirname, join, relative } from "node:path";
+import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { PROJECT } from "../testing/command.ts";
+import { linksIn } from "./links.ts";
 
 /** Not ours, or made by a run. */
 const PASSED_OVER = ["node_modules", "dist", "latest", "fixtures", ".git"];
@@ -10,12 +11,9 @@ const PASSED_OVER = ["node_modules", "dist", "latest", "fixtures", ".git"];
 const documents = await documentsIn(PROJECT);
 
 test.each(documents.map((path) => relative(PROJECT, path)))("every link in %s leads somewhere", async (name) => {
-  const path = join(PROJECT, name);
-  const links = [...withoutCode(await readFile(path, "utf8")).matchAll(/\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]*))?\)/g)];
   const broken: string[] = [];
-  for (const [link, file = "", anchor] of links) {
-    const target = file === "" ? path : join(dirname(path), file);
-    if (!existsSync(target) || (anchor && !(await anchorsIn(target)).includes(anchor))) broken.push(link);
+  for (const { text, target, anchor } of linksIn(join(PROJECT, name))) {
+    if (!existsSync(target) || (anchor && !(await anchorsIn(target)).includes(anchor))) broken.push(text);
   }
   expect(broken).toEqual([]);
 });
@@ -41,8 +39,4 @@ async function anchorsIn(path: string): Promise<readonly string[]> {
       .replace(/[^\p{L}\p{N} _-]/gu, "")
       .replaceAll(" ", "-"),
   );
-}
-
-function withoutCode(markdown: string): string {
-  return markdown.replace(/^```[\s\S]*?^```/gm, "").replace(/`[^`\n]*`/g, "code");
 }

@@ -1,8 +1,11 @@
-/** A self-signed certificate for loopback, made by `openssl`. A process trusts it only through NODE_EXTRA_CA_CERTS. */
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+/** A self-signed certificate for loopback. A process trusts it only through NODE_EXTRA_CA_CERTS. */
+// The library of certificates needs this before it loads.
+import "reflect-metadata";
+import { KeyObject, webcrypto } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import * as x509 from "@peculiar/x509";
 
 export interface Certificate extends Disposable {
   readonly key: string;
@@ -11,26 +14,24 @@ export interface Certificate extends Disposable {
   readonly certPath: string;
 }
 
-/** Returns null if `openssl` is not installed. */
-export function selfSigned(): Certificate | null {
+const signingAlgorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
+const keys = await webcrypto.subtle.generateKey(signingAlgorithm, true, ["sign", "verify"]);
+const names = new x509.SubjectAlternativeNameExtension([
+  { type: "dns", value: "localhost" },
+  { type: "ip", value: "127.0.0.1" },
+]);
+const signed = await x509.X509CertificateGenerator.createSelfSigned({
+  name: "CN=localhost",
+  keys,
+  signingAlgorithm,
+  extensions: [names],
+});
+
+export function selfSigned(): Certificate {
   const directory = mkdtempSync(join(tmpdir(), "idemproof-certificate-"));
-  const keyPath = join(directory, "key.pem");
   const certPath = join(directory, "cert.pem");
-  const remove = () => rmSync(directory, { recursive: true, force: true });
-  const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"];
-  const names = ["-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1"];
-  try {
-    execFileSync("openssl", ["req", "-x509", ...curve, "-nodes", "-keyout", keyPath, "-out", certPath, ...names], {
-      stdio: "ignore",
-    });
-  } catch {
-    remove();
-    return null;
-  }
-  return {
-    key: readFileSync(keyPath, "utf8"),
-    cert: readFileSync(certPath, "utf8"),
-    certPath,
-    [Symbol.dispose]: remove,
-  };
+  const cert = signed.toString("pem");
+  writeFileSync(certPath, cert);
+  const key = KeyObject.from(keys.privateKey).export({ type: "pkcs8", format: "pem" }).toString();
+  return { key, cert, certPath, [Symbol.dispose]: () => rmSync(directory, { recursive: true, force: true }) };
 }

@@ -1,0 +1,57 @@
+# Runs, times, and counts the steps of CI. Results are lines in the file $IDEMPROOF_CI_RESULTS: "passed", "failed",
+# "skipped", "retried", or "timed", and then a name.
+
+SKIPPED=77
+INCONCLUSIVE=3
+
+begin() { IDEMPROOF_CI_RESULTS=$(mktemp) && export IDEMPROOF_CI_RESULTS; }
+record() { echo "$*" >>"${IDEMPROOF_CI_RESULTS:-/dev/null}"; }
+skip() { echo "skipped: $1"; exit "$SKIPPED"; }
+
+# step <name> <command…>: counts as one result, unless the command records the results of its parts.
+step() {
+  local step_name=$1 began=$SECONDS parts outcome
+  shift
+  parts=$(mktemp)
+  echo "== $step_name"
+  (export IDEMPROOF_CI_RESULTS=$parts; "$@")
+  case $? in 0) outcome=passed ;; "$SKIPPED") outcome=skipped ;; *) outcome=failed ;; esac
+  if grep -q '^failed ' "$parts"; then outcome=failed; fi
+  grep -q "^$outcome " "$parts" || echo "$outcome $step_name" >>"$parts"
+  printf 'timed %5d s  %-7s  %s\n' $((SECONDS - began)) "$outcome" "$step_name" >>"$parts"
+  cat "$parts" >>"${IDEMPROOF_CI_RESULTS:-/dev/null}"
+  rm -f "$parts"
+  echo "== $step_name: $outcome, $((SECONDS - began)) s"
+  [ "$outcome" != failed ]
+}
+
+# Prints the output of a step only if it fails, so that steps can run at the same time.
+quiet_step() {
+  local log status=0
+  log=$(mktemp)
+  if step "$@" >"$log" 2>&1; then tail -n 1 "$log"; else status=1; tail -n 100 "$log"; fi
+  rm -f "$log"
+  return "$status"
+}
+
+# For a run of a correct target. A stalled machine can leave it inconclusive. Every other exit code is final.
+retry_inconclusive() {
+  "$@"
+  local status=$?
+  [ "$status" = "$INCONCLUSIVE" ] || return "$status"
+  record retried "$step_name: inconclusive"
+  "$@"
+}
+
+summary() {
+  local results=$IDEMPROOF_CI_RESULTS passed failed skipped
+  passed=$(grep -c '^passed ' "$results")
+  failed=$(grep -c '^failed ' "$results")
+  skipped=$(grep -c '^skipped ' "$results")
+  echo "== summary, $SECONDS s"
+  sed -n 's/^timed //p' "$results"
+  grep -E '^(skipped|retried|failed) ' "$results" | sort -r
+  rm -f "$results"
+  echo "$passed passed, $failed failed$([ "$skipped" = 0 ] || echo ", $skipped skipped")"
+  [ "$failed" = 0 ] && [ $((passed + skipped)) -gt 0 ]
+}

@@ -1,0 +1,19 @@
+/** Both judges announce each verdict here. The test suite listens, so that it never retries a false alarm. */
+import { channel } from "node:diagnostics_channel";
+
+export interface AnnouncedVerdict {
+  /** The name of the target or the client. */
+  readonly name: string;
+  /** The ids of the violated invariants. */
+  readonly violated: readonly string[];
+}
+
+const verdicts = channel("idemproof:verdict");
+
+export function announceVerdict(verdict: AnnouncedVerdict): void {
+  verdicts.publish(verdict);
+}
+
+export function onVerdict(listener: (verdict: AnnouncedVerdict) => void): void {
+  verdicts.subscribe((verdict) => listener(verdict as AnnouncedVerdict));
+}

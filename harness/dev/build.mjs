@@ -1,0 +1,39 @@
+/**
+ * `npm run build`. Compiles from scratch, unless the sources and `dist` have the same content as after the last build.
+ * It runs before anything is compiled, so it is JavaScript.
+ */
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const STAMP = join("dist", ".stamp");
+const SETTINGS = ["package.json", "package-lock.json", "tsconfig.json", "node_modules/typescript/package.json"];
+
+const code = ["harness", "scenarios", "targets"].flatMap(filesIn).filter((path) => /\.([cm]?ts|tsx|mjs)$/.test(path));
+// Read before the compiler runs, so that an edit during the build causes another build.
+const sources = digestOf([...SETTINGS.filter(existsSync), ...code]);
+const stamp = () => `${sources} ${digestOf(filesIn("dist"))}\n`;
+
+if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== stamp()) {
+  rmSync("dist", { recursive: true, force: true });
+  const { status, error } = spawnSync("tsc", { stdio: "inherit" });
+  if (error) console.error(`tsc does not start (${error.message}): run npm ci, then npm run build`);
+  if (status !== 0) process.exit(1);
+  chmodSync("dist/harness/cli/main.js", 0o755);
+  writeFileSync(STAMP, stamp());
+}
+
+/** @type {(folder: string) => string[]} */
+function filesIn(folder) {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => name !== "node_modules" && !name.startsWith("."))
+    .flatMap((entry) => (entry.isDirectory() ? filesIn(join(folder, entry.name)) : [join(folder, entry.name)]));
+}
+
+/** @param {readonly string[]} paths */
+function digestOf(paths) {
+  const hash = createHash("sha256");
+  for (const path of paths.toSorted()) hash.update(`\0${path}\0`).update(readFileSync(path));
+  return hash.digest("hex");
+}

@@ -1,0 +1,62 @@
+/**
+ * What tests may need beyond Node.js. Each need is a tag of vitest: `test("…", { tags: "mysql" }, …)`. Tests with the
+ * tag of a missing need are skipped.
+ */
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { networkInterfaces } from "node:os";
+import { ownEnvironment } from "../../lab/process/keeper.ts";
+import { skewedClock } from "../../lab/skewed-clock.ts";
+import { cachedServer } from "../../lab/toxiproxy/server.ts";
+import { chromiumPath } from "../testing/browser.ts";
+import { programPath } from "../testing/programs.ts";
+
+export interface Need {
+  /** What the user does to meet the need. */
+  readonly advice: string;
+  readonly isMet: () => boolean;
+  /** CI cannot install it, so tests may be skipped there too. */
+  readonly dependsOnHost?: boolean;
+}
+
+export const NEEDS: Readonly<Record<string, Need>> = {
+  mysql: program("mariadb-server or MySQL", "mariadbd", "mysqld"),
+  redis: program("redis-server", "redis-server"),
+  rabbitmq: program("rabbitmq-server", "rabbitmq-server"),
+  go: program("Go", "go"),
+  maven: program("Maven", "mvn"),
+  python: program("Python 3 with venv", "python3"),
+  git: program("git", "git"),
+  ps: program("procps", "ps"),
+  wrk: program("wrk", "wrk"),
+  chromium: { advice: "install Chromium", isMet: () => chromiumPath() !== null },
+  faketime: { advice: "install libfaketime on Linux", isMet: () => skewedClock() !== null },
+  toxiproxy: {
+    advice: "install toxiproxy-server, or let `npm start` download it",
+    isMet: () => programPath("toxiproxy-server") !== null || existsSync(cachedServer(ownEnvironment())),
+  },
+  linux: { advice: "use Linux", isMet: () => process.platform === "linux" },
+  ipv6: {
+    advice: "enable IPv6 on loopback",
+    isMet: () => Object.values(networkInterfaces()).some((some) => some?.some(({ address }) => address === "::1")),
+    dependsOnHost: true,
+  },
+  "pid-namespace": {
+    advice: "run as root on Linux",
+    isMet: () => spawnSync("unshare", ["--pid", "--fork", "--mount-proc", "true"]).status === 0,
+    dependsOnHost: true,
+  },
+  docker: {
+    advice: "install Docker and use `.ci/run docker`",
+    isMet: () => process.env["IDEMPROOF_TEST_CONTAINERS"] === "on",
+    dependsOnHost: true,
+  },
+};
+
+export function missingNeeds(): ReadonlyMap<string, Need> {
+  return new Map(Object.entries(NEEDS).filter(([, { isMet }]) => !isMet()));
+}
+
+function program(title: string, ...names: readonly string[]): Need {
+  return { advice: `install ${title}`, isMet: () => programPath(...names) !== null };
+}

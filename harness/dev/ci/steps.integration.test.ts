@@ -1,0 +1,37 @@
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { PROJECT, runProcess } from "../testing/command.ts";
+
+const steps = (script: string) => runProcess("bash", ["-uc", `. .ci/steps.sh; begin; ${script}; summary`], {});
+
+test.each([
+  ["step a true", "1 passed, 0 failed", 0],
+  ["step a false; step b true", "1 passed, 1 failed", 1],
+  ["step a skip 'no engine'; step b true", "1 passed, 0 failed, 1 skipped", 0],
+  [":", "0 passed, 0 failed", 1],
+  ["f() { record passed x; record passed y; }; step a f", "2 passed, 0 failed", 0],
+  ["f() { record passed x; false; }; step a f", "1 passed, 1 failed", 1],
+  ["f() { record failed x; false; }; step a f", "0 passed, 1 failed", 1],
+  ["f() { quiet_step x false; quiet_step y true; }; step a f", "1 passed, 1 failed", 1],
+  ["quiet_step a false & quiet_step b true; wait", "1 passed, 1 failed", 1],
+])("`%s` ends with %s", async (script, lastLine, exitCode) => {
+  const { code, stdout } = await steps(script);
+  expect([stdout.trim().split("\n").at(-1), code]).toEqual([lastLine, exitCode]);
+});
+
+test.each([
+  [0, 1],
+  [1, 1],
+  [3, 2],
+  [5, 1],
+])("a run with exit code %i runs %i times, and the summary has its time and its retry", async (exitCode, times) => {
+  const { stdout } = await steps(`step a retry_inconclusive sh -c 'echo ran; exit ${exitCode}'`);
+  expect(stdout.match(/^ran$/gm)).toHaveLength(times);
+  expect(stdout.includes("retried a: inconclusive")).toBe(times === 2);
+  expect(stdout).toMatch(exitCode === 0 ? /\d+ s {2}passed +a$/m : /\d+ s {2}failed +a$/m);
+});
+
+test("an unknown step is refused before any step runs", async () => {
+  const ran = await runProcess(join(PROJECT, ".ci/run"), ["check", "zo"], {});
+  expect(ran).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(/found zo, expected .* zoo/) });
+});

@@ -1,0 +1,84 @@
+/** Runs small test files with the project's configuration of vitest, on a PATH with only Node.js. */
+import { readFileSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { PROJECT, runProcess } from "../testing/command.ts";
+import { FIXTURES } from "../testing/released-files.ts";
+import { temporaryFiles } from "../testing/temporary-files.ts";
+
+const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
+
+async function vitest(files: Readonly<Record<string, string>>, skips = "") {
+  const directory = await temporaryFiles({ "package.json": '{"type":"module"}', ...files });
+  symlinkSync(join(PROJECT, "node_modules"), join(directory, "node_modules"));
+  const env = { IDEMPROOF_CI_RESULTS: join(directory, "results"), IDEMPROOF_TEST_SKIPS: skips, NODE_OPTIONS: "" };
+  const options = ["--root", directory, "--config", join(PROJECT, "vitest.config.ts"), "--maxWorkers=1", "--retry=1"];
+  const args = ["node", join(PROJECT, "node_modules/vitest/vitest.mjs"), "run", "--no-cache", ...options];
+  const ran = await runProcess(join(PROJECT, ".ci/only-node.sh"), args, { env });
+  expect(ran.stdout, ran.stderr).toContain("Tests");
+  return { ...ran, results: readFileSync(env.IDEMPROOF_CI_RESULTS, "utf8").trim().split("\n").sort() };
+}
+
+/** A test that does this and fails, and would pass a second time. */
+const flaky = (action: string, options = "{}"): string => `
+  import { test } from "vitest";
+  import { idemproof } from ${urlOf("../testing/command.js")};
+  import { judge } from ${urlOf("../../judge/judge.js")};
+  import { invariants } from ${urlOf("../../judge/invariants/list.js")};
+  import { readHistory } from ${urlOf("../../recording/read-history.js")};
+  const at = (name) => import.meta.dirname + "/" + name;
+  let tries = 0;
+  test("it", ${options}, async () => { if (tries++ === 0) { ${action}; throw new Error("first try"); } });`;
+
+test("a test is retried and named, unless it accused a correct target or client in any process", async () => {
+  const history = (name: string) => readFileSync(join(FIXTURES, "9567da2", name, "history.ndjson"), "utf8");
+  const { code, results } = await vitest({
+    "dist/zoo": history("known"),
+    "dist/correct": history("known").replaceAll("no-fingerprint", "shop"),
+    "dist/client": history("client"),
+    "dist/child.test.js": flaky('await idemproof(["check", at("correct")])'),
+    "dist/client.test.js": flaky('await idemproof(["check", at("client")])'),
+    "dist/own-retry.test.js": flaky('judge(await readHistory(at("correct")), invariants)', "{ retry: 3 }"),
+    "dist/stalled.test.js": flaky(""),
+    "dist/zoo.test.js": flaky('judge(await readHistory(at("zoo")), invariants)'),
+  });
+  expect(results).toEqual([
+    expect.stringContaining("failed dist/child.test.js > it: not retried, shop was accused by"),
+    expect.stringContaining("failed dist/client.test.js > it: not retried"),
+    expect.stringContaining("failed dist/own-retry.test.js > it: not retried, shop was accused by"),
+    "passed dist/stalled.test.js > it",
+    "passed dist/zoo.test.js > it",
+    "retried dist/stalled.test.js > it: first try",
+    "retried dist/zoo.test.js > it: first try",
+  ]);
+  expect(code).toBe(1);
+});
+
+const HIDDEN = ["mysql", "redis", "rabbitmq", "chromium", "go", "toxiproxy"];
+const NEEDY = {
+  // In two parts, or vitest would give the tag to this file.
+  "dist/file.test.js": `// @module${"-tag"} mysql
+    import { beforeAll, test } from "vitest";
+    beforeAll(() => { throw new Error("no server"); });
+    test("it", () => {});`,
+  "dist/tests.test.js": `import { test } from "vitest";
+    test("plain", () => {});
+    test.skip("without a need", () => {});
+    for (const tags of ${JSON.stringify([...HIDDEN, "docker"])}) test(tags, { tags }, () => {});`,
+};
+
+test("a test whose need is missing is skipped, and the last line says what to install", async () => {
+  const { code, stdout, results } = await vitest(NEEDY);
+  expect(stdout.trim().split("\n").at(-1)).toMatch(/^To run 8 skipped tests: install mariadb-server.*install Go/);
+  expect(results.filter((line) => !line.startsWith("skipped"))).toEqual(["passed dist/tests.test.js > plain"]);
+  expect(code).toBe(0);
+});
+
+test("where every test must run, a skip fails, unless CI cannot install its need", async () => {
+  const { code, results } = await vitest(NEEDY, "fail");
+  expect(results.filter((line) => !line.startsWith("failed"))).toEqual([
+    "passed dist/tests.test.js > plain",
+    "skipped dist/tests.test.js > docker",
+  ]);
+  expect(code).toBe(1);
+});
