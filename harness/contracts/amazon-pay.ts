@@ -1,6 +1,6 @@
 /**
  * The key has at most 32 characters, so the harness sends UUIDs without their dashes. Answers are kept for good, which is a year
- * here.
+ * here. Each merchant has its own keys.
  */
 import { profile } from "./profile.ts";
 
@@ -10,6 +10,7 @@ export const amazonPay = profile({
   source: "https://developer.amazon.com/docs/amazon-pay-api-v2/idempotency.html",
   asOf: "2026-12-01",
   key: { placement: { header: "x-amz-pay-idempotency-key" }, maxLength: 32, missing: "executes", format: "uuid" },
+  scope: { caller: ["separate"] },
   replay: { body: "verbatim" },
   retentionMs: 31_536_000_000,
   afterRetention: ["kept"],

@@ -140,7 +140,7 @@ const pages: Readonly<Record<string, Published>> = {
     caughtBy: "error-policy-is-kept",
   },
   "worldline-direct": {
-    page: { header: "X-GCS-Idempotence-Key", longest: 40, inFlight: error(409) },
+    page: { header: "X-GCS-Idempotence-Key", longest: 40, inFlight: error(409), replay: settled },
     broken: { inFlight: error(400) },
     caughtBy: "duplicates-get-a-promised-answer",
   },
@@ -179,8 +179,8 @@ const pages: Readonly<Record<string, Published>> = {
       compares: "payload",
       mismatch: error(400, { reasonCode: "DuplicateIdempotencyKey" }),
     },
-    broken: forgets,
-    caughtBy: "at-most-one-effect",
+    broken: { refusesOtherCallers: true },
+    caughtBy: "scopes-are-isolated",
   },
   dwolla: {
     page: { header: "Idempotency-Key", inFlight: error(409) },

@@ -1,5 +1,5 @@
 /**
- * Repeats the first answer whatever the payload, and refuses a duplicate in flight.
+ * Repeats the first outcome whatever the payload, with the payment's current status. Refuses a duplicate in flight.
  */
 import { profile } from "./profile.ts";
 
@@ -10,7 +10,7 @@ export const worldlineDirect = profile({
   asOf: "2026-12-01",
   key: { placement: { header: "X-GCS-Idempotence-Key" }, maxLength: 40, missing: "executes", format: "visible-ascii" },
   fingerprint: "none",
-  replay: { body: "verbatim" },
+  replay: { body: "current-state" },
   inFlight: { answers: [{ status: 409 }] },
   retentionMs: 86_400_000,
 });

@@ -27,6 +27,8 @@ export interface Page {
   readonly missing?: Answer;
   /** The key as the store knows it. Default: as sent. */
   readonly storedKey?: (key: string) => string;
+  /** All callers share the keys, and the key of another caller is a mismatch. */
+  readonly refusesOtherCallers?: boolean;
   /** What of a request must be the same. Default: nothing. */
   readonly compares?: "payload" | "bytes";
   /** The answer to another payload, or to another route. */
@@ -84,6 +86,7 @@ class Orders {
     if (isQuoted && !/^"[ -~]*"$/.test(sent)) return refusal("the key is not a string");
     const key = isQuoted ? sent.slice(1, -1) : sent;
     if (key.length > longest) return refusal("the key is too long");
+    if (this.#page.refusesOtherCallers) return this.#once(key, `${headers.authorization} ${route}`, headers, body);
     return this.#once(`${headers.authorization} ${storedKey(key)}`, route, headers, body);
   }
 
