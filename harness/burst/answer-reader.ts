@@ -1,12 +1,15 @@
-/** Reads the body of an answer, up to a limit. */
+/** Reads and decompresses the body of a response. One limit holds before and after decompression. */
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
-import type { Body, Headers } from "../model/target/operation.ts";
+import type { Body, Headers, Outcome } from "../model/target/operation.ts";
+import { decoded } from "./content-encoding.ts";
 
 /** No order or payment API answers with more. */
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 /** The history keeps this much of an answer. Longer answers are compared by their digest. */
 const RECORDED_BYTES_MAX = 16 * 1024;
+/** Stands before a body that no client can read, so that it never equals a readable one. */
+const CORRUPT = Buffer.from("(not encoded as Content-Encoding says) ");
 
 export class AnswerReader {
   readonly #chunks: Buffer[] = [];
@@ -32,11 +35,23 @@ export class AnswerReader {
     return this.#bytes;
   }
 
-  body(): Body {
+  /** Call it when the whole body was added. */
+  outcome(status: number, headers: Headers): Outcome {
     const [only] = this.#chunks;
     const bytes = only !== undefined && this.#chunks.length === 1 ? only : Buffer.concat(this.#chunks);
+    const content = decoded(bytes, headers["content-encoding"], this.#readMax);
+    if (content === "oversized") return { kind: "indeterminate", reason: "oversized" };
+    const body = content === "corrupt" ? this.#withDigest(Buffer.concat([CORRUPT, bytes])) : this.#body(content);
+    return { kind: "responded", status, headers, body };
+  }
+
+  #body(bytes: Buffer): Body {
     // Two bodies that are not UTF-8 may become the same text, so their digest is needed.
     if (bytes.length <= this.#recordMax && isUtf8(bytes)) return { text: bytes.toString("utf8"), bytes: bytes.length };
+    return this.#withDigest(bytes);
+  }
+
+  #withDigest(bytes: Buffer): Body {
     const digest = createHash("sha256").update(bytes).digest("hex");
     return { text: bytes.subarray(0, this.#recordMax).toString("utf8"), bytes: bytes.length, digest };
   }

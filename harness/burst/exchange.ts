@@ -152,8 +152,7 @@ async function readAnswer(
     return truncatedBy(failure());
   }
   if (!response.complete) return truncatedBy(failure());
-  const headers = answerHeaders(response.headers);
-  return { kind: "responded", status: response.statusCode ?? 0, headers, body: reader.body() };
+  return reader.outcome(response.statusCode ?? 0, answerHeaders(response.headers));
 }
 
 async function untilAtGate(

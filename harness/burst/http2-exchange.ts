@@ -180,12 +180,7 @@ async function readAnswer(
     return { kind: "indeterminate", reason: "truncated" };
   }
   if (!isWhole(stream, headers, reader.bytes)) return { kind: "indeterminate", reason: "truncated" };
-  return {
-    kind: "responded",
-    status: Number(headers[":status"]),
-    headers: answerHeaders(headers),
-    body: reader.body(),
-  };
+  return reader.outcome(Number(headers[":status"]), answerHeaders(headers));
 }
 
 /**

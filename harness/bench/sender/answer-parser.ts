@@ -10,8 +10,6 @@ export const READ_BYTES = 64 * 1024;
 /** `unfinished`: more bytes must come. `switched`: the target switched to another protocol. */
 export type Progress = "unfinished" | "complete" | "switched" | "oversized" | "malformed";
 
-type Responded = Extract<Outcome, { readonly kind: "responded" }>;
-
 /** Whitespace at its end is not part of a header's value (RFC 9112 section 5.1). */
 const BLANK_AT_END = /[ \t]$/;
 /** `node:http` keeps only the first of these when they are repeated. A run reads its answers with `node:http`. */
@@ -83,8 +81,8 @@ export class AnswerParser implements Disposable {
     return this.#keepsConnection;
   }
 
-  get answer(): Responded {
-    return { kind: "responded", status: this.#status, headers: this.#headers, body: this.#body.body() };
+  get answer(): Outcome {
+    return this.#body.outcome(this.#status, this.#headers);
   }
 
   /** Why the answer is malformed. */

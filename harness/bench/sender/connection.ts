@@ -117,7 +117,7 @@ export class Connection {
     const { answer } = this.#parser;
     this.#pending = null;
     this.#answers += 1;
-    if (keepsConnection) this.#becomeFree(answer.headers["keep-alive"]);
+    if (keepsConnection && answer.kind === "responded") this.#becomeFree(answer.headers["keep-alive"]);
     else this.close();
     pending?.settle(answer);
   }

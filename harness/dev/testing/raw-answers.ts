@@ -1,5 +1,6 @@
 /** How servers may react to a whole request, and the outcome that every client of the harness must report. */
 import type { Socket } from "node:net";
+import { gzipSync } from "node:zlib";
 import type { HttpRequest } from "../../model/target/operation.ts";
 
 export const REQUEST: HttpRequest = {
@@ -40,6 +41,14 @@ export const answers: readonly [name: string, reply: (socket: Socket) => unknown
         "HTTP/1.1 200 OK\r\nconstructor: 1\r\ntransfer-encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\nx-late: 1\r\n\r\n",
       ),
     { headers: { constructor: "1", "transfer-encoding": "chunked" } },
+  ],
+  [
+    "a compressed response",
+    (socket) =>
+      socket.end(
+        Buffer.concat([Buffer.from("HTTP/1.0 201 Created\r\ncontent-encoding: gzip\r\n\r\n"), gzipSync("{}")]),
+      ),
+    created,
   ],
   ["garbage after the answer", (socket) => socket.write(`${CREATED}garbage`), created],
   [

@@ -27,6 +27,10 @@ export function difference(
   if (first.status !== later.status && !statuses.includes(later.status) && !statuses.includes(first.status)) {
     return { what: "status", expected: String(first.status), actual: String(later.status) };
   }
+  if (isGarbled(later.body, first.body) || isGarbled(first.body, later.body)) {
+    const what = "body: one is JSON and the other is unreadable, as with a missing or wrong Content-Encoding";
+    return { what, ...aroundDifference(first.body.text, later.body.text) };
+  }
   if (contract.replay.body === "verbatim" && !sameBody(first.body, later.body)) {
     return bodyDifference(first.body, later.body);
   }
@@ -39,6 +43,14 @@ export function difference(
   }
   return null;
 }
+
+/** Even a replay that shows the current state must be readable. Bodies that are not text always have a digest. */
+function isGarbled({ digest, text }: Body, readable: Body): boolean {
+  return digest !== undefined && !MARKUP_START.test(text) && parseJson(readable.text) instanceof Object;
+}
+
+/** The start of JSON, XML, or HTML. */
+const MARKUP_START = /^\s*[{[<]/;
 
 /** The same where it shows that the answers are two, and not one in two spellings. */
 export function otherAnswer(first: Responded, later: Responded, contract: Contract): Difference | null {

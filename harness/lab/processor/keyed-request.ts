@@ -1,6 +1,6 @@
 /** Finds in a client's request its key, its operation, and what a retry must repeat. */
 import { createHmac, randomBytes } from "node:crypto";
-import { brotliDecompressSync, unzipSync } from "node:zlib";
+import { decoded } from "../../burst/content-encoding.ts";
 import type { DescribedClient, Place } from "../../model/client/client.ts";
 import { bodyFields, type Fields, fieldText, formFields } from "../../model/client/request-fields.ts";
 import { BODY_BYTES_MAX, type Incoming } from "./processor-server.ts";
@@ -63,9 +63,10 @@ export function digestOf(value: unknown): string {
 }
 
 /** Throws if the bytes are not what their encoding says. */
-export function unpacked(body: Buffer, encoding: unknown): string {
-  const unpack = encoding === "br" ? brotliDecompressSync : /gzip|deflate/.test(String(encoding)) ? unzipSync : null;
-  return (unpack === null || body.length === 0 ? body : unpack(body, { maxOutputLength: BODY_BYTES_MAX })).toString();
+function unpacked(body: Buffer, encoding: string | undefined): string {
+  const content = decoded(body, encoding, BODY_BYTES_MAX);
+  if (typeof content === "string") throw new Error(`the compressed body is ${content}`);
+  return content.toString();
 }
 
 function pointerOf({ body, pointer, graphql }: Place): string | undefined {

@@ -1,7 +1,8 @@
 /** Passes requests on to a real API. It sends those with a key twice, or loses their first answer. */
 
-import { digestOf, isOperation, type KeyedRequest, unpacked } from "../../lab/processor/keyed-request.ts";
-import type { Reply } from "../../lab/processor/processor-server.ts";
+import { decoded } from "../../burst/content-encoding.ts";
+import { digestOf, isOperation, type KeyedRequest } from "../../lab/processor/keyed-request.ts";
+import { BODY_BYTES_MAX, type Reply } from "../../lab/processor/processor-server.ts";
 import type { ApiAnswer, Disturbance } from "../../model/client/client-history.ts";
 import type { AnswerKind } from "../../model/client/mishap.ts";
 import { bodyFields } from "../../model/client/request-fields.ts";
@@ -64,7 +65,12 @@ function rankOf({ reply, answer }: Exchange, { replay: { marker, statuses } }: C
 
 function answerOf(reply: Reply | null, contract: Contract): ApiAnswer {
   if (reply === null) return { status: null, kind: "unanswered", digest: "" };
-  const text = unpacked(Buffer.from(reply.body), reply.headers["content-encoding"]);
+  // The client gets the bytes as they came. A body that cannot be decoded is compared by the reason for that.
+  const text = decoded(
+    Buffer.from(reply.body),
+    reply.headers["content-encoding"]?.toString(),
+    BODY_BYTES_MAX,
+  ).toString();
   const fields = bodyFields(text, "");
   const id = fields.get("/id") ?? fields.get("/data/id");
   const kind = kindOf(reply.status, text, contract);

@@ -1,0 +1,53 @@
+/** Decompresses a body as its Content-Encoding says (RFC 9110 section 8.4). Equal content may compress to different bytes. */
+import zlib from "node:zlib";
+
+/** Why a body has no content. `corrupt`: its bytes are not what the header says. */
+export type Undecodable = "corrupt" | "oversized";
+
+type Decoder = (bytes: Buffer, limit: { readonly maxOutputLength: number }) => Buffer;
+
+/** Each encoding costs time. curl accepts as many. */
+const ENCODINGS_MAX = 5;
+
+const DECODERS = new Map<string, Decoder | undefined>([
+  ["gzip", zlib.unzipSync],
+  ["x-gzip", zlib.unzipSync],
+  // Some servers leave out the zlib header, and browsers accept that.
+  ["deflate", (bytes, limit) => (hasZlibHeader(bytes) ? zlib.inflateSync : zlib.inflateRawSync)(bytes, limit)],
+  ["br", zlib.brotliDecompressSync],
+  // Node.js has it since 22.15.
+  ["zstd", (zlib as { readonly zstdDecompressSync?: Decoder }).zstdDecompressSync],
+]);
+
+/** Stops at an unknown encoding and returns the bytes as they are then: some servers name a charset in this header. */
+export function decoded(body: Buffer, header: string | undefined, bytesMax: number): Buffer | Undecodable {
+  if (header === undefined || body.length === 0) return body;
+  const encodings = encodingsIn(header);
+  if (encodings.length > ENCODINGS_MAX) return "corrupt";
+  let content = body;
+  try {
+    for (const encoding of encodings.toReversed()) {
+      const decode = DECODERS.get(encoding);
+      if (decode === undefined) break;
+      content = decode(content, { maxOutputLength: bytesMax });
+    }
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE" ? "oversized" : "corrupt";
+  }
+  return content;
+}
+
+/** The first encoding of the header that this Node.js cannot decode. */
+export function unknownEncodingIn(header = ""): string | undefined {
+  return encodingsIn(header).find((encoding) => DECODERS.get(encoding) === undefined);
+}
+
+function encodingsIn(header: string): readonly string[] {
+  const names = header.toLowerCase().split(/[\s,]+/);
+  return names.filter((name) => name !== "" && name !== "identity");
+}
+
+/** RFC 1950 section 2.2. */
+function hasZlibHeader([method = 0, flags = 0]: Buffer): boolean {
+  return (method & 0x0f) === 8 && (method * 256 + flags) % 31 === 0;
+}
