@@ -104,6 +104,23 @@ describe.runIf(isInstalled)("a RabbitMQ of this machine", () => {
     expect(marks).toEqual([false, false, false, false, false]);
   });
 
+  test("a message reaches its replica and its queue without using up a delivery limit", async () => {
+    const queues = ["limited-a", "limited-b"];
+    const received: string[] = [];
+    for (const replica of [0, 1]) {
+      const channel = await (await consume(replica, () => undefined)).createChannel();
+      for (const queue of queues) {
+        await channel.assertQueue(queue, { arguments: { "x-queue-type": "quorum", "x-delivery-limit": 0 } });
+        await channel.consume(queue, (message) => {
+          received.push(`${queue} at ${replica}`);
+          if (message) channel.ack(message);
+        });
+      }
+    }
+    await Promise.all(queues.map((queue, replica) => deliver("limited", replica, queue)));
+    expect(received.toSorted()).toEqual(["limited-a at 0", "limited-b at 1"]);
+  });
+
   test("a message whose consumer is gone is delivered again, and says so", async () => {
     const first = await consume(0, () => void first.close());
     await consume(1, (channel, message) => {

@@ -16,7 +16,8 @@ const DEFAULT_PORT = 5672;
 export class Broker implements AsyncDisposable {
   readonly url: string;
   readonly #publisher: Publisher;
-  readonly #messages = new Map<string, PublishedMessage>();
+  /** By name, and then by queue: two queues can get the same message. */
+  readonly #messages = new Map<string, Map<string, PublishedMessage>>();
   /** When a delivery ended last. */
   #progressAt = 0;
   #doors: readonly Door[] = [];
@@ -59,16 +60,19 @@ export class Broker implements AsyncDisposable {
   exchange(request: HttpRequest, replica: number | null, { timeoutMs }: ExchangeOptions, onSeen: OnSeen): Exchange {
     const { path: queue, body, headers } = request;
     const settlement = new Settlement(() => undefined);
+    const publish = (): void =>
+      this.#publisher.publish({ queue, headers, body }, (reason) => settlement.settle({ kind: "refused", reason }));
     const sendRest = (): void => {
-      const copy = new Copy(settlement, onSeen, replica);
+      const copy = new Copy(settlement, onSeen, replica, publish);
       const name = nameOf(headers["message-id"] ?? "", body);
-      const message = this.#messages.get(name) ?? new PublishedMessage(copy);
+      const byQueue = this.#messages.get(name) ?? new Map<string, PublishedMessage>();
+      const message = byQueue.get(queue) ?? new PublishedMessage(copy);
       message.add(copy);
-      this.#messages.set(name, message);
+      this.#messages.set(name, byQueue.set(queue, message));
       void settlement.outcome.then((outcome) => {
         copy.isWithdrawn = outcome.kind === "indeterminate" && outcome.reason === "aborted";
       });
-      this.#publisher.publish({ queue, headers, body }, (reason) => settlement.settle({ kind: "refused", reason }));
+      publish();
     };
     const startTimeout = (): void => this.#startTimeout(settlement, timeoutMs);
     return {
@@ -99,11 +103,13 @@ export class Broker implements AsyncDisposable {
     void settlement.outcome.then(() => clearTimeout(timer));
   }
 
-  #deliver({ messageId, body, canBeKept }: Delivery, replica: number): ReturnType<OnDelivery> {
-    const message = this.#messages.get(nameOf(messageId, body));
+  #deliver(delivery: Delivery, replica: number): ReturnType<OnDelivery> {
+    const byQueue = this.#messages.get(nameOf(delivery.messageId, delivery.body));
+    // A message that comes back from a retry queue may have another routing key.
+    const message = byQueue?.get(delivery.routingKey) ?? byQueue?.values().next().value;
     // Others may use the queue too.
-    if (message === undefined) return { isRedelivered: true, end: () => undefined };
-    return message.deliver(replica, canBeKept, () => {
+    if (message === undefined) return () => undefined;
+    return message.deliver(replica, delivery, () => {
       this.#progressAt = performance.now();
     });
   }

@@ -1,8 +1,8 @@
 /** Follows the messages that a broker delivers on one connection, until the consumer says what became of them. */
 import { FRAME, type Frame, methodFrame } from "./frames.ts";
-import { acknowledgementOf, clearRedelivered, contentHeaderOf, type Method, methodOf, returnOf } from "./methods.ts";
+import { acknowledgementOf, contentHeaderOf, type Envelope, type Method, methodOf } from "./methods.ts";
 
-export interface Delivery {
+export interface Delivery extends Envelope {
   /** The `messageId` property, or "". */
   readonly messageId: string;
   readonly body: string;
@@ -10,24 +10,17 @@ export interface Delivery {
   readonly canBeKept: boolean;
 }
 
-export interface Accepted {
-  /** A consumer had this copy of the message before. */
-  readonly isRedelivered: boolean;
-  /** Called at the end of the delivery. */
-  readonly end: (ending: Ending) => void;
-}
-
 /** `returned`: back to the queue, by the consumer's wish. `lost`: back to the queue, because the consumer was gone. */
 export type Ending = "acknowledged" | "rejected" | "returned" | "lost";
 
 /**
- * Called before the consumer has the message, which it does not always get. `other-consumer`: the message goes back to the
- * queue. `remove`: it is gone.
+ * Called before the consumer has the message. Returns what to call at the end of the delivery, or `remove`: the message
+ * leaves the queue, and the consumer does not get it.
  */
-export type OnDelivery = (delivery: Delivery) => Accepted | "other-consumer" | "remove";
+export type OnDelivery = (delivery: Delivery) => ((ending: Ending) => void) | "remove";
 
 interface Coming {
-  readonly tag: bigint;
+  readonly envelope: Envelope;
   readonly isAutomatic: boolean;
   readonly isAskedFor: boolean;
   readonly frames: Frame[];
@@ -126,10 +119,10 @@ export class DeliveryWatch {
         channel.getting.shift();
         return;
       case "deliver":
-        channel.coming = comingOf(method.tag, channel.isAutomatic.get(method.consumer) ?? false, false);
+        channel.coming = comingOf(method.envelope, channel.isAutomatic.get(method.consumer) ?? false, false);
         return;
       case "get-ok":
-        channel.coming = comingOf(method.tag, channel.getting.shift() ?? false, true);
+        channel.coming = comingOf(method.envelope, channel.getting.shift() ?? false, true);
         return;
       case "ack":
         settle(channel, tagsOf(channel, method), "acknowledged");
@@ -151,23 +144,21 @@ export class DeliveryWatch {
 
   /** Whether the consumer gets the message. */
   #deliver(number: number, channel: Channel, coming: Coming): boolean {
-    const { tag, isAutomatic, isAskedFor, messageId, body, frames } = coming;
+    const { envelope, isAutomatic, isAskedFor, messageId, body } = coming;
     const canBeKept = !isAutomatic && !isAskedFor;
-    const accepted = this.#onDelivery({ messageId, body: Buffer.concat(body).toString("utf8"), canBeKept });
-    if (typeof accepted === "string") {
-      this.#toBroker(methodFrame(number, accepted === "remove" ? acknowledgementOf(tag) : returnOf(tag)));
+    const end = this.#onDelivery({ ...envelope, messageId, body: Buffer.concat(body).toString("utf8"), canBeKept });
+    if (end === "remove") {
+      this.#toBroker(methodFrame(number, acknowledgementOf(envelope.tag)));
       return false;
     }
-    const [method] = frames;
-    if (canBeKept && !accepted.isRedelivered && method !== undefined) clearRedelivered(method.payload);
-    if (isAutomatic) accepted.end("acknowledged");
-    else channel.unsettled.set(tag, accepted.end);
+    if (isAutomatic) end("acknowledged");
+    else channel.unsettled.set(envelope.tag, end);
     return true;
   }
 }
 
-function comingOf(tag: bigint, isAutomatic: boolean, isAskedFor: boolean): Coming {
-  return { tag, isAutomatic, isAskedFor, frames: [], messageId: "", missingBytes: 0, body: [] };
+function comingOf(envelope: Envelope, isAutomatic: boolean, isAskedFor: boolean): Coming {
+  return { envelope, isAutomatic, isAskedFor, frames: [], messageId: "", missingBytes: 0, body: [] };
 }
 
 /** `isMultiple`: every message up to the tag. The tag 0 then means all. */

@@ -1,11 +1,18 @@
 /** The AMQP 0-9-1 methods that deliver a message or say what became of it. All others mean nothing here. */
 
+/** What the broker says about a message that it delivers. */
+export interface Envelope {
+  readonly tag: bigint;
+  readonly isRedelivered: boolean;
+  readonly routingKey: string;
+}
+
 export type Method =
   | { readonly name: "consume"; readonly consumer: string; readonly isAutomatic: boolean }
   | { readonly name: "consume-ok"; readonly consumer: string }
-  | { readonly name: "deliver"; readonly consumer: string; readonly tag: bigint }
+  | { readonly name: "deliver"; readonly consumer: string; readonly envelope: Envelope }
   | { readonly name: "get"; readonly isAutomatic: boolean }
-  | { readonly name: "get-ok"; readonly tag: bigint }
+  | { readonly name: "get-ok"; readonly envelope: Envelope }
   | { readonly name: "get-empty" }
   | { readonly name: "ack"; readonly tag: bigint; readonly isMultiple: boolean }
   | { readonly name: "reject"; readonly tag: bigint; readonly isMultiple: boolean; readonly isRequeued: boolean }
@@ -30,14 +37,14 @@ export function methodOf(payload: Buffer): Method | null {
     case "60.21":
       return { name: "consume-ok", consumer: reader.text() };
     case "60.60":
-      return { name: "deliver", consumer: reader.text(), tag: reader.long() };
+      return { name: "deliver", consumer: reader.text(), envelope: envelopeOf(reader) };
     case "60.70": {
       reader.short();
       reader.text();
       return { name: "get", isAutomatic: isSet(reader.byte(), 0) };
     }
     case "60.71":
-      return { name: "get-ok", tag: reader.long() };
+      return { name: "get-ok", envelope: envelopeOf(reader) };
     case "60.72":
       return { name: "get-empty" };
     case "60.80":
@@ -57,31 +64,20 @@ export function methodOf(payload: Buffer): Method | null {
   }
 }
 
-const REQUEUE = 2;
-
-/** `basic.nack`, by which a consumer gives one message back to its queue. */
-export function returnOf(tag: bigint): Buffer {
-  return aboutOne(120, tag, REQUEUE);
-}
-
 /** `basic.ack`, after which the broker forgets the message. */
 export function acknowledgementOf(tag: bigint): Buffer {
-  return aboutOne(80, tag, 0);
-}
-
-function aboutOne(method: number, tag: bigint, bits: number): Buffer {
   const payload = Buffer.alloc(13);
   payload.writeUInt16BE(60, 0);
-  payload.writeUInt16BE(method, 2);
+  payload.writeUInt16BE(80, 2);
   payload.writeBigUInt64BE(tag, 4);
-  payload.writeUInt8(bits, 12);
   return payload;
 }
 
-/** Clears the mark of `basic.deliver` that says that the message was delivered before. */
-export function clearRedelivered(payload: Buffer): void {
-  const consumerBytes = payload.readUInt8(4);
-  payload.writeUInt8(0, 4 + 1 + consumerBytes + 8);
+function envelopeOf(reader: Reader): Envelope {
+  const tag = reader.long();
+  const isRedelivered = isSet(reader.byte(), 0);
+  reader.text();
+  return { tag, isRedelivered, routingKey: reader.text() };
 }
 
 export interface ContentHeader {

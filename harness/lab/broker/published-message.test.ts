@@ -3,15 +3,18 @@ import { Settlement } from "../../burst/settlement.ts";
 import type { Ending } from "./delivery-watch.ts";
 import { Copy, PublishedMessage } from "./published-message.ts";
 
-function published(replica: number | null) {
-  const copy = new Copy(new Settlement(() => undefined), () => () => undefined, replica);
-  return copy;
+function published(replica: number | null, publish: () => void = () => undefined) {
+  return new Copy(new Settlement(() => undefined), () => () => undefined, replica, publish);
 }
 
-function deliver(message: PublishedMessage, replica: number): (ending: Ending) => void {
-  const accepted = message.deliver(replica, true, () => undefined);
-  if (typeof accepted === "string") throw new Error(`the replica does not get the message: ${accepted}`);
-  return accepted.end;
+function offer(message: PublishedMessage, replica: number, isRedelivered = false) {
+  return message.deliver(replica, { canBeKept: true, isRedelivered }, () => undefined);
+}
+
+function deliver(message: PublishedMessage, replica: number, isRedelivered = false): (ending: Ending) => void {
+  const end = offer(message, replica, isRedelivered);
+  if (end === "remove") throw new Error("the replica does not get the message");
+  return end;
 }
 
 test("a message that comes again before its consumer is seen to be gone is finished by its second consumer", async () => {
@@ -40,8 +43,22 @@ test("each acknowledgement finishes one copy, whichever it is", async () => {
   ]);
 });
 
-test("a message for any replica keeps its place in the queue", () => {
-  const atReplicaOne = (copy: Copy) => new PublishedMessage(copy).deliver(1, true, () => undefined);
-  expect(atReplicaOne(published(0))).toBe("other-consumer");
-  expect(atReplicaOne(published(null))).toMatchObject({ isRedelivered: false });
+test("a message for another replica is published anew, and one for any replica is delivered", () => {
+  let count = 0;
+  const atReplicaOne = (replica: number | null) => offer(new PublishedMessage(published(replica, () => count++)), 1);
+  expect(atReplicaOne(0)).toBe("remove");
+  expect(atReplicaOne(null)).toBeTypeOf("function");
+  expect(count).toBe(1);
+});
+
+test("a copy that the broker dropped at its delivery limit does not take the outcome of the next one", async () => {
+  const [dropped, next] = [published(0), published(0)];
+  const message = new PublishedMessage(dropped);
+  message.add(dropped);
+  deliver(message, 0)("returned");
+  message.add(next);
+  deliver(message, 0)("returned");
+  deliver(message, 0, true)("acknowledged");
+  expect([dropped.deliveries, next.deliveries]).toEqual([1, 2]);
+  expect(await next.settlement.outcome).toMatchObject({ status: 200 });
 });

@@ -4,7 +4,7 @@
  */
 import type { Settlement } from "../../burst/settlement.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import type { Ending, OnDelivery } from "./delivery-watch.ts";
+import type { Delivery, Ending, OnDelivery } from "./delivery-watch.ts";
 
 export interface SeenDelivery {
   readonly replica: number;
@@ -15,24 +15,26 @@ export interface SeenDelivery {
 export type OnSeen = (delivery: SeenDelivery) => (outcome: Outcome) => void;
 
 /**
- * The broker chooses the replica. A message for another one goes back to the queue, but no more often than this: that replica
- * may not be there, and RabbitMQ drops a message after 20 returns.
+ * The broker chooses the replica. A message for another one is removed and published anew, because a return to the queue
+ * would count against the queue's delivery limit. This happens at most so often, since that replica may not be there.
  */
-const RETURNS_MAX = 5;
+const REPUBLISHED_MAX = 5;
 
 export class Copy {
   readonly settlement: Settlement;
   readonly onSeen: OnSeen;
   /** The replica that is to get it first. Null: any. */
   readonly replica: number | null;
-  returns = 0;
+  readonly publish: () => void;
+  republished = 0;
   deliveries = 0;
   /** The replica that has it now, or null while it is in the queue. */
   heldBy: number | null = null;
   /** The sender no longer waits for it. Without this, a message that always fails would come for ever. */
   isWithdrawn = false;
 
-  constructor(settlement: Settlement, onSeen: OnSeen, replica: number | null) {
+  constructor(settlement: Settlement, onSeen: OnSeen, replica: number | null, publish: () => void) {
+    this.publish = publish;
     this.settlement = settlement;
     this.onSeen = onSeen;
     this.replica = replica;
@@ -53,15 +55,20 @@ export class PublishedMessage {
     this.#open.push(copy);
   }
 
-  /** `canBeKept`: the replica need not learn of the delivery. */
-  deliver(replica: number, canBeKept: boolean, onFinished: () => void): ReturnType<OnDelivery> {
-    const copy = this.#copyFor(replica);
-    if (canBeKept && copy.deliveries === 0 && (copy.replica ?? replica) !== replica && copy.returns < RETURNS_MAX) {
-      copy.returns += 1;
-      return "other-consumer";
-    }
+  deliver(
+    replica: number,
+    { canBeKept, isRedelivered }: Pick<Delivery, "canBeKept" | "isRedelivered">,
+    onFinished: () => void,
+  ): ReturnType<OnDelivery> {
+    const copy = this.#copyFor(replica, isRedelivered);
+    const isForOther = copy.deliveries === 0 && (copy.replica ?? replica) !== replica;
     if (canBeKept && copy.isWithdrawn) {
       this.#remove(copy);
+      return "remove";
+    }
+    if (canBeKept && isForOther && copy.republished < REPUBLISHED_MAX) {
+      copy.republished += 1;
+      copy.publish();
       return "remove";
     }
     this.#last = copy;
@@ -69,24 +76,29 @@ export class PublishedMessage {
     copy.deliveries += 1;
     const number = copy.deliveries;
     const end = copy.onSeen({ replica, isRedelivered: number > 1 });
-    return {
-      isRedelivered: number > 1,
-      end: (ending) => {
-        const outcome = OUTCOMES[ending];
-        end(outcome);
-        if (ending === "acknowledged" || ending === "rejected") {
-          onFinished();
-          this.#finish(copy, outcome);
-        } else if (copy.deliveries === number) copy.heldBy = null;
-      },
+    return (ending) => {
+      const outcome = OUTCOMES[ending];
+      end(outcome);
+      if (ending === "acknowledged" || ending === "rejected") {
+        onFinished();
+        this.#finish(copy, outcome);
+      } else if (copy.deliveries === number) copy.heldBy = null;
     };
   }
 
-  #copyFor(replica: number): Copy {
+  /**
+   * At its delivery limit the broker drops a copy without notice. Such a copy must not take the deliveries of later ones, so
+   * a first delivery goes to a new copy, and a redelivery to the latest returned one.
+   */
+  #copyFor(replica: number, isRedelivered: boolean): Copy {
     const queued = this.#open.filter(({ heldBy }) => heldBy === null);
+    const fresh = queued.filter(({ deliveries }) => deliveries === 0);
+    const returned = queued.findLast(({ deliveries }) => deliveries > 0);
     return (
-      queued.find((copy) => copy.replica === replica) ??
-      queued[0] ??
+      (isRedelivered ? returned : undefined) ??
+      fresh.find((copy) => copy.replica === replica) ??
+      fresh[0] ??
+      returned ??
       // The broker can deliver it again before the lab sees that its consumer is gone.
       this.#open.find(({ heldBy }) => heldBy !== replica) ??
       this.#last
