@@ -14,6 +14,7 @@ import { redacted } from "../model/target/secrets.ts";
 import { AttemptHeaders } from "./attempt-headers.ts";
 import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts";
 import { SentNames } from "./sent-names.ts";
+import { signAsRead } from "./signing-secret.ts";
 import type { Stage } from "./stage.ts";
 
 export interface BuiltAttempt {
@@ -75,7 +76,8 @@ export class AttemptBuilder {
     const key = this.#key(plan, names);
     const query = plan.withQuery && operation.query ? operation.query : "";
     const values = this.#stage.sessions.valuesOf(plan.caller);
-    const text = renderBody(operation, payload, reference, values);
+    const event = "eventOf" in payload ? file.operations[payload.eventOf] : undefined;
+    const text = renderBody(event ?? operation, event ? { kind: "original" } : payload, reference, values);
     const { placement } = contract.key;
     const headers = this.#headers.of({
       plan,
@@ -92,7 +94,7 @@ export class AttemptBuilder {
       ? { timestamp: String(at) }
       : operation.sign === undefined
         ? {}
-        : signatureOf(operation.sign, key ?? "", body, at);
+        : signatureOf(signAsRead(operation.sign), key ?? "", body, at);
     const request: HttpRequest = {
       method: isMessage ? "PUBLISH" : operation.request.method,
       path: pathOf(

@@ -5,6 +5,7 @@
 
 import { filledIn } from "../core/placeholder.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
+import { eventHeadersIn } from "../model/target/fan-out.ts";
 import type { Headers } from "../model/target/operation.ts";
 import { contentTypeOf } from "../model/target/payload-format.ts";
 import { redacted, redactedHeaders } from "../model/target/secrets.ts";
@@ -76,7 +77,7 @@ export class AttemptHeaders {
       this.#templates.clear();
       this.#version = this.#sessions.version;
     }
-    const name = `${plan.condition} ${credential} ${large} ${JSON.stringify(forged)} ${key === null} ${hasBody} ${endpoint.length} ${endpoint} ${phases.length} ${phases.join(" ")} ${caller}`;
+    const name = `${eventOf(plan)} ${plan.condition} ${credential} ${large} ${JSON.stringify(forged)} ${key === null} ${hasBody} ${endpoint.length} ${endpoint} ${phases.length} ${phases.join(" ")} ${caller}`;
     let template = this.#templates.get(name);
     if (template === undefined) {
       template = this.#newTemplate(facts);
@@ -94,6 +95,7 @@ export class AttemptHeaders {
     const sent: Headers = {
       ...(hasBody ? { "content-type": contentTypeOf(operation?.request ?? {}) } : {}),
       ...lowerCased(operation?.request.headers),
+      ...eventHeadersIn(lowerCased(file.operations[eventOf(plan)]?.request.headers)),
       ...lowerCased(plan.large ? operation?.large?.headers : undefined),
       ...lowerCased(own),
       ...(name === null ? {} : { [name]: KEY }),
@@ -105,6 +107,11 @@ export class AttemptHeaders {
     const keyHeader = name !== null && sent[name] === KEY ? name : null;
     return { sent, recorded, keyHeader, isKeyHidden: keyHeader !== null && recorded[keyHeader] !== KEY };
   }
+}
+
+/** The endpoint whose request the attempt carries. */
+function eventOf({ endpoint, payload }: AttemptPlan): string {
+  return payload?.kind === "invalid" ? (payload.eventOf ?? endpoint) : endpoint;
 }
 
 /** An entry such as `x-replay: force`. Without a value it is "true". */

@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { unknownEncodingIn } from "../burst/content-encoding.ts";
 import { lossInWords } from "../burst/send-once.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { settleAll } from "../core/settle-all.ts";
@@ -18,6 +19,7 @@ import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-colum
 import { failureOfJob } from "./plain-job.ts";
 import { plainTotals } from "./plain-totals.ts";
 import { placeOf, sendAttempt } from "./send-attempt.ts";
+import { learnSecret } from "./signing-secret.ts";
 import type { Stage } from "./stage.ts";
 
 const SCENARIO = "plain-request";
@@ -149,8 +151,10 @@ export async function checkPlainRequest(
   tries = 1,
 ): Promise<Look> {
   const { endpoint, caller } = plan;
+  await checkSecret(stage, builder, plan);
   const { attempt, place, outcome } = await sendPatiently(stage, builder, plan);
   await checkAnswer(stage, { what: `a plain ${endpoint} by ${caller}`, endpoint, place, attempt }, outcome);
+  checkEncoding(stage, endpoint, outcome);
   const failure = await failureOfJob(stage, attempt, outcome);
   if (failure !== null) {
     builder.renew([plan]);
@@ -174,6 +178,28 @@ export async function checkPlainRequest(
     foreign,
     acknowledged: [attempt],
   };
+}
+
+async function checkSecret(stage: Stage, builder: AttemptBuilder, plan: AttemptPlan): Promise<void> {
+  const operation = stage.target.file.operations[plan.endpoint];
+  if (operation?.sign === undefined) return;
+  const signed = { ...plan, operation: `${plan.operation}-signed` };
+  await learnSecret(operation.sign, async () => {
+    builder.renew([signed]);
+    const { outcome } = await sendPatiently(stage, builder, signed);
+    return outcome.kind === "responded" && operation.success.includes(outcome.status);
+  });
+}
+
+/** Compressed bytes would make equal responses look different, and hide what they say. */
+function checkEncoding({ target }: Stage, endpoint: string, outcome: Outcome): void {
+  if (outcome.kind !== "responded" || !outcome.body.text.includes("\ufffd")) return;
+  const unknown = unknownEncodingIn(outcome.headers["content-encoding"]);
+  if (unknown === undefined) return;
+  throw new Failure(
+    "not-ready",
+    `${target.file.name}: the response to ${endpoint} has the Content-Encoding ${JSON.stringify(excerpt(unknown))}, expected gzip, deflate, br, or with Node.js 22.15 or later zstd: set \`accept-encoding: gzip\` in the headers of the request`,
+  );
 }
 
 interface Sent {

@@ -1,7 +1,9 @@
 /** What became of the jobs of operations that finish after their answer. */
+
 import { counted } from "../../core/counted.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import { hasEnded, type Job } from "../../model/target/job.ts";
+import { mayHaveNoEffect } from "./messages.ts";
 import { oncePerHistory } from "./once.ts";
 
 const byAttempt = oncePerHistory(
@@ -15,6 +17,7 @@ export function jobOf(history: History, recorded: Recorded): Job | undefined {
 
 /** Must this success have an effect by the end of the run? A job that vanished while its key lived is a lost operation. */
 export function promisesEffect(history: History, success: Recorded): boolean {
+  if (mayHaveNoEffect(history, success)) return false;
   const job = jobOf(history, success);
   if (job === undefined || job.ending === "done") return true;
   const { retentionMs } = history.contract;

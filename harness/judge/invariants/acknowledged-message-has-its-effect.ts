@@ -1,6 +1,8 @@
 /** A sender does not repeat an acknowledged message, so its effect must exist by then. */
 import type { History } from "../../model/run/history.ts";
-import { type Invariant, unnamed } from "../../model/run/invariant.ts";
+import { type Invariant, unnamed, type Violation } from "../../model/run/invariant.ts";
+import { isSuccess, name } from "../evidence/answers.ts";
+import { groupsByKey } from "../evidence/key-group.ts";
 import { acknowledgedEffectExists } from "./acknowledged-effect-exists.ts";
 
 export const acknowledgedMessageHasItsEffect = {
@@ -9,6 +11,25 @@ export const acknowledgedMessageHasItsEffect = {
   statement: "A message that was acknowledged has taken effect",
 
   check(history: History) {
-    return history.run.isReceiver ? acknowledgedEffectExists.check(history) : unnamed("deliveries");
+    if (!history.run.isReceiver) return unnamed("deliveries");
+    const verdict = acknowledgedEffectExists.check(history);
+    if (verdict.result !== "fail") return verdict;
+    const [first, ...others] = verdict.violations;
+    const explained = (one: Violation): Violation => withOtherEndpoint(history, one);
+    return { ...verdict, violations: [explained(first), ...others.map(explained)] as const };
   },
 } as const satisfies Invariant;
+
+/** If another endpoint acknowledged the id first, the loss cannot be reproduced without that delivery. */
+function withOtherEndpoint(history: History, lost: Violation): Violation {
+  const [first, second] = groupsByKey(history).get(lost.key ?? "") ?? [];
+  if (first === undefined || second === undefined || first.endpoint === second.endpoint) return lost;
+  const earlier = first.attempts.find((one) => isSuccess(history, one));
+  if (earlier === undefined || lost.attempts.every((id) => id === earlier.attempt.id)) return lost;
+  return {
+    ...lost,
+    message: `${lost.message}; ${name(earlier)} had delivered the same id to another endpoint, ${earlier.attempt.request.path}`,
+    attempts: [...new Set([earlier.attempt.id, ...lost.attempts])],
+    permit: "contract.scope: { endpoint: [shared] }",
+  };
+}

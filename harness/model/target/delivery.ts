@@ -14,14 +14,32 @@ export function isPoison({ attempt: { payload, condition } }: { readonly attempt
   return payload.kind === "invalid" && condition === "fails";
 }
 
+/** Does it deliver an event that the target file lists only for another endpoint? */
+export function isForOtherEndpoint({ payload }: Attempt): boolean {
+  return payload.kind === "invalid" && payload.eventOf !== undefined;
+}
+
 export const signSchema = z.strictObject({
   scheme: z
     .enum(["standard-webhooks", "stripe", "github"])
     .describe("How the sender signs: by the Standard Webhooks specification, or as Stripe or GitHub do"),
-  secret: z.string().min(1).describe("The secret that sender and receiver share. It appears in no output"),
+  secret: z
+    .string()
+    .min(1)
+    .describe(
+      "The secret that sender and receiver share. It appears in no output. For `standard-webhooks` it is base64 after `whsec_`; without that prefix it is base64 or plain text, whichever the receiver accepts",
+    ),
 });
 
 export type Sign = z.output<typeof signSchema>;
+
+/** The same `sign` with its secret marked as base64. Null: the secret has only one reading. */
+export function asBase64({ scheme, secret }: Sign): Sign | null {
+  const isAmbiguous = scheme === "standard-webhooks" && BASE64.test(secret.trim());
+  return isAmbiguous ? { scheme, secret: `whsec_${secret.trim()}` } : null;
+}
+
+const BASE64 = /^[A-Za-z0-9+/]{2,}={0,2}$/;
 
 /** The headers that prove who sent the message. `at`: when it was signed, in seconds since 1970. */
 export function signatureOf({ scheme, secret }: Sign, id: string, body: string, at: number): Headers {

@@ -16,15 +16,16 @@ export type Headers = Readonly<Record<string, string>>;
  * a plan says which requests mean the same.
  */
 export type Payload =
-  | { readonly kind: "original" }
+  /** `isFanOut`: one event that several endpoints get under one id, and that each of them must handle. */
+  | { readonly kind: "original"; readonly isFanOut?: true }
   /** The same request, written in another way. */
   | ({ readonly kind: "spelling" } & Spelling)
   /** One field of `outcome` has another value. `field` is a JSON pointer. */
   | { readonly kind: "changed"; readonly field: string; readonly variation?: VariationName }
   /** Every field of `outcome` has another value. */
   | { readonly kind: "other" }
-  /** The payload that the target must refuse. */
-  | { readonly kind: "invalid" }
+  /** The payload that the target must refuse. With `eventOf`, the event of that other endpoint, which it may also accept. */
+  | { readonly kind: "invalid"; readonly eventOf?: string }
   /** One of two requests that the target file lists as different. */
   | { readonly kind: "pair"; readonly index: number; readonly side: "first" | "second" };
 

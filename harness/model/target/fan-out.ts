@@ -1,0 +1,59 @@
+/** Finds the deliveries of a target file whose events a sender may deliver to another endpoint too, under the same id. */
+import { pointerTo } from "../../core/json.ts";
+import type { Headers } from "./operation.ts";
+import type { Delivery } from "./target.ts";
+
+/** Another endpoint that gets the events of a delivery. */
+export interface Subscriber {
+  readonly endpoint: string;
+  /** The target file lists this very event for it, so it must handle the event too. Otherwise it may ignore it. */
+  readonly mustHandle: boolean;
+}
+
+export function otherSubscribers(deliveries: Readonly<Record<string, Delivery>>, name: string): readonly Subscriber[] {
+  const own = deliveries[name];
+  if (own === undefined) return [];
+  const byDestination = new Map<string | undefined, Subscriber>();
+  for (const [endpoint, other] of Object.entries(deliveries)) {
+    const destination = destinationOf(other);
+    // Two types of events on one endpoint never share an id.
+    if (destination === destinationOf(own) || !mayShareSender(own, other)) continue;
+    const mustHandle = eventText(own) === eventText(other);
+    // The bindings of a queue decide what it gets, and the target file does not show them.
+    const mayIgnore = own.queue === undefined && shareEnvelope(own, other) && !byDestination.has(destination);
+    if (mustHandle || mayIgnore) byDestination.set(destination, { endpoint, mustHandle });
+  }
+  return [...byDestination.values()];
+}
+
+/** Headers such as `X-GitHub-Event` belong to the event. Others, such as credentials, belong to the endpoint. */
+export function eventHeadersIn(headers: Headers): Headers {
+  return Object.fromEntries(
+    Object.entries(headers).filter(([name]) => /(event|topic|type|event-(name|key))$/i.test(name)),
+  );
+}
+
+function destinationOf({ webhook, queue }: Delivery): string | undefined {
+  return webhook?.split("?")[0] ?? queue;
+}
+
+/** The secrets may differ: senders make one for each endpoint. */
+function mayShareSender(one: Delivery, other: Delivery): boolean {
+  return (one.queue === undefined) === (other.queue === undefined) && one.sign?.scheme === other.sign?.scheme;
+}
+
+/** Some senders name the type of an event in a header. */
+function eventText({ body, headers = {} }: Delivery): string {
+  return JSON.stringify(leavesOf({ body, headers }).toSorted(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+/** Events of one stream have a text beside their id at the same place, such as their type. */
+function shareEnvelope(one: Delivery, other: Delivery): boolean {
+  const theirs = new Map(leavesOf(other.body));
+  return leavesOf(one.body).some(([at, value]) => at !== one.id && typeof value === "string" && theirs.has(at));
+}
+
+function leavesOf(value: unknown, pointer = ""): readonly (readonly [pointer: string, value: unknown])[] {
+  if (typeof value !== "object" || value === null) return [[pointer, value]];
+  return Object.entries(value).flatMap(([name, inner]) => leavesOf(inner, pointer + pointerTo(name)));
+}
