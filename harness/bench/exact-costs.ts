@@ -1,12 +1,10 @@
 /** What one request of each class costs, exactly: counted by the stores during single requests, before the load. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BenchClass } from "../report/bench-class.ts";
-import { type Costs, DatabaseCostMeter } from "./database-costs.ts";
+import { mainDatabases } from "../stores/list.ts";
+import { type Costs, type Meters, requestCosts } from "../stores/request-costs.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
-import { MysqlCostMeter } from "./mysql-costs.ts";
-import { RedisCounter } from "./redis-commands.ts";
-import { type Meters, requestCosts } from "./request-costs.ts";
 import type { Sender } from "./sender/sender.ts";
 import { makeUsedKeys, sendSingle } from "./single-request.ts";
 
@@ -31,20 +29,19 @@ export async function exactCostsOf(
   operation: MeasuredOperation,
   sender: Sender,
 ): Promise<ExactCosts> {
-  const { postgres, redis, counted, databases } = target.stage.running;
-  const { mysql } = databases;
-  await using commands = redis === null ? null : await RedisCounter.open(redis);
-  const opened =
-    postgres !== null
-      ? await DatabaseCostMeter.open(postgres, counted?.roundTrips)
-      : mysql !== undefined
-        ? await MysqlCostMeter.open(mysql)
-        : { reason: "exact costs were not measured: the target does not use the lab's database (${postgres})" };
+  const { counted, databases } = target.stage.running;
+  const measured = mainDatabases(databases);
+  const counting = measured.find(({ store }) => store.commandCounter);
+  const metered = measured.find(({ store }) => store.costMeter);
+  await using commands = (await counting?.store.commandCounter?.(counting.url)) ?? null;
+  const opened = (await metered?.store.costMeter?.(metered.url, counted?.roundTrips)) ?? {
+    reason: "exact costs were not measured: the target does not use the lab's database (${postgres})",
+  };
   await using database = "meter" in opened ? opened.meter : null;
   const notes = "reason" in opened ? [opened.reason] : [];
   const costs = new Map<BenchClass, Costs>();
   const classes = database === null && commands === null ? [] : operation.classes.filter((one) => one !== "again");
-  const measure = new ClassCosts(target, operation, sender, { database, redis: commands });
+  const measure = new ClassCosts(target, operation, sender, { database, counter: commands });
   for (const name of classes) {
     target.stage.signal.throwIfAborted();
     const found = await measure.of(name);

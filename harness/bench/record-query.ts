@@ -17,9 +17,10 @@ export function recordQueryOf({
   if (records === undefined) return { reason: `${name} names no key records (records)` };
   if ("http" in records) return { reason: "the key records are read over HTTP, which does not show their size" };
   if ("command" in records) return { reason: "the key records are read by a command, which does not show their size" };
-  if (records.on !== "postgres" || running.postgres === null) {
+  const url = running.databases["postgres"];
+  if (records.on !== "postgres" || url === undefined) {
     return { reason: "the key records are not in the lab's database (${postgres})" };
   }
   const { sql, fill } = records;
-  return { query: { url: running.postgres, sql, ...(fill === undefined ? {} : { fill }) } };
+  return { query: { url, sql, ...(fill === undefined ? {} : { fill }) } };
 }

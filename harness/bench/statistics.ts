@@ -40,11 +40,6 @@ export function quantile(sorted: ArrayLike<number>, share: number): number {
   return sorted[Math.min(rank, sorted.length) - 1] ?? Number.NaN;
 }
 
-/** Of two middle values the larger one; 0 if there are no values. */
-export function median(values: readonly number[]): number {
-  return [...values].sort((one, other) => one - other)[Math.floor(values.length / 2)] ?? 0;
-}
-
 /** The quantiles of a sample compared with those of `reference`. `shares` must ascend, and no sample may be empty. */
 export function compare(
   sample: Sample,

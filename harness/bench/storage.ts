@@ -8,7 +8,9 @@ import { messageOf } from "../core/fail.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Cycle, StorageReport } from "../report/storage-report.ts";
+import { mainDatabases } from "../stores/list.ts";
 import { DatabaseError } from "../stores/postgres/session.ts";
+import type { StoreGrowth } from "../stores/store.ts";
 import { sendFirstUses } from "./first-uses.ts";
 import type { LoadTarget } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
@@ -16,7 +18,6 @@ import { recordQueryOf } from "./record-query.ts";
 import { type AnswerSize, type Growth, recordSizesOf } from "./record-sizes.ts";
 import { RecordTables } from "./record-tables.ts";
 import type { Sender } from "./sender/sender.ts";
-import { type StoreGrowth, storeGrowthOf } from "./store-growth.ts";
 import { deadShare, fileBytes, indexGrowth, sumOf, tableSizes } from "./table-sizes.ts";
 
 export type StorageFigures = Omit<StorageReport, "projections">;
@@ -52,8 +53,10 @@ export async function measureStorage(
   const without = (reason: string) => ({ reason: `storage was not measured: ${reason}` });
   const found = recordQueryOf(target.stage);
   if ("reason" in found) {
-    const growth = storeGrowthOf(target.stage);
-    if (growth === null) return without(found.reason);
+    const { records } = target.stage.target.file;
+    const databases = mainDatabases(target.stage.running.databases);
+    const [growth] = databases.flatMap(({ store, url }) => store.growth?.(url, records) ?? []);
+    if (growth === undefined) return without(found.reason);
     onStep(`measuring the size of key records of ${operation.target.file.name}`);
     const measured = await measureGrowth(target, sender, growth);
     return "reason" in measured ? without(measured.reason) : measured;

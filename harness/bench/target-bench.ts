@@ -14,9 +14,9 @@ import { runFactsOf } from "../play/run-facts.ts";
 import { newRunId, openStage, type Stage } from "../play/stage.ts";
 import { Journal } from "../recording/journal.ts";
 import { emptyOf, makeLogs } from "../recording/report-directory.ts";
+import { mainDatabases, STORES } from "../stores/list.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { type MeasuredCleanup, measureCleanup } from "./cleanup.ts";
-import { isDurable } from "./database-costs.ts";
 import { type ExactCosts, exactCostsOf } from "./exact-costs.ts";
 import { checkFill } from "./expired-records.ts";
 import type { LoadTarget } from "./load-target.ts";
@@ -72,7 +72,7 @@ export class TargetBench implements AsyncDisposable {
     await makeLogs(join(directory, "logs"));
     const secrets = secretsOf(target.file, Object.values(backends).flatMap(urlOf));
     const shared = { ...backends, logs: join(directory, "logs"), secrets, signal, onStep: progress.step };
-    const lab = await Lab.open(target, { ...shared, stage: "calm", usesLinks: false, isBench: true });
+    const lab = await Lab.open(target, { ...shared, stores: STORES, stage: "calm", usesLinks: false, isBench: true });
     const journal = new Journal(join(directory, "history.ndjson"));
     const replicas = replicasOf(lab.target);
     const running = { ...lab.target, urls: replicas.urls };
@@ -102,8 +102,8 @@ export class TargetBench implements AsyncDisposable {
   /** Checks that the target is ready, measures exact costs and storage, and makes keys for the first replays. */
   async prepare(options: BenchOptions): Promise<void> {
     const { stage, loadTarget, operation } = this;
-    const { postgres } = stage.running;
-    if (postgres !== null && !(await isDurable(postgres))) {
+    for (const { store, url } of mainDatabases(stage.running.databases)) {
+      if (store.isDurable === undefined || (await store.isDurable(url))) continue;
       throw new Failure(
         "not-ready",
         "the database runs with fsync off, so that commits cost nothing and the figures would be too good: switch fsync on",

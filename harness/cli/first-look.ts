@@ -8,6 +8,7 @@ import type { LabOptions } from "../lab/lab-options.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
 import { secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
+import { STORES } from "../stores/list.ts";
 import { interruption } from "./interruption.ts";
 import { progressOn } from "./progress.ts";
 
@@ -22,6 +23,7 @@ export async function firstLook<Result>(
   try {
     await using lab = await Lab.open(target, {
       ...options,
+      stores: STORES,
       stage: "calm",
       usesLinks: false,
       logs,

@@ -2,12 +2,14 @@
 import { once } from "node:events";
 import { join, relative } from "node:path";
 import type { Copies } from "../api/engine.ts";
-import { kindOf } from "../core/placeholder.ts";
 import { shellWord } from "../core/shell-word.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
+import { type Database, databasesIn } from "../lab/store.ts";
 import type { StageName } from "../model/run/event.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
+import { STORES } from "../stores/list.ts";
+import type { Store } from "../stores/store.ts";
 
 /** Prints how to connect, and resolves when the user stops the command. The run then ends everything as always. */
 export async function keepUntilStopped(
@@ -49,23 +51,15 @@ function copyLines(
   return [
     `  the copy that failed in ${scenarios.join(", ")}`,
     ...urls.map((url, replica) => `    replica ${replica}  ${url.origin}`),
-    ...Object.entries(databases).map(([database, url]) => `    ${database}   ${clientLine(database, url)}`),
+    ...databasesIn(STORES, databases).map((database) => `    ${database.name}   ${clientLine(database)}`),
     `    logs       ${logs}`,
   ];
 }
 
 /** A command that connects to the database. It has no password: the client asks for it. */
-function clientLine(database: string, text: string): string {
+function clientLine({ store, url: text }: Database<Store>): string {
   const url = new URL(text);
-  const { hostname, port, username, pathname } = url;
   url.password = "";
   for (const name of ["password", "sslpassword"]) url.searchParams.delete(name);
-  switch (kindOf(database)) {
-    case "mysql":
-      return `mysql --host ${hostname} --port ${port || 3306} --user ${username} ${pathname.slice(1)}`;
-    case "redis":
-      return `redis-cli -u ${shellWord(url.href)}`;
-    default:
-      return `psql ${shellWord(url.href)}`;
-  }
+  return store.clientCommand(url).map(shellWord).join(" ");
 }

@@ -4,17 +4,9 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
-import { MysqlDialect } from "../stores/mysql/dialect.ts";
-import { PostgresDialect } from "../stores/postgres/dialect.ts";
-import { RedisDialect } from "../stores/redis/dialect.ts";
-import { GatedSession } from "./gated-session.ts";
+import { GatedSession, type GatedStore } from "./gated-session.ts";
 import { type HeldSession, mentions, type Step } from "./held-session.ts";
 import type { Statement } from "./statement.ts";
-import type { Upstream } from "./wire.ts";
-
-/** Protocols that the gate reads. */
-const DIALECTS = { postgres: PostgresDialect, mysql: MysqlDialect, redis: RedisDialect } as const;
-export type Protocol = keyof typeof DIALECTS;
 
 export class Gate implements AsyncDisposable {
   readonly #doors: Server[] = [];
@@ -29,9 +21,9 @@ export class Gate implements AsyncDisposable {
   #hasLostSession = false;
 
   /** Opens a door to a store, and resolves to its port on this machine. */
-  async addDoor(protocol: Protocol, upstream: Upstream): Promise<number> {
+  async addDoor(store: GatedStore): Promise<number> {
     const door = createServer({ noDelay: true }, (client) => {
-      const session = new GatedSession(client, upstream, DIALECTS[protocol], {
+      const session = new GatedSession(client, store, {
         isBackground: (statement, identity) => this.#isBackground(statement, identity),
         isClosed: () => this.#isClosed,
         onHeld: (step) => {
@@ -50,6 +42,10 @@ export class Gate implements AsyncDisposable {
     door.listen(0, "127.0.0.1").unref();
     await once(door, "listening");
     return (door.address() as AddressInfo).port;
+  }
+
+  get storeCount(): number {
+    return this.#doors.length;
   }
 
   get sessions(): Iterable<HeldSession> {

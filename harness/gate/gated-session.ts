@@ -8,7 +8,15 @@ import type { HeldSession, SessionEvents, Step, StepResult } from "./held-sessio
 import { COMMIT, isEnd, lockedBy } from "./statement.ts";
 import { type Upstream, Wire } from "./wire.ts";
 
+export interface GatedStore {
+  /** Its name in the target file, such as `postgres.eu`. */
+  readonly name: string;
+  readonly upstream: Upstream;
+  readonly dialect: DialectClass;
+}
+
 export class GatedSession implements HeldSession {
+  readonly database: string;
   readonly #wire: Wire;
   readonly #dialect: Dialect;
   readonly #events: SessionEvents;
@@ -23,7 +31,8 @@ export class GatedSession implements HeldSession {
   #isWorker = false;
   #isEnded = false;
 
-  constructor(client: Socket, upstream: Upstream, StoreDialect: DialectClass, events: SessionEvents) {
+  constructor(client: Socket, { name, upstream, dialect: StoreDialect }: GatedStore, events: SessionEvents) {
+    this.database = name;
     this.#events = events;
     this.#wire = new Wire(client, upstream, {
       clientSent: (bytes) => this.#clientSent(bytes),

@@ -22,6 +22,8 @@ export interface StepResult {
 }
 
 export interface HeldSession {
+  /** The name of its database in the target file, such as `postgres.eu`. */
+  readonly database: string;
   /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
   readonly pid: number | null;
   readonly held: Step | null;
@@ -55,8 +57,8 @@ export interface SessionEvents {
 
 /** How many rows a statement has found or changed. Null: its result does not say that. */
 export function rowsIn(result: string): number | null {
-  const [, postgres, mysql] = /^[A-Z]+(?: \d+)? (\d+)$|^(\d+) rows/.exec(result) ?? [];
-  const rows = postgres ?? mysql;
+  const [, tagged, counted] = /^[A-Z]+(?: \d+)? (\d+)$|^(\d+) rows/.exec(result) ?? [];
+  const rows = tagged ?? counted;
   return rows === undefined ? null : Number(rows);
 }
 

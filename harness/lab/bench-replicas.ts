@@ -1,11 +1,11 @@
 /** The replicas that a bench starts beside those under load: without the key layer, and with counted round trips. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { RoundTripCounter } from "../stores/postgres/round-trip-counter.ts";
 import type { Backend } from "./backend.ts";
 import type { Keeper } from "./process/keeper.ts";
 import type { Replica, ReplicaOptions } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
+import { type Database, isMain } from "./store.ts";
 import type { TargetStart } from "./target-command.ts";
 
 /** One replica with the key layer and one without. Both reach the database through a counter, and run until `end`. */
@@ -50,12 +50,13 @@ export async function startCounted(
   keeper: Keeper,
   start: TargetStart,
   shared: Omit<ReplicaOptions, "start">,
-  postgres: string | null,
-  database: Backend | undefined,
+  databases: readonly Database[],
+  backend: Backend | undefined,
 ): Promise<CountedReplicas | null> {
-  if (postgres === null || database?.kind === "url") return null;
-  const counter = await RoundTripCounter.open(postgres);
-  const counted = { ...shared, namesOfReplica: () => ({ postgres: counter.url }) };
+  const database = databases.filter(isMain).find(({ store }) => store.counter);
+  if (database?.store.counter === undefined || backend?.kind === "url") return null;
+  const counter = await database.store.counter(database.url);
+  const counted = { ...shared, namesOfReplica: () => ({ [database.name]: counter.url }) };
   const [keyed] = await startAgain(keeper, { ...start, replicas: 1 }, counted, "counted");
   const [plain] =
     start.baseline === undefined

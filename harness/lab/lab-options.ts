@@ -2,8 +2,11 @@ import type { StageName } from "../model/run/event.ts";
 import type { Backends } from "./backend.ts";
 import type { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
 import type { ClusterTemplate } from "./cluster-template.ts";
+import type { LabStore } from "./store.ts";
 
 export interface LabOptions extends Partial<Backends> {
+  /** The stores that a target file can name. */
+  readonly stores: readonly LabStore[];
   readonly stage: StageName;
   /** Some scenario disturbs links, so the connections must lead through Toxiproxy. */
   readonly usesLinks: boolean;

@@ -7,10 +7,12 @@ import { join, resolve } from "node:path";
 import { passwordIn } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { startBaseline, startCounted } from "./bench-replicas.ts";
+import { urlsOf } from "./databases.ts";
 import { endInWords } from "./exit-in-words.ts";
 import { gatedRoutes } from "./gates.ts";
 import type { LabOptions } from "./lab-options.ts";
 import type { Links } from "./links.ts";
+import { LockWaits } from "./lock-waits.ts";
 import { checkLab } from "./platform.ts";
 import { powersOver } from "./powers.ts";
 import { Keeper } from "./process/keeper.ts";
@@ -36,7 +38,7 @@ export class Lab implements AsyncDisposable {
 
   static async open(target: Target, options: LabOptions): Promise<Lab> {
     const { file } = target;
-    if (file.start === undefined && databasesOf(file).length === 0 && !options.usesLinks) {
+    if (file.start === undefined && databasesOf(file, options.stores).length === 0 && !options.usesLinks) {
       return new Lab(null, alreadyRunning(file), null);
     }
     checkLab();
@@ -73,9 +75,8 @@ async function startAll(keeper: Keeper, target: Target, options: LabOptions): Pr
   options.signal.throwIfAborted();
   const given = {
     ...alreadyRunning(file),
-    databases: Object.fromEntries(Object.entries(servers.databases).map(([name, { url }]) => [name, url])),
-    postgres: servers.databases["postgres"]?.url ?? null,
-    redis: servers.databases["redis"]?.url ?? null,
+    databases: urlsOf(servers.databases),
+    lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),
     labEnded: servers.ended,
   };
   const running =
@@ -95,7 +96,7 @@ async function startTarget(
   const names = namesOf(servers);
   const linked = await replicaRoutes(servers, start.replicas);
   const { gates, routes } = options.usesGate
-    ? await gatedRoutes(linked, names, start.replicas)
+    ? await gatedRoutes(linked, servers.databases, start.replicas)
     : { gates: [], routes: linked };
   const shared = {
     directory: resolve(directory, start.directory ?? "."),
@@ -126,7 +127,7 @@ async function startTarget(
     powers: powersOver(replicas, servers, start.redeploy?.env ?? null),
     supervision: new Supervision(replicas),
     baselineUrls: baseline.map(({ url }) => url),
-    counted: options.isBench ? await startCounted(keeper, start, shared, given.postgres, options.database) : null,
+    counted: options.isBench ? await startCounted(keeper, start, shared, servers.databases, options.database) : null,
     ended: () => endedReplica(replicas) ?? endedReplica(baseline),
   };
 }

@@ -4,6 +4,7 @@ import type { Powers, Variables } from "../model/run/powers.ts";
 import type { Replica } from "./replica.ts";
 import type { Servers } from "./servers.ts";
 import { isSkewed, skewedClock } from "./skewed-clock.ts";
+import { isMain } from "./store.ts";
 
 export function powersOver(
   replicas: readonly Replica[],
@@ -16,8 +17,8 @@ export function powersOver(
     return found;
   };
   const skewed = skewedClock();
-  const database = Object.values(databases).find(({ powers }) => powers !== undefined)?.powers;
-  const store = (databases["redis"] ?? databases["mysql"])?.store;
+  const database = databases.find(({ server }) => server.powers)?.server.powers;
+  const store = databases.filter(isMain).findLast(({ store }) => store.faults.store)?.server.store;
   return {
     pause: (replica) => at(replica).process.signal("SIGSTOP"),
     resume: (replica) => at(replica).process.signal("SIGCONT"),

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
 import { secretsOf } from "../model/target/secrets.ts";
+import { STORES } from "../stores/list.ts";
 import { readTarget } from "../target-file/target-file.ts";
 import { Lab } from "./lab.ts";
 
@@ -29,6 +30,7 @@ async function open(
   const target = await readTarget(await writeTargetFolder(place, parts));
   const logs = join(place, "logs");
   const lab = await Lab.open(target, {
+    stores: STORES,
     stage: "calm",
     usesLinks: false,
     logs,

@@ -6,20 +6,19 @@
 import { hostOf } from "../core/host.ts";
 import type { LinkName } from "../model/run/fault.ts";
 import type { LinkState } from "../model/run/scenario.ts";
-import { type Address, addressOf, atAddress, checksCertificate } from "../probes/address.ts";
+import { type Address, atAddress } from "../probes/address.ts";
 import { completed } from "./network.ts";
 import type { RunningTarget } from "./running-target.ts";
 import type { Servers } from "./servers.ts";
+import { type Database, isMain } from "./store.ts";
 import type { Names } from "./target-command.ts";
-
-const MYSQL_PORT = 3306;
 
 /** For each replica the names of servers that it reaches over links of its own, and their URLs by that way. */
 export async function replicaRoutes(servers: Servers, replicas: number): Promise<readonly Names[]> {
   const { links } = servers.network;
   if (links === null) return [];
   const { processor } = servers;
-  const database = databaseLink(servers) === "there" ? linkedDatabase(servers) : null;
+  const database = databaseLink(servers) === "there" ? linkedDatabase(servers.databases) : null;
   return Promise.all(
     Array.from({ length: replicas }, async (_, replica) => {
       const through = async (name: LinkName, url: string, address: Address): Promise<string> => {
@@ -27,7 +26,9 @@ export async function replicaRoutes(servers: Servers, replicas: number): Promise
         return atAddress(url, host, port);
       };
       return {
-        ...(database && { [database.name]: await through("database", database.url, addressIn(database)) }),
+        ...(database && {
+          [database.name]: await through("database", database.url, database.store.endpointOf(database.url).address),
+        }),
         ...(processor && {
           processor: new URL(await through("processor", processor.url, webAddress(processor.url))).origin,
         }),
@@ -36,22 +37,9 @@ export async function replicaRoutes(servers: Servers, replicas: number): Promise
   );
 }
 
-interface LinkedDatabase {
-  readonly name: string;
-  readonly url: string;
-}
-
-/** The database whose links faults disturb: where a target uses both, the one in PostgreSQL. */
-function linkedDatabase({ databases }: Servers): LinkedDatabase | null {
-  const name = ["postgres", "mysql"].find((candidate) => databases[candidate] !== undefined);
-  const url = databases[name ?? ""]?.url;
-  return name === undefined || url === undefined ? null : { name, url };
-}
-
-function addressIn({ name, url }: LinkedDatabase): Address {
-  if (name === "postgres") return addressOf(url);
-  const parsed = new URL(url);
-  return { host: hostOf(parsed), port: Number(parsed.port || MYSQL_PORT) };
+/** The one database whose links get faults. */
+export function linkedDatabase(databases: readonly Database[]): Database | null {
+  return databases.filter(isMain).find(({ store }) => store.faults.hasLink) ?? null;
 }
 
 /** Adds the links from the client to each replica, and the state of every link. */
@@ -86,10 +74,10 @@ export async function withLinks(running: RunningTarget, servers: Servers): Promi
 
 function databaseLink(servers: Servers): LinkState {
   const { network } = servers;
-  const database = linkedDatabase(servers);
+  const database = linkedDatabase(servers.databases);
   if (database === null) return "absent";
-  const isChecked = database.name === "postgres" && checksCertificate(database.url);
-  if (network.state !== "there" || !isChecked) return network.state;
+  const { checksCertificate } = database.store.endpointOf(database.url);
+  if (network.state !== "there" || !checksCertificate) return network.state;
   return {
     skip: "the URL of the database asks for TLS, and the server's certificate does not name the address of a link",
   };

@@ -8,6 +8,7 @@ import type { TargetFile } from "../model/target/target.ts";
 import type { CountedReplicas } from "./bench-replicas.ts";
 import type { Broker } from "./broker/broker.ts";
 import type { Failpoints } from "./failpoints.ts";
+import { LockWaits } from "./lock-waits.ts";
 import type { Supervision } from "./process/supervision.ts";
 import type { Processor } from "./processor/processor.ts";
 import type { StatementFailpoints } from "./statement-failpoints.ts";
@@ -21,14 +22,12 @@ export interface RunningTarget {
   readonly counted: CountedReplicas | null;
   /** The URLs of the replicas through Toxiproxy. Empty when the client has no links. */
   readonly clientLinks: readonly URL[];
-  /** One for each replica, between it and PostgreSQL. Empty: no statement can be held. */
+  /** One for each replica, between it and its stores. Empty: no statement can be held. */
   readonly gates: readonly Gate[];
   /** The URLs of the lab's databases, by their names in the target file. */
   readonly databases: Readonly<Record<string, string>>;
-  /** The URL of the lab's PostgreSQL, or null. */
-  readonly postgres: string | null;
-  /** The URL of the lab's Redis, or null. */
-  readonly redis: string | null;
+  /** Connects to the lab's databases, to ask which session blocks which. */
+  readonly lockWaits: (signal: AbortSignal) => Promise<LockWaits>;
   readonly processor: Processor | null;
   /** Null: the target has no failpoints. */
   readonly failpoints: Failpoints | null;
@@ -64,8 +63,7 @@ export function alreadyRunning(file: TargetFile): RunningTarget {
     clientLinks: [],
     gates: [],
     databases: {},
-    postgres: null,
-    redis: null,
+    lockWaits: async () => new LockWaits(),
     processor: null,
     failpoints: null,
     broker: null,

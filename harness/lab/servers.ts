@@ -3,16 +3,17 @@ import { settleAll } from "../core/settle-all.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { Broker } from "./broker/broker.ts";
 import { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
-import { type Databases, isDatabase, startDatabases } from "./databases.ts";
+import { type StartedDatabase, startDatabases, urlsOf } from "./databases.ts";
 import { Failpoints } from "./failpoints.ts";
 import type { LabOptions } from "./lab-options.ts";
 import { type Network, NO_NETWORK, startNetwork } from "./network.ts";
 import type { Keeper } from "./process/keeper.ts";
 import { Processor } from "./processor/processor.ts";
 import type { RunningServer } from "./server.ts";
+import { type LabStore, storeNamed } from "./store.ts";
 
 export interface Servers {
-  readonly databases: Databases;
+  readonly databases: readonly StartedDatabase[];
   readonly processor: Processor | null;
   readonly failpoints: Failpoints | null;
   readonly broker: Broker | null;
@@ -25,14 +26,18 @@ export async function startServers(keeper: Keeper, file: TargetFile, options: La
   const names = namesInStart(file);
   const [network, databases, processor, rabbitmq] = await settleAll([
     options.usesLinks ? startNetwork(keeper, options) : NO_NETWORK,
-    startDatabases(databasesOf(file), keeper, options),
+    startDatabases(databasesOf(file, options.stores), keeper, options),
     names.has("processor")
       ? Processor.start(keeper, options.logs, { ...options, honoursKeys: file.processor?.honoursKeys ?? true })
       : null,
     names.has("amqp") ? startRabbitmq(keeper, options) : null,
   ]);
   options.signal.throwIfAborted();
-  const started = [network, ...Object.values(databases), ...[processor, rabbitmq].flatMap((server) => server ?? [])];
+  const started = [
+    network,
+    ...databases.map(({ server }) => server),
+    ...[processor, rabbitmq].flatMap((server) => server ?? []),
+  ];
   return {
     databases,
     processor,
@@ -50,18 +55,18 @@ function startRabbitmq(keeper: Keeper, options: LabOptions): Promise<RunningServ
 
 /** What each `${name}` of a server stands for. */
 export function namesOf({ databases, processor, failpoints, broker }: Servers): Record<string, string> {
-  const servers = { ...databases, processor, failpoints, amqp: broker };
-  return Object.fromEntries(
-    Object.entries(servers).flatMap(([name, server]) => (server === null ? [] : [[name, server.url]])),
+  const others = Object.entries({ processor, failpoints, amqp: broker }).flatMap(([name, server]) =>
+    server === null ? [] : [[name, server.url]],
   );
+  return { ...urlsOf(databases), ...Object.fromEntries(others) };
 }
 
 /** The names of the databases that a target file needs. The books may be in one that no command names. */
-export function databasesOf(file: TargetFile): readonly string[] {
+export function databasesOf(file: TargetFile, stores: readonly LabStore[]): readonly string[] {
   const books = [file.effects, file.totals, file.records].flatMap((source) =>
     source === undefined ? [] : "on" in source ? source.on : "command" in source ? namesIn(source.command) : [],
   );
-  return [...new Set([...namesInStart(file), ...books])].filter(isDatabase);
+  return [...new Set([...namesInStart(file), ...books])].filter((name) => storeNamed(stores, name) !== undefined);
 }
 
 export function namesInStart({ start }: TargetFile): ReadonlySet<string> {

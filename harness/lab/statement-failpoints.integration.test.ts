@@ -7,6 +7,7 @@ import { READY, ScriptedPostgres } from "../dev/testing/scripted-postgres.ts";
 import { Gate } from "../gate/gate.ts";
 import { momentsOfFirstUse } from "../gate/moments.ts";
 import type { Directive } from "../model/run/injection.ts";
+import { PostgresDialect } from "../stores/postgres/dialect.ts";
 import { message } from "../stores/postgres/messages.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
 import { Keeper } from "./process/keeper.ts";
@@ -28,7 +29,13 @@ beforeAll(async () => {
   keeper = new Keeper();
   const url = new URL((await startPostgres(keeper, folder)).url);
   gate = new Gate();
-  url.port = String(await gate.addDoor("postgres", { host: url.hostname, port: Number(url.port) }));
+  url.port = String(
+    await gate.addDoor({
+      name: "postgres",
+      dialect: PostgresDialect,
+      upstream: { host: url.hostname, port: Number(url.port) },
+    }),
+  );
   pool = new pg.Pool({ connectionString: url.href });
   pool.on("error", () => undefined);
   await pool.query("create table keys (key text primary key); create table ledger (reference text)");

@@ -7,6 +7,7 @@ import type { Gate } from "../gate/gate.ts";
 import type { Step } from "../gate/held-session.ts";
 import { Interleaving, type Made } from "../gate/interleaving.ts";
 import type { Choice } from "../gate/order-search.ts";
+import { sessionsOf } from "../lab/lock-waits.ts";
 import type { Side } from "../model/run/order.ts";
 import type { Micros } from "../model/target/operation.ts";
 
@@ -50,7 +51,7 @@ export interface Played {
 
 export interface ConductorOptions {
   /** The database's process ids that keep this one waiting. */
-  readonly blockersOf: (pid: number) => Promise<readonly number[]>;
+  readonly blockersOf: (pid: number, database: string) => Promise<readonly number[]>;
   readonly now: () => Micros;
   readonly signal: AbortSignal;
   /** No statement is held after this time, on the clock of `performance.now()`. */
@@ -222,20 +223,20 @@ class Conductor {
     for (let pause = LOCK_PAUSE_MS; !waiting.isOver; pause = Math.min(2 * pause, LOCK_PAUSE_MS_MAX)) {
       await Promise.race([waiting.over, sleep(pause)]);
       if (waiting.isOver || performance.now() >= this.#until) return;
-      const { pid } = waiting.step.session;
+      const { pid, database } = waiting.step.session;
       if (pid === null && performance.now() - from >= UNTOLD_MS) return;
-      if (pid !== null && (await this.#isBlocked(pid, []))) return;
+      if (pid !== null && (await this.#isBlocked(pid, database, []))) return;
     }
   }
 
   /** Does it wait for a session that the gates hold, directly or behind others? `behind`: those that wait for it. */
-  async #isBlocked(pid: number, behind: readonly number[]): Promise<boolean> {
+  async #isBlocked(pid: number, database: string, behind: readonly number[]): Promise<boolean> {
     // The database ends a deadlock by itself.
     if (behind.includes(pid)) return false;
-    const sessions = this.#players.flatMap(({ gate }) => [...gate.sessions]);
-    for (const blocker of await this.#options.blockersOf(pid)) {
-      if (sessions.some((session) => session.pid === blocker && session.standsStill)) return true;
-      if (await this.#isBlocked(blocker, [...behind, pid])) return true;
+    const gates = this.#players.map(({ gate }) => gate);
+    for (const blocker of await this.#options.blockersOf(pid, database)) {
+      if (sessionsOf(gates, database, [blocker]).some(({ session }) => session.standsStill)) return true;
+      if (await this.#isBlocked(blocker, database, [...behind, pid])) return true;
     }
     return false;
   }

@@ -7,6 +7,7 @@ import { Lab } from "../lab/lab.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
+import { STORES } from "../stores/list.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
 import { needsStatements } from "./learn-statements.ts";
 import type { RunSize } from "./plan-context.ts";
@@ -71,6 +72,7 @@ export async function openLabs(
     if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
     const lab = Lab.open(target, {
       ...shared,
+      stores: STORES,
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
       // The gate costs the calm copy time, so it is there only if it is needed.

@@ -4,8 +4,7 @@ import { isReached } from "../lab/port.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { addressOf } from "../probes/address.ts";
-import { placeOf } from "../stores/postgres/session.ts";
+import { addressOf, placeOf } from "../probes/address.ts";
 import type { Stages } from "./running-order.ts";
 
 export interface End {
@@ -42,9 +41,9 @@ export function watchLosses(stages: Stages): () => Micros | null {
 }
 
 /** What the lab lost, in words. A database server that it did not start is not watched, and is asked. */
-async function lossOf({ labEnded, postgres }: RunningTarget): Promise<string | null> {
+async function lossOf({ labEnded, databases: { postgres } }: RunningTarget): Promise<string | null> {
   const ended = labEnded();
-  if (ended !== null || postgres === null) return ended;
+  if (ended !== null || postgres === undefined) return ended;
   return (await isReached(addressOf(postgres)))
     ? null
     : `PostgreSQL at ${placeOf(postgres)} takes no connection any more`;

@@ -1,11 +1,13 @@
 /** The lab as a run would start it for a target file. Plans only ask which of its parts are there. */
 
-import { kindOf } from "../core/placeholder.ts";
+import { linkedDatabase } from "../lab/routes.ts";
 import { alreadyRunning } from "../lab/running-target.ts";
 import { databasesOf, namesInStart } from "../lab/servers.ts";
 import { skewedClock } from "../lab/skewed-clock.ts";
+import { type Database, databasesIn, isMain } from "../lab/store.ts";
 import type { Powers } from "../model/run/powers.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import { STORES } from "../stores/list.ts";
 import type { LabParts } from "./plan-context.ts";
 
 /** A run learns this from the statements of a request. Here it is what most services show. */
@@ -23,35 +25,40 @@ export function expectedParts(file: TargetFile): LabParts {
   }
   const names = namesInStart(file);
   const urls = Array.from({ length: file.start.replicas }, () => new URL("http://127.0.0.1"));
-  const stores = databasesOf(file);
+  const databases = Object.fromEntries(databasesOf(file, STORES).map((name) => [name, ""]));
+  const stores = databasesIn(STORES, databases);
   return {
     urls,
     http2Urls: file.http2 === undefined ? [] : urls,
-    databases: Object.fromEntries(stores.map((name) => [name, ""])),
+    databases,
     gates: stores.length === 0 ? [] : urls,
     failpoints: names.has("failpoints") ? {} : null,
     statements: stores.length === 0 ? null : USUAL_STATEMENTS,
     links: {
       client: "there",
-      database: stores.includes("postgres") || stores.includes("mysql") ? "there" : "absent",
+      database: linkedDatabase(stores) === null ? "absent" : "there",
       processor: names.has("processor") ? "there" : "absent",
     },
     powers: expectedPowers(file, stores),
   };
 }
 
-function expectedPowers(file: TargetFile, stores: readonly string[]): Powers {
-  const database = { endSessions: never, readyToFail: never, failOnce: never, lockTables: never, crash: never };
+function expectedPowers(file: TargetFile, databases: readonly Database[]): Powers {
+  const database = databases.flatMap(({ store }) => store.faults.database ?? []);
+  const store = databases.filter(isMain).flatMap(({ store }) => store.faults.store ?? []);
   const skewed = skewedClock();
   return {
     ...{ pause: never, resume: never, kill: never, stop: never, restart: never },
     ...(skewed && { skewedClock: { env: skewed, isWrong: never } }),
     ...(file.start?.redeploy && { redeployed: file.start.redeploy.env }),
     ...(namesInStart(file).has("processor") && { instruct: never }),
-    ...(stores.some((name) => kindOf(name) === "postgres") && { database }),
-    ...(stores.includes("mysql") && { store: { restart: never } }),
-    ...(stores.includes("redis") && { store: { restart: never, evict: never, fallBehind: never } }),
+    ...(database.length > 0 && { database: placeholders(database) }),
+    ...(store.length > 0 && { store: placeholders(store) }),
   };
+}
+
+function placeholders<Name extends string>(names: readonly Name[]): Record<Name, typeof never> {
+  return Object.fromEntries(names.map((name) => [name, never])) as Record<Name, typeof never>;
 }
 
 function never(): Promise<never> {

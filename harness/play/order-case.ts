@@ -34,7 +34,7 @@ export interface OrderTools {
   readonly whileCutting: <Result>(work: () => Promise<Result>) => Promise<Result>;
   /** Records what an order did to a request, as a fault at its operation. */
   readonly recordFault: (fault: OrderFault, built: BuiltAttempt, from: number) => void;
-  readonly blockersOf: (pid: number) => Promise<readonly number[]>;
+  readonly blockersOf: (pid: number, database: string) => Promise<readonly number[]>;
   /** No statement is held after this time, on the clock of `performance.now()`. */
   readonly until: number;
 }

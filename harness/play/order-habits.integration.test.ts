@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest
 import { Gate } from "../gate/gate.ts";
 import { Keeper } from "../lab/process/keeper.ts";
 import type { Side } from "../model/run/order.ts";
+import { PostgresDialect } from "../stores/postgres/dialect.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
 import { playOrder, type Request } from "./conductor.ts";
 import { loseHolder } from "./lost-holder.ts";
@@ -54,7 +55,13 @@ async function connected(connectionString: string): Promise<pg.Client> {
 
 async function replica(): Promise<Replica> {
   const [gate, gated] = [new Gate(), new URL(url)];
-  gated.port = String(await gate.addDoor("postgres", { host: gated.hostname, port: Number(gated.port) }));
+  gated.port = String(
+    await gate.addDoor({
+      name: "postgres",
+      dialect: PostgresDialect,
+      upstream: { host: gated.hostname, port: Number(gated.port) },
+    }),
+  );
   return { gate, client: await connected(gated.href) };
 }
 

@@ -4,7 +4,6 @@
  */
 
 import type { OrderCase, Step } from "../model/run/scenario.ts";
-import { PostgresSession } from "../stores/postgres/session.ts";
 import { OrderCasePlayer, type OrderTools } from "./order-case.ts";
 
 /** An order that began in time may end so much later. */
@@ -17,10 +16,8 @@ export async function playOrders(
   tools: Omit<OrderTools, "blockersOf" | "until">,
 ): Promise<void> {
   const { running, signal } = tools.stage;
-  const { postgres } = running;
-  await using session = postgres === null ? null : await PostgresSession.open(postgres, { signal });
-  const blockersOf = async (pid: number): Promise<readonly number[]> =>
-    (await session?.query<{ pids: number[] }>("select pg_blocking_pids($1) as pids", [pid]))?.rows[0]?.pids ?? [];
+  await using waits = await running.lockWaits(signal);
+  const { blockersOf } = waits;
   const until = Math.min(performance.now() + limits.ms, limits.endsAt ?? Infinity);
   const caseTools: OrderTools = { ...tools, blockersOf, until: Math.max(until, performance.now()) + LAST_MS };
   const players = cases.map((one: OrderCase) => new OrderCasePlayer(one, limits, caseTools));

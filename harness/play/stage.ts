@@ -6,6 +6,7 @@ import type { Micros } from "../model/target/operation.ts";
 import type { Target } from "../model/target/target.ts";
 import { BooksProbe } from "../probes/books.ts";
 import type { Journal } from "../recording/journal.ts";
+import { sqlAt } from "../stores/list.ts";
 import { CallerSessions } from "./caller-sessions.ts";
 import { BackgroundClients } from "./patient-client.ts";
 import { SentNames } from "./sent-names.ts";
@@ -45,6 +46,7 @@ export function openStage(parts: Omit<Stage, "books" | "keys" | "background" | "
     urls: running.urls,
     directory: target.directory,
     databases: running.databases,
+    sqlAt,
     processor: running.processor,
     secrets,
     signal,

@@ -41,3 +41,10 @@ export function asksForTls(url: string, modeOfEnvironment = process.env["PGSSLMO
 export function checksCertificate(url: string, modeOfEnvironment = process.env["PGSSLMODE"]): boolean {
   return asksForTls(url, modeOfEnvironment) && new URL(url).searchParams.get("sslmode") !== "no-verify";
 }
+
+/** Host and port, or the socket. The rest of the URL may be a secret. */
+export function placeOf(url: string): string {
+  const address = addressOf(url);
+  if ("path" in address) return address.path;
+  return `${address.host.includes(":") ? `[${address.host}]` : address.host}:${address.port}`;
+}

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { freePort } from "../lab/port.ts";
 import { Keeper } from "../lab/process/keeper.ts";
 import type { BooksSource, TargetFile } from "../model/target/target.ts";
+import { sqlAt } from "../stores/list.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
 import { PostgresSession } from "../stores/postgres/session.ts";
 import { BooksProbe, EFFECT_WITHIN_MS } from "./books.ts";
@@ -52,6 +53,7 @@ function probe(
     file: file as Pick<TargetFile, "effects" | "records">,
     urls,
     databases: { postgres: url },
+    sqlAt,
     secrets: ["alice-token"],
     signal,
     isOurs: (reference) => reference.startsWith("ours-"),

@@ -8,13 +8,11 @@ import type { Account } from "../model/run/account.ts";
 import type { Books, KeyRecord } from "../model/run/event.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { readMysql } from "../stores/mysql/query.ts";
-import { readSql } from "../stores/postgres/query.ts";
 import { BOOKS, type BookName, checkedRows, effectOf, recordOf } from "./book-rows.ts";
 import { readCommand } from "./command.ts";
 import { readHttp } from "./http.ts";
 import { QueryFailed } from "./query-failed.ts";
-import type { Reading, Row } from "./reading.ts";
+import type { QueryReader, Reading, Row } from "./reading.ts";
 
 /** The books are quiet when two readings this far apart are equal. */
 const QUIET_MS = 250;
@@ -36,6 +34,8 @@ export interface BooksOptions {
   readonly directory?: string;
   /** The URLs of the lab's databases by their names, for books with `on: postgres`. */
   readonly databases: Readonly<Record<string, string>>;
+  /** How to query the database at a URL. */
+  readonly sqlAt: (url: string) => { readonly query: QueryReader };
   /** The lab's processor, when the target uses it. */
   readonly processor?: { account(): Promise<Account> } | null;
   readonly secrets: readonly string[];
@@ -156,7 +156,7 @@ export class BooksProbe {
 
   /** Books in one database are read as of one moment. */
   async #readings(timeoutMs: number): Promise<ReadonlyMap<BookName, Reading>> {
-    const { file, urls, databases, directory = ".", signal } = this.#options;
+    const { file, urls, databases, sqlAt, directory = ".", signal } = this.#options;
     const readings = new Map<BookName, Reading>();
     const byUrl = new Map<string, { readonly name: BookName; readonly sql: string }[]>();
     const others: Promise<unknown>[] = [];
@@ -180,7 +180,7 @@ export class BooksProbe {
       }
     }
     const overSql = [...byUrl].map(async ([url, books]) => {
-      const found = await readTogether(url, books, signal, timeoutMs);
+      const found = await readTogether(sqlAt(url).query, url, books, signal, timeoutMs);
       for (const [index, { name }] of books.entries()) {
         const reading = found[index];
         const before = readings.get(name)?.rows ?? [];
@@ -205,6 +205,7 @@ export class BooksProbe {
 }
 
 async function readTogether(
+  read: QueryReader,
   url: string,
   books: readonly { readonly name: BookName; readonly sql: string }[],
   signal: AbortSignal,
@@ -212,7 +213,6 @@ async function readTogether(
 ): Promise<readonly Reading[]> {
   const queries = books.map(({ sql }) => sql);
   try {
-    const read = url.startsWith("mysql:") ? readMysql : readSql;
     return await read(url, queries, signal, timeoutMs);
   } catch (error) {
     const failed = books[error instanceof QueryFailed ? error.index : 0];

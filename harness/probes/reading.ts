@@ -6,6 +6,14 @@ export interface Reading {
   readonly rows: readonly Row[];
 }
 
+/** Reads the results of all queries as of one moment, and writes nothing. Throws `QueryFailed` for a refused query. */
+export type QueryReader = (
+  url: string,
+  queries: readonly string[],
+  signal: AbortSignal,
+  timeoutMs: number,
+) => Promise<readonly Reading[]>;
+
 /** The values may have any type. */
 export type Row = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,6 @@
 /** Rules for the books: effects and key records, read from a database or over HTTP. */
 import { kindOf } from "../core/placeholder.ts";
+import { SQL_STORES } from "../stores/list.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";
@@ -36,7 +37,8 @@ function labDatabase(file: Json): readonly Mistake[] {
     const path = [books, "on"];
     return [valueIn(file, path)]
       .flat()
-      .filter((name): name is string => typeof name === "string" && kindOf(name) !== null && !given.has(name))
+      .filter((name): name is string => typeof name === "string" && !given.has(name))
+      .filter((name) => SQL_STORES.some(({ id }) => id === kindOf(name)))
       .map((name) => ({ path, problem: problemOf(name) }));
   });
 }

@@ -1,11 +1,15 @@
 /** Rules for how the lab reaches a target: it starts the target, or the target is already running. */
-import { kindOf, LAB_NAMES, namesIn, REPLICA_NAMES } from "../core/placeholder.ts";
+import { kindOf, namesIn, REPLICA_NAMES } from "../core/placeholder.ts";
+import { STORES } from "../stores/list.ts";
 import { withoutKeyLayer } from "./baseline-rule.ts";
 import { takesOnlyMessages } from "./deliveries.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
 import { nearestName, suggestion } from "./nearest-name.ts";
 import { namesGivenToReplicas, type StartText, startTexts } from "./start-texts.ts";
+
+const STORE_NAMES = STORES.map(({ id }) => id);
+const LAB_NAMES = [...REPLICA_NAMES, ...STORE_NAMES, "amqp", "processor", "failpoints"];
 
 export function startRules(file: Json): readonly Mistake[] {
   return [
@@ -32,7 +36,7 @@ function startOrUrls(file: Json): readonly Mistake[] {
 function unknownLabNames({ path, text, isCommand }: StartText): readonly Mistake[] {
   const known = LAB_NAMES.map((name) => `\${${name}}`).join(", ");
   return namesIn(text).flatMap((name): readonly Mistake[] => {
-    if (kindOf(name) === null) {
+    if (!LAB_NAMES.includes(name) && !STORE_NAMES.includes(kindOf(name))) {
       const shell = isCommand ? `; for a variable of the shell write $${name}` : "";
       const hint = `${suggestion(name, LAB_NAMES)}${shell}`;
       return [{ path, problem: `found \${${name}}, which the lab does not provide, expected one of ${known}${hint}` }];

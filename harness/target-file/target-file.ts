@@ -8,7 +8,7 @@ import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
 import { extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
-import { type DescribedTarget, targetSchema } from "../model/target/target.ts";
+import type { DescribedTarget } from "../model/target/target.ts";
 import { PARTS, type Part, partOf } from "./deliveries.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";
@@ -20,6 +20,7 @@ import { lineOf, type Mistake } from "./mistake.ts";
 import { withPendingStatuses } from "./pending-rules.ts";
 import { unknownInBodies } from "./placeholder-rules.ts";
 import { schemaMistakes } from "./schema-mistakes.ts";
+import { targetFileSchema } from "./target-file-schema.ts";
 import { brokenRules } from "./target-rules.ts";
 import { type PlacedProblem, YamlSource } from "./yaml-source.ts";
 
@@ -73,7 +74,7 @@ function check(
   keepSecret(secrets);
   // A placeholder is no URL, and the schema would say so too.
   if (missing.length > 0) return { mistakes: missing };
-  const parsed = targetSchema.safeParse(value);
+  const parsed = targetFileSchema.safeParse(value);
   const mistakes = [
     ...(parsed.success ? [] : schemaMistakes(parsed.error.issues, targetForm(), value)),
     ...brokenRules(value),
@@ -106,7 +107,7 @@ let form: Form | undefined;
 
 /** Made at the first mistake, since most files have none. */
 function targetForm(): Form {
-  form ??= formOf(targetSchema);
+  form ??= formOf(targetFileSchema);
   return form;
 }
 

@@ -2,9 +2,12 @@
 import { dirname, relative, resolve } from "node:path";
 import type { Command } from "commander";
 import { Failure } from "../../core/fail.ts";
+import { namesIn } from "../../core/placeholder.ts";
 import type { Written } from "../../detect/sample.ts";
 import { type Backend, EMBEDDED } from "../../lab/backend.ts";
+import { storeNamed } from "../../lab/store.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
+import { SQL_SCHEMES, SQL_STORES, storeAt } from "../../stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
 import { collect, several } from "../options.ts";
 
@@ -66,7 +69,7 @@ export function startOf({ start, prepare, env = [] }: InitOptions, ready: string
     if (at < 1) throw new Failure("usage", `--env: found ${line}, expected NAME=value`);
     return [line.slice(0, at), line.slice(at + 1)];
   });
-  const hasOtherDatabase = env.some((line) => /\$\{(mysql|postgres\.)/.test(line));
+  const hasOtherDatabase = env.flatMap(namesIn).some((name) => name !== "postgres" && storeNamed(SQL_STORES, name));
   const directory = relative(dirname(resolve(file)), process.cwd());
   return {
     ...(directory !== "" && { directory }),
@@ -86,11 +89,11 @@ export function databaseOf({ database, start }: InitOptions): Backend {
   // libpq allows a URL without a host, whose socket stands behind `?host=`.
   const url = String(value).replace(/@\/(?=.*[?&]host=)/, "@localhost/");
   keepSecret(secrets);
-  if (URL.canParse(url) && (start === undefined ? /^(postgres(ql)?|mysql):\/\// : /^postgres(ql)?:\/\//).test(url))
-    return { kind: "url", url };
+  const store = storeAt(url);
+  if (URL.canParse(url) && (start === undefined ? store?.sql : store?.id === "postgres")) return { kind: "url", url };
   const expected =
     start === undefined
-      ? "the postgres:// or mysql:// URL of the service's database"
+      ? `the ${SQL_SCHEMES} URL of the service's database`
       : "embedded, container, or a postgres:// URL";
   throw new Failure("usage", `--database: expected ${expected}`);
 }

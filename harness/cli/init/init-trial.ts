@@ -1,7 +1,6 @@
 /** Asks for permission, starts the service if necessary, and tries the proposals of `init` at it. */
 
 import { checkHosts } from "../../api/hosts.ts";
-import { kindOf } from "../../core/placeholder.ts";
 import { WatchedDatabase } from "../../detect/books/watched-database.ts";
 import { REPEATS_MAX, trafficTo } from "../../detect/client.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
@@ -11,6 +10,7 @@ import { READY_REQUESTS_MAX, readyRequest } from "../../detect/proposal/ready.ts
 import { requestsAtMost } from "../../detect/proposal/try-operation.ts";
 import type { RunningTarget } from "../../lab/running-target.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { storeAt } from "../../stores/list.ts";
 import { firstLook } from "../first-look.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions, startOf } from "./init-options.ts";
@@ -61,6 +61,6 @@ export async function tryAtService(
 
 /** Its name and its URL. Of several databases, one would show only a part of the effects. */
 function onlyDatabase({ databases }: RunningTarget): readonly string[] {
-  const [first = [], second] = Object.entries(databases).filter(([name]) => kindOf(name) !== "redis");
+  const [first = [], second] = Object.entries(databases).filter(([, url]) => storeAt(url)?.sql);
   return second === undefined ? first : [];
 }

@@ -1,9 +1,10 @@
 /** The tables that may hold the effects of an operation, by the rows in which one request left its reference. */
+
+import type { SqlSyntax } from "../../stores/sql-syntax.ts";
+import { bare, type Cell, holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
 import type { Exchange } from "../client.ts";
 import { leavesIn, nameAt, operationName, ranked } from "../sample.ts";
-import type { Dialect } from "./dialect.ts";
 import { type Records, recordsIn, traces } from "./records.ts";
-import { bare, type Cell, holds, sqlText, type WrittenRow } from "./written-row.ts";
 
 export interface Ledger {
   readonly table: string;
@@ -26,7 +27,7 @@ export function ledgersIn(
   rows: readonly WrittenRow[],
   sent: Exchange,
   body: string,
-  dialect: Dialect,
+  dialect: SqlSyntax,
 ): readonly Ledger[] {
   const values = leavesIn(body).map(({ value }) => String(value));
   const fields = leavesIn(body).map(({ pointer }) => nameAt(pointer));
@@ -55,7 +56,7 @@ export function ledgersIn(
   });
 }
 
-function referenceIn(row: WrittenRow, { reference, key }: Exchange, dialect: Dialect): string | null {
+function referenceIn(row: WrittenRow, { reference, key }: Exchange, dialect: SqlSyntax): string | null {
   const whole = row.cells.find(({ text }) => text === reference);
   if (whole !== undefined) return whole.column;
   // JSON beside the key is the stored request or answer. It is there once however often the operation took effect.
@@ -105,7 +106,7 @@ function isEqual({ text }: Cell, value: string): boolean {
 }
 
 /** One query for all. A table that several operations write to is read once. */
-export function effectsQuery(ledgers: readonly Ledger[], dialect: Dialect): string {
+export function effectsQuery(ledgers: readonly Ledger[], dialect: SqlSyntax): string {
   const distinct = [...new Map(ledgers.map((one) => [`${one.table} ${one.reference} ${one.condition}`, one])).values()];
   const shared = (ledgers[0]?.columns ?? []).filter((column) =>
     ledgers.every(({ columns }) => columns.includes(column)),

@@ -1,8 +1,8 @@
 /** Proposes the query that reads the key records: the table in which a request left its key. */
 import { hash } from "node:crypto";
+import type { SqlSyntax } from "../../stores/sql-syntax.ts";
+import { bare, type Cell, holds, type WrittenRow } from "../../stores/written-row.ts";
 import { ranked } from "../sample.ts";
-import type { Dialect } from "./dialect.ts";
-import { bare, type Cell, holds, type WrittenRow } from "./written-row.ts";
 
 export interface Records {
   /** Null: a run could not find its keys in them. */
@@ -22,7 +22,7 @@ export function traces(key: string): readonly string[] {
 }
 
 /** `effect`: the effect of the same request. */
-export function recordsIn(rows: readonly WrittenRow[], key: string, effect: WrittenRow, dialect: Dialect): Records {
+export function recordsIn(rows: readonly WrittenRow[], key: string, effect: WrittenRow, dialect: SqlSyntax): Records {
   const none = (seen: string): Records => ({ query: null, isAtomic: false, seen });
   const keyed = rows.filter((row) => holds(row, traces(key)));
   const own = keyed.filter(({ table }) => table !== effect.table && !/outbox|audit|(\b|_)logs?\b/i.test(table));

@@ -5,12 +5,10 @@
 import { Failure, messageOf } from "../../core/fail.ts";
 import { QueryFailed } from "../../probes/query-failed.ts";
 import type { Row } from "../../probes/reading.ts";
-import { readMysql } from "../../stores/mysql/query.ts";
-import { readSql } from "../../stores/postgres/query.ts";
-import { PostgresSession } from "../../stores/postgres/session.ts";
-import { type ChangeStream, changeStream } from "./change-stream.ts";
-import { type Dialect, MYSQL, POSTGRES } from "./dialect.ts";
-import { holds, sqlText, type WrittenRow } from "./written-row.ts";
+import { sqlAt } from "../../stores/list.ts";
+import type { SqlSyntax } from "../../stores/sql-syntax.ts";
+import type { ChangeStream } from "../../stores/store.ts";
+import { holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
 
 /** A table of a database in use can be long. */
 const STATEMENT_MS = 5_000;
@@ -20,17 +18,16 @@ const FOUND_MAX = 20;
 const KEPT_MAX = 50_000;
 
 export class WatchedDatabase implements AsyncDisposable {
-  readonly dialect: Dialect;
+  readonly dialect: SqlSyntax;
   /** Tables that the search had to leave out, each with the reason. */
   readonly unread = new Map<string, string>();
   readonly #url: string;
   readonly #signal: AbortSignal;
-  #session: PostgresSession | null = null;
   #stream: ChangeStream | string = "it is read only from PostgreSQL";
   #kept: readonly WrittenRow[] = [];
 
   private constructor(url: string, signal: AbortSignal) {
-    this.dialect = url.startsWith("mysql:") ? MYSQL : POSTGRES;
+    this.dialect = sqlAt(url).syntax;
     this.#url = url;
     this.#signal = signal;
   }
@@ -39,9 +36,7 @@ export class WatchedDatabase implements AsyncDisposable {
   static async open(url: string, signal: AbortSignal): Promise<WatchedDatabase> {
     const database = new WatchedDatabase(url, signal);
     await database.query("select 1");
-    if (database.dialect === MYSQL) return database;
-    database.#session = await PostgresSession.open(url, { signal });
-    database.#stream = await changeStream(database.#session);
+    database.#stream = (await sqlAt(url).changeStream?.(url, signal)) ?? database.#stream;
     return database;
   }
 
@@ -54,7 +49,7 @@ export class WatchedDatabase implements AsyncDisposable {
 
   /** The rows that were written since the last look. Empty without a stream. */
   async changes(): Promise<readonly WrittenRow[]> {
-    const rows = typeof this.#stream === "string" ? [] : await this.#stream();
+    const rows = typeof this.#stream === "string" ? [] : await this.#stream.read();
     this.#kept = this.#kept.concat(rows).slice(-KEPT_MAX);
     return rows;
   }
@@ -63,8 +58,7 @@ export class WatchedDatabase implements AsyncDisposable {
   async rowsWith(texts: readonly string[]): Promise<readonly WrittenRow[]> {
     await this.changes();
     const columns = await this.query(this.dialect.columns);
-    const unlogged = "select oid::regclass::text as owner from pg_class where relkind = 'r' and relpersistence = 'u'";
-    const searched = typeof this.#stream === "string" ? columns : await this.query(unlogged);
+    const searched = typeof this.#stream === "string" ? columns : await this.query(this.#stream.omittedTables);
     const found = this.#kept.filter((row) => holds(row, texts));
     for (const table of new Set(searched.map(({ owner }) => String(owner)))) {
       const own = columns.filter(({ owner }) => owner === table);
@@ -76,12 +70,7 @@ export class WatchedDatabase implements AsyncDisposable {
   /** In a transaction that can only read, as a run reads the books. */
   async query(sql: string): Promise<readonly Row[]> {
     try {
-      const [reading] = await (this.dialect === MYSQL ? readMysql : readSql)(
-        this.#url,
-        [sql],
-        this.#signal,
-        STATEMENT_MS,
-      );
+      const [reading] = await sqlAt(this.#url).query(this.#url, [sql], this.#signal, STATEMENT_MS);
       return reading?.rows ?? [];
     } catch (error) {
       this.#signal.throwIfAborted();
@@ -118,6 +107,6 @@ export class WatchedDatabase implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#session?.[Symbol.asyncDispose]();
+    if (typeof this.#stream !== "string") await this.#stream[Symbol.asyncDispose]();
   }
 }

@@ -1,6 +1,7 @@
 /** Whether an operation needs a key at all, and whether the service looks at one. */
+
+import type { WrittenRow } from "../../stores/written-row.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
-import type { WrittenRow } from "../books/written-row.ts";
 import type { Client } from "../client.ts";
 import { Identity } from "../identity.ts";
 import { sendSettled } from "../promises/settled.ts";

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
-import { median } from "../../bench/statistics.ts";
+import { median } from "../../core/median.ts";
 import { type HistorySize, writeCheckHistory } from "./check-history.ts";
 
 /** The result of one process. */

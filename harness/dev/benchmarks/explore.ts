@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { median } from "../../bench/statistics.ts";
+import { median } from "../../core/median.ts";
 import type { Event } from "../../model/run/event.ts";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.js", import.meta.url));

@@ -11,6 +11,7 @@ import { secretsOf } from "../../model/target/secrets.ts";
 import { runFactsOf } from "../../play/run-facts.ts";
 import { newRunId, openStage } from "../../play/stage.ts";
 import { Journal } from "../../recording/journal.ts";
+import { STORES } from "../../stores/list.ts";
 import type { LoadServer } from "./load-servers.ts";
 
 const SEED = 1;
@@ -30,6 +31,7 @@ export class RecordedTarget implements AsyncDisposable {
     const secrets = secretsOf(target.file);
     const { signal } = new AbortController();
     const lab = await Lab.open(target, {
+      stores: STORES,
       stage: "calm",
       usesLinks: false,
       logs: "",

@@ -5,9 +5,9 @@ import { pathToFileURL } from "node:url";
 import { z } from "zod";
 import { packageRoot } from "../../api/package.ts";
 import { clientSchema } from "../../model/client/client.ts";
-import { targetSchema } from "../../model/target/target.ts";
 import { benchSchema } from "../../report/bench-report.ts";
 import { reportSchema } from "../../report/report.ts";
+import { targetFileSchema } from "../../target-file/target-file-schema.ts";
 
 export interface PublishedSchema {
   /** From the project's folder. */
@@ -17,7 +17,7 @@ export interface PublishedSchema {
 
 export function publishedSchemas(): readonly PublishedSchema[] {
   return [
-    published("target", targetSchema, "input", "A target of Idemproof: an API under test"),
+    published("target", targetFileSchema, "input", "A target of Idemproof: an API under test"),
     published("client", clientSchema, "input", "A client of Idemproof: a program that calls an API"),
     published("report", reportSchema, "output", "A report of Idemproof"),
     published("bench", benchSchema, "output", "A bench of Idemproof"),

@@ -1,6 +1,6 @@
 /** The reference of the target file, made from its schema. */
-import { targetSchema } from "../../model/target/target.ts";
 import { type Form, formOf, isList } from "../../target-file/form.ts";
+import { targetFileSchema } from "../../target-file/target-file-schema.ts";
 import { allowedBy, code, sentence, table, text } from "./markdown.ts";
 
 /** These keys hold so much that each has a section of its own. */
@@ -8,7 +8,7 @@ const SECTIONS = ["start", "callers", "operations", "effects", "records"];
 export const HEAD = ["key", "value", "default", "meaning"];
 
 export function targetFilePage(): string {
-  const form = formOf(targetSchema);
+  const form = formOf(targetFileSchema);
   const links = {
     contract: "[a contract](contracts.md)",
     ...Object.fromEntries(SECTIONS.map((key) => [key, `[a map](#${key})`])),

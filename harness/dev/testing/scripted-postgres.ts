@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { Gate } from "../../gate/gate.ts";
+import { PostgresDialect } from "../../stores/postgres/dialect.ts";
 import { type Message, MessageReader, message } from "../../stores/postgres/messages.ts";
 
 export const READY = message("Z", Buffer.from("I"));
@@ -25,7 +26,11 @@ export class ScriptedPostgres implements AsyncDisposable {
     await once(postgres.#server, "listening");
     const address = postgres.#server.address();
     const port = typeof address === "object" ? (address?.port ?? 0) : 0;
-    postgres.#port = await postgres.gate.addDoor("postgres", { host: "127.0.0.1", port });
+    postgres.#port = await postgres.gate.addDoor({
+      name: "postgres",
+      dialect: PostgresDialect,
+      upstream: { host: "127.0.0.1", port },
+    });
     return postgres;
   }
 

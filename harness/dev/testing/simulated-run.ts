@@ -4,6 +4,7 @@
  */
 
 import { randomOf } from "../../core/random.ts";
+import { LockWaits } from "../../lab/lock-waits.ts";
 import type { RunningTarget } from "../../lab/running-target.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
@@ -76,8 +77,7 @@ function runningOf({ file }: Target): RunningTarget {
     urls: (file.urls ?? []).map((url) => new URL(url)),
     http2Urls: [],
     databases: {},
-    postgres: null,
-    redis: null,
+    lockWaits: async () => new LockWaits(),
     supervision: null,
     powers: { pause: nothing, resume: nothing },
     processor: null,

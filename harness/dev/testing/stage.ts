@@ -8,6 +8,7 @@ import { Lab } from "../../lab/lab.ts";
 import { runFactsOf } from "../../play/run-facts.ts";
 import { openStage, type Stage } from "../../play/stage.ts";
 import { Journal } from "../../recording/journal.ts";
+import { STORES } from "../../stores/list.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 
 /**
@@ -59,6 +60,7 @@ export async function stageAt(
   const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
   const { signal } = new AbortController();
   const lab = await Lab.open(target, {
+    stores: STORES,
     stage: "calm",
     usesLinks: false,
     logs: "",

@@ -13,17 +13,6 @@ const http = z.strictObject({
     .meta({ title: "a map of JSON pointers" })
     .describe("A map from column names to JSON pointers into a row"),
 });
-const database = text(
-  /^((postgres|mysql)(\.\w+)?|(postgres(ql)?|mysql):\/\/.+)$/,
-  "postgres or mysql for the lab's database, or a postgres:// or mysql:// URL",
-);
-const sql = z.strictObject({
-  sql: z.string().describe("The query that returns the rows"),
-  on: z
-    .union([database, z.array(database).min(1)])
-    .meta({ title: "postgres or mysql for the lab's database, a postgres:// or mysql:// URL, or a list of these" })
-    .describe("The database to query, or a list of several. An effect that is in two of them counts twice"),
-});
 
 const program = z.strictObject({
   command: z
@@ -44,34 +33,44 @@ const states = {
   completed: z.array(z.string()).default(["completed"]).describe("The states of a finished key record"),
 };
 
-export const books = {
-  effects: z
-    .union([sql, http, program])
-    .optional()
-    .describe(
-      "Where to read what really happened: one row for each effect. The column `operation` holds the text that the request had as ${operation}",
-    ),
-  totals: z
-    .union([sql, http, program])
-    .optional()
-    .describe(
-      "Where to read what operations add up to, such as a stock: one row for each operation. The column `operation` is that of `effects`; each other column is a total, which must be the same after one delivery and after many",
-    ),
-  records: z
-    .union([
-      sql.extend({
-        ...states,
-        fill: fill
-          .optional()
-          .describe(
-            "For `bench --expired`: a statement that adds ${count} finished records that expire at ${expiresAt}. Their keys start with ${prefix}",
-          ),
-      }),
-      http.extend(states),
-      program.extend(states),
-    ])
-    .optional()
-    .describe(
-      "Where to read the key records: one row for each, with the columns `key` and `state`. The optional column `expires` says when an unfinished record frees its key; null means never, which proves that a key is stuck",
-    ),
-};
+/** `on` is the schema of the databases that a query can run on. */
+export function booksOn(on: z.ZodType<string | string[], string | string[]>) {
+  const sql = z.strictObject({
+    sql: z.string().describe("The query that returns the rows"),
+    on,
+  });
+  return {
+    effects: z
+      .union([sql, http, program])
+      .optional()
+      .describe(
+        "Where to read what really happened: one row for each effect. The column `operation` holds the text that the request had as ${operation}",
+      ),
+    totals: z
+      .union([sql, http, program])
+      .optional()
+      .describe(
+        "Where to read what operations add up to, such as a stock: one row for each operation. The column `operation` is that of `effects`; each other column is a total, which must be the same after one delivery and after many",
+      ),
+    records: z
+      .union([
+        sql.extend({
+          ...states,
+          fill: fill
+            .optional()
+            .describe(
+              "For `bench --expired`: a statement that adds ${count} finished records that expire at ${expiresAt}. Their keys start with ${prefix}",
+            ),
+        }),
+        http.extend(states),
+        program.extend(states),
+      ])
+      .optional()
+      .describe(
+        "Where to read the key records: one row for each, with the columns `key` and `state`. The optional column `expires` says when an unfinished record frees its key; null means never, which proves that a key is stuck",
+      ),
+  };
+}
+
+/** With any database. The reader of target files narrows this to the known stores. */
+export const books = booksOn(z.union([z.string(), z.array(z.string())]));

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Gate } from "../../gate/gate.ts";
 import { Keeper } from "../../lab/process/keeper.ts";
+import { MysqlDialect } from "./dialect.ts";
 import { startMysql } from "./mysql.ts";
 import { MysqlSession } from "./session.ts";
 
@@ -28,7 +29,7 @@ async function untilHeld(gate: Gate) {
 
 async function urlThrough(gate: Gate): Promise<URL> {
   const gated = new URL(url);
-  gated.host = `127.0.0.1:${await gate.addDoor("mysql", { host: "127.0.0.1", port: Number(gated.port) })}`;
+  gated.host = `127.0.0.1:${await gate.addDoor({ name: "mysql", dialect: MysqlDialect, upstream: { host: "127.0.0.1", port: Number(gated.port) } })}`;
   return gated;
 }
 

@@ -3,8 +3,8 @@
  * refused one answers with errors for which it is not to blame.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { placeOf } from "../../probes/address.ts";
 import { openServerSession } from "./server-session.ts";
-import { placeOf } from "./session.ts";
 
 /** A pool keeps its connections for much longer. */
 const LOOK_EVERY_MS = 100;

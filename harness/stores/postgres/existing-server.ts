@@ -7,10 +7,11 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { type Keeper, ownEnvironment } from "../../lab/process/keeper.ts";
+import { placeOf } from "../../probes/address.ts";
 import { watchConnections } from "./connection-watch.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 import { adviceOn, openServerSession, withDatabase } from "./server-session.ts";
-import { PostgresSession, placeOf } from "./session.ts";
+import { PostgresSession } from "./session.ts";
 
 /** A server across a network may take its time. */
 const CONNECT_MS = 10_000;

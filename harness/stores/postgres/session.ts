@@ -2,7 +2,7 @@
 import { Socket } from "node:net";
 import pg from "pg";
 import { Failure, messageOf } from "../../core/fail.ts";
-import { addressOf } from "../../probes/address.ts";
+import { placeOf } from "../../probes/address.ts";
 
 export type { QueryResult, QueryResultRow } from "pg";
 /** The server refused a statement. Every other error means that the session is lost. */
@@ -88,11 +88,4 @@ function configurationOf(url: string, options: SessionOptions, socket: Socket): 
     ...(name === undefined ? {} : { application_name: name }),
     ...(statementMs === undefined ? {} : { query_timeout: statementMs + ANSWER_MS }),
   };
-}
-
-/** Host and port, or the socket. The rest of the URL may be a secret. */
-export function placeOf(url: string): string {
-  const address = addressOf(url);
-  if ("path" in address) return address.path;
-  return `${address.host.includes(":") ? `[${address.host}]` : address.host}:${address.port}`;
 }

@@ -2,10 +2,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../lab/process/keeper.ts";
-import { startPostgres } from "../stores/postgres/postgres.ts";
-import { PostgresSession } from "../stores/postgres/session.ts";
-import { DatabaseCostMeter, isDurable } from "./database-costs.ts";
+import { Keeper } from "../../lab/process/keeper.ts";
+import { DatabaseCostMeter, isDurable } from "./costs.ts";
+import { startPostgres } from "./postgres.ts";
+import { PostgresSession } from "./session.ts";
 
 let logs = "";
 let keeper: Keeper;

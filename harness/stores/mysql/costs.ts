@@ -2,11 +2,11 @@
  * What one request costs in MySQL or MariaDB, exactly. Like in PostgreSQL, the server counts before and after single
  * requests, one after another.
  */
-import { messageOf } from "../core/fail.ts";
-import { MysqlSession } from "../stores/mysql/session.ts";
-import { type Calls, callsBetween, callsOfOne } from "./calls.ts";
-import type { Costs } from "./database-costs.ts";
-import { median } from "./statistics.ts";
+import { messageOf } from "../../core/fail.ts";
+import { median } from "../../core/median.ts";
+import { type Calls, callsBetween, callsOfOne } from "../calls.ts";
+import type { Costs } from "../request-costs.ts";
+import { MysqlSession } from "./session.ts";
 
 /** The end of the redo log, as MariaDB and MySQL call it. */
 const LOG_END = ["Innodb_lsn_current", "Innodb_redo_log_current_lsn"];

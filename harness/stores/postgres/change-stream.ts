@@ -3,8 +3,9 @@
  * with the session, however the harness ends.
  */
 import { randomBytes } from "node:crypto";
-import { DatabaseError, type PostgresSession, statementLimit } from "../../stores/postgres/session.ts";
-import type { Cell, WrittenRow } from "./written-row.ts";
+import type { ChangeStream } from "../store.ts";
+import type { Cell, WrittenRow } from "../written-row.ts";
+import { DatabaseError, PostgresSession, statementLimit } from "./session.ts";
 
 /** A new slot waits for all open transactions that have written. */
 const SLOT_MS = 3_000;
@@ -15,21 +16,22 @@ const NAME = String.raw`(?:"(?:[^"]|"")*"|[^\s".:[]+)`;
 const CHANGE = new RegExp(String.raw`^table (${NAME}\.${NAME}): (INSERT|UPDATE):(.*)$`, "s");
 const CELL = new RegExp(String.raw` new-tuple:| (${NAME})\[(.+?)\]:(?:'([^']*(?:''[^']*)*)'|(\S+))`, "gs");
 
-/** Resolves to the rows that were written since the last call. */
-export type ChangeStream = () => Promise<readonly WrittenRow[]>;
+const UNLOGGED = "select oid::regclass::text as owner from pg_class where relkind = 'r' and relpersistence = 'u'";
 
 /** A text says why the server has no stream for this user. */
-export async function changeStream(session: PostgresSession): Promise<ChangeStream | string> {
+export async function changeStream(url: string, signal: AbortSignal): Promise<ChangeStream | string> {
+  const session = await PostgresSession.open(url, { signal });
   const slot = `idemproof_${randomBytes(8).toString("hex")}`;
   try {
     await session.query(
       `${statementLimit(SLOT_MS)}; select pg_create_logical_replication_slot('${slot}', 'test_decoding', true)`,
     );
   } catch (error) {
+    await session[Symbol.asyncDispose]();
     if (error instanceof DatabaseError) return error.message;
     throw error;
   }
-  return async () => {
+  const read = async (): Promise<readonly WrittenRow[]> => {
     const { rows } = await session.query<{ xid: string; data: string }>(
       "select xid::text, data from pg_logical_slot_get_changes($1, null, $2)",
       [slot, CHANGES_MAX],
@@ -39,6 +41,7 @@ export async function changeStream(session: PostgresSession): Promise<ChangeStre
       rows.flatMap(({ xid, data }) => rowIn(data, xid) ?? []),
     );
   };
+  return { read, omittedTables: UNLOGGED, [Symbol.asyncDispose]: () => session[Symbol.asyncDispose]() };
 }
 
 /** A line of `test_decoding`: `table public.orders: INSERT: id[bigint]:1 name[text]:'O''Hara'`. */

@@ -2,10 +2,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../lab/process/keeper.ts";
-import { startMysql } from "../stores/mysql/mysql.ts";
-import { MysqlSession } from "../stores/mysql/session.ts";
-import { MysqlCostMeter } from "./mysql-costs.ts";
+import { Keeper } from "../../lab/process/keeper.ts";
+import { MysqlCostMeter } from "./costs.ts";
+import { startMysql } from "./mysql.ts";
+import { MysqlSession } from "./session.ts";
 
 const keeper = new Keeper();
 let folder = "";

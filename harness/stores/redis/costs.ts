@@ -5,15 +5,17 @@
 import { once } from "node:events";
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { Failure, messageOf } from "../core/fail.ts";
-import { hostOf } from "../core/host.ts";
-import type { Calls } from "./calls.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { hostOf } from "../../core/host.ts";
+import type { Calls } from "../calls.ts";
+import type { CommandCounter } from "../request-costs.ts";
 
 const ANSWER_MS = 5_000;
 const DEFAULT_PORT = 6379;
 const COUNTS_COMMAND = "info";
 
-export class RedisCounter implements AsyncDisposable {
+export class RedisCounter implements CommandCounter {
+  readonly cost = "redis-commands";
   readonly #socket: Socket;
 
   private constructor(socket: Socket) {

@@ -4,11 +4,11 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePort } from "../lab/port.ts";
-import { Keeper } from "../lab/process/keeper.ts";
-import { startRedis } from "../stores/redis/redis.ts";
-import { RedisCounter } from "./redis-commands.ts";
-import { requestCosts } from "./request-costs.ts";
+import { freePort } from "../../lab/port.ts";
+import { Keeper } from "../../lab/process/keeper.ts";
+import { requestCosts } from "../request-costs.ts";
+import { RedisCounter } from "./costs.ts";
+import { startRedis } from "./redis.ts";
 
 function isInstalled(): boolean {
   try {
@@ -61,7 +61,7 @@ describe.runIf(isInstalled())("the commands of a request", () => {
   test("are counted by the server, without ours, and without those that run beside only some of the requests", async () => {
     await using redis = await RedisCounter.open(url);
     let requests = 0;
-    const costs = await requestCosts({ database: null, redis }, 5, async () => {
+    const costs = await requestCosts({ database: null, counter: redis }, 5, async () => {
       requests += 1;
       await say("SET key value", "INCR count", "INCR count");
       if (requests === 3) await say("PING");
@@ -71,6 +71,8 @@ describe.runIf(isInstalled())("the commands of a request", () => {
 
   test("are 0 if it sends none", async () => {
     await using redis = await RedisCounter.open(url);
-    expect(await requestCosts({ database: null, redis }, 3, async () => undefined)).toEqual({ "redis-commands": 0 });
+    expect(await requestCosts({ database: null, counter: redis }, 3, async () => undefined)).toEqual({
+      "redis-commands": 0,
+    });
   });
 });

@@ -3,13 +3,11 @@
  * another, so that other requests cannot disturb the counts. What a target does in the background falls into some of
  * the counts, and what a request costs is in all of them.
  */
-import { messageOf } from "../core/fail.ts";
-import type { Cost } from "../report/bench-report.ts";
-import { PostgresSession } from "../stores/postgres/session.ts";
-import { type Calls, callsBetween, callsOfOne } from "./calls.ts";
-import { median } from "./statistics.ts";
-
-export type Costs = Partial<Record<Cost, number>>;
+import { messageOf } from "../../core/fail.ts";
+import { median } from "../../core/median.ts";
+import { type Calls, callsBetween, callsOfOne } from "../calls.ts";
+import type { Costs } from "../request-costs.ts";
+import { PostgresSession } from "./session.ts";
 
 /** The first version with `pg_walinspect`. */
 const VERSION_MIN = 15;

@@ -1,0 +1,43 @@
+/** Asks the databases of a lab which session waits for the locks of which other one. */
+import type { Gate } from "../gate/gate.ts";
+import type { HeldSession } from "../gate/held-session.ts";
+import type { Database, LockMonitor } from "./store.ts";
+
+export class LockWaits implements AsyncDisposable {
+  readonly #monitors = new Map<string, LockMonitor>();
+
+  /** Opens one connection to each database that reports lock waits. */
+  static async open(databases: readonly Database[], signal: AbortSignal): Promise<LockWaits> {
+    const waits = new LockWaits();
+    try {
+      for (const { name, url, store } of databases) {
+        if (store.lockMonitor) waits.#monitors.set(name, await store.lockMonitor(url, signal));
+      }
+      return waits;
+    } catch (error) {
+      await waits[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  /** The sessions of the same database that block this one. Empty if the store does not report them. */
+  readonly blockersOf = async (pid: number, database: string): Promise<readonly number[]> =>
+    (await this.#monitors.get(database)?.blockersOf(pid)) ?? [];
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#monitors.values()].map((monitor) => monitor[Symbol.asyncDispose]()));
+  }
+}
+
+/** The sessions with these ids. `gates` has one for each replica. Two databases can use the same id. */
+export function sessionsOf(
+  gates: readonly Gate[],
+  database: string,
+  pids: readonly number[],
+): readonly { readonly session: HeldSession; readonly replica: number }[] {
+  return gates.flatMap(({ sessions }, replica) =>
+    [...sessions]
+      .filter((session) => session.database === database && session.pid !== null && pids.includes(session.pid))
+      .map((session) => ({ session, replica })),
+  );
+}

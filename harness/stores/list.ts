@@ -1,0 +1,30 @@
+/** All stores. A new one is a folder with a `store.ts`, and an entry here. */
+import { type Database, databasesIn, isMain } from "../lab/store.ts";
+import { mysql } from "./mysql/store.ts";
+import { postgres } from "./postgres/store.ts";
+import { redis } from "./redis/store.ts";
+import type { SqlAccess, Store } from "./store.ts";
+
+/** Network faults and a bench's costs apply to one database: that of the first store here that supports them. */
+export const STORES: readonly Store[] = [postgres, mysql, redis];
+
+export const SQL_STORES = STORES.filter(({ sql }) => sql !== undefined);
+
+/** For messages: "postgres:// or …". */
+export const SQL_SCHEMES = SQL_STORES.map(({ schemes }) => `${schemes[0]}://`).join(" or ");
+
+export function storeAt(url: string): Store | undefined {
+  return STORES.find(({ schemes }) => schemes.some((scheme) => url.startsWith(`${scheme}://`)));
+}
+
+/** Throws for the URL of a store without SQL. */
+export function sqlAt(url: string): SqlAccess {
+  const sql = storeAt(url)?.sql;
+  if (sql === undefined) throw new Error(`expected a ${SQL_SCHEMES} URL`);
+  return sql;
+}
+
+/** The databases that a bench measures. `urls`: those of a lab, by their names in the target file. */
+export function mainDatabases(urls: Readonly<Record<string, string>>): readonly Database<Store>[] {
+  return databasesIn(STORES, urls).filter(isMain);
+}

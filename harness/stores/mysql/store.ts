@@ -1,0 +1,25 @@
+import type { Store } from "../store.ts";
+import { tcpEndpoint } from "../tcp-endpoint.ts";
+import { syntax } from "./syntax.ts";
+
+const PORT = 3306;
+
+export const mysql: Store = {
+  id: "mysql",
+  title: "MySQL",
+  schemes: ["mysql"],
+  faults: { hasLink: true, store: ["restart"] },
+  start: async (...args) => (await import("./mysql.ts")).startMysql(...args),
+  endpointOf: (url) => tcpEndpoint(url, PORT),
+  clientCommand({ hostname, port, username, pathname }) {
+    return ["mysql", "--host", hostname, "--port", port || String(PORT), "--user", username, pathname.slice(1)];
+  },
+  dialect: async () => (await import("./dialect.ts")).MysqlDialect,
+  sql: { syntax, query: async (...args) => (await import("./query.ts")).readMysql(...args) },
+  costMeter: async (url) => (await import("./costs.ts")).MysqlCostMeter.open(url),
+  growth(url, records) {
+    const table = records !== undefined && "sql" in records ? /\bfrom\s+`?(\w+)/i.exec(records.sql)?.[1] : undefined;
+    if (table === undefined) return null;
+    return { name: table, read: async () => (await import("./table-bytes.ts")).tableBytes(url, table) };
+  },
+};

@@ -1,0 +1,27 @@
+import { addressOf, asksForTls, checksCertificate } from "../../probes/address.ts";
+import type { Store } from "../store.ts";
+import { syntax } from "./syntax.ts";
+
+export const postgres: Store = {
+  id: "postgres",
+  title: "PostgreSQL",
+  schemes: ["postgres", "postgresql"],
+  faults: { hasLink: true, database: ["endSessions", "readyToFail", "failOnce", "lockTables", "crash"] },
+  start: async (...args) => (await import("./postgres.ts")).startPostgres(...args),
+  endpointOf: (url) => ({
+    address: addressOf(url),
+    isReadable: !asksForTls(url),
+    checksCertificate: checksCertificate(url),
+  }),
+  clientCommand: ({ href }) => ["psql", href],
+  dialect: async () => (await import("./dialect.ts")).PostgresDialect,
+  lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
+  sql: {
+    syntax,
+    query: async (...args) => (await import("./query.ts")).readSql(...args),
+    changeStream: async (...args) => (await import("./change-stream.ts")).changeStream(...args),
+  },
+  counter: async (url) => (await import("./round-trip-counter.ts")).RoundTripCounter.open(url),
+  isDurable: async (url) => (await import("./costs.ts")).isDurable(url),
+  costMeter: async (...args) => (await import("./costs.ts")).DatabaseCostMeter.open(...args),
+};

@@ -1,0 +1,20 @@
+import type { Store } from "../store.ts";
+import { tcpEndpoint } from "../tcp-endpoint.ts";
+
+const PORT = 6379;
+
+export const redis: Store = {
+  id: "redis",
+  title: "Redis",
+  schemes: ["redis", "rediss"],
+  faults: { hasLink: false, store: ["restart", "evict", "fallBehind"] },
+  start: async (...args) => (await import("./redis.ts")).startRedis(...args),
+  endpointOf: (url) => tcpEndpoint(url, PORT, url.startsWith("rediss:")),
+  clientCommand: ({ href }) => ["redis-cli", "-u", href],
+  dialect: async () => (await import("./dialect.ts")).RedisDialect,
+  commandCounter: async (url) => (await import("./costs.ts")).RedisCounter.open(url),
+  growth(url, records) {
+    if (records !== undefined) return null;
+    return { name: "Redis", read: async () => (await import("./memory-bytes.ts")).memoryBytes(url) };
+  },
+};

@@ -1,0 +1,12 @@
+/** The SQL that differs between stores when `init` looks for the ground truth. */
+export interface SqlSyntax {
+  /** Lists each readable column, as `owner`, `name`, and `type`. Names are written as SQL needs them. */
+  readonly columns: string;
+  /** The transaction that wrote a row. */
+  readonly transaction: string;
+  /** `key` as the name of a column. */
+  readonly key: string;
+  asText(column: string): string;
+  /** The text at a JSON pointer of a JSON column. */
+  inJson(column: string, pointer: string): string;
+}

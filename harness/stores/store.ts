@@ -1,0 +1,52 @@
+/**
+ * Everything that Idemproof knows about a kind of store. A missing member switches its feature off for that store.
+ * Reading a target file loads every store, so each one imports its driver and its other code only when it is called.
+ */
+import type { LabStore } from "../lab/store.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import type { QueryReader } from "../probes/reading.ts";
+import type { CommandCounter, OpenedMeter } from "./request-costs.ts";
+import type { SqlSyntax } from "./sql-syntax.ts";
+import type { WrittenRow } from "./written-row.ts";
+
+export interface Store extends LabStore {
+  /** How its URLs begin, without the colon. Messages name the first one. */
+  readonly schemes: readonly [string, ...string[]];
+  /** The words of a command with which a person connects. */
+  clientCommand(url: URL): readonly string[];
+  /** For a store that can hold the ground truth. */
+  readonly sql?: SqlAccess;
+  /** Does a commit survive a crash of the machine? A bench refuses a server where it does not. */
+  isDurable?(url: string): Promise<boolean>;
+  /** Counts statements, commits, and bytes for a bench. */
+  costMeter?(url: string, roundTrips?: () => number): Promise<OpenedMeter>;
+  /** Counts commands for a bench, beside the costs in the target's database. */
+  commandCounter?(url: string): Promise<CommandCounter>;
+  /** Measures the key records for a bench. Null: `records` of the target file shows that they are elsewhere. */
+  growth?(url: string, records: TargetFile["records"]): StoreGrowth | null;
+}
+
+export interface SqlAccess {
+  readonly query: QueryReader;
+  readonly syntax: SqlSyntax;
+  /** Shows `init` the rows that a request wrote. A text says why this server has no stream. */
+  changeStream?(url: string, signal: AbortSignal): Promise<ChangeStream | string>;
+}
+
+export interface ChangeStream extends AsyncDisposable {
+  /** A query for the tables that the stream leaves out, as `owner`. */
+  readonly omittedTables: string;
+  /** The rows that were written since the last call. */
+  read(): Promise<readonly WrittenRow[]>;
+}
+
+export interface StoreGrowth {
+  /** What grows, for the report. */
+  readonly name: string;
+  read(): Promise<StoreBytes>;
+}
+
+export interface StoreBytes {
+  readonly row: number;
+  readonly index: number;
+}
