@@ -1,6 +1,7 @@
 /** Judging: every invariant over every scenario's history, combined by the fixed table. */
 
 import { counted } from "../core/counted.ts";
+import { announceVerdict } from "../core/verdict-channel.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import {
   checkSafely,
@@ -89,13 +90,16 @@ export function judge(history: RunHistory, invariants: readonly Invariant[]): Ju
   const isClockSet = Math.abs(history.clockSetMs) > CLOCK_SET_MS_MAX;
   if (result === "fail" && isClockSet) reasons.push(clockReason(history));
   const isDoubtful = history.hasGaps || history.ending === "failed" || isClockSet;
+  const verdicts = invariants.map((invariant) => overall(invariant, scenarios));
+  const violated = verdicts.filter((one) => one.result === "fail").map(({ invariant }) => invariant.id);
+  announceVerdict({ name: history.run?.target ?? "", violated });
   return {
     history,
     // With evidence missing in the middle, or when the lab itself gave way, a violation may only seem to be one.
     result: result === "fail" && isDoubtful ? "inconclusive" : result,
     reasons,
     scenarios,
-    invariants: invariants.map((invariant) => overall(invariant, scenarios)),
+    invariants: verdicts,
   };
 }
 

@@ -1,4 +1,5 @@
 /** Judges the history of a client. Verdicts combine by the same table as those of a target. */
+import { announceVerdict } from "../../core/verdict-channel.ts";
 import {
   type ClientHistory,
   type ClientScenarioFacts,
@@ -64,6 +65,8 @@ export function judgeClient(history: ClientHistory): ClientJudgement {
     ...scenarios.map((scenario) => scenario.result),
     ...reasons.map(() => "inconclusive" as const),
   ]);
+  const violated = findings.filter(({ verdict }) => verdict.result === "fail").map(({ invariant }) => invariant.id);
+  announceVerdict({ name: run.name, violated });
   return { conduct, result: hasGaps ? "inconclusive" : result, reasons, notes: notesOn(conduct), findings, scenarios };
 }
 
