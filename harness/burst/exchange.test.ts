@@ -2,7 +2,6 @@ import { execFile } from "node:child_process";
 import { createServer as createHttp } from "node:http";
 import { createServer as createHttps } from "node:https";
 import type { AddressInfo, Server, Socket } from "node:net";
-import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
@@ -16,7 +15,7 @@ const LONG_MS = 60_000;
 const SHORT_MS = 300;
 
 const certificate = selfSigned();
-afterAll(() => certificate?.[Symbol.dispose]());
+afterAll(() => certificate[Symbol.dispose]());
 
 const ofOurs: readonly [name: string, reply: (socket: Socket) => unknown, outcome: object][] = [
   [
@@ -171,9 +170,7 @@ test("the target hangs up before the release", async () => {
   await untilNothingIsOpen(server);
 });
 
-const hasIpv6 = Object.values(networkInterfaces()).some((some) => some?.some(({ address }) => address === "::1"));
-
-test.skipIf(!hasIpv6)("an IPv6 loopback target", async () => {
+test("an IPv6 loopback target", { tags: "ipv6" }, async () => {
   await using server = await RawServer.start(
     ({ socket, received }) => isWhole(received()) && socket.write(CREATED),
     "::1",
@@ -187,15 +184,12 @@ test("the path of the target's URL comes before the path of the request", async 
   expect(await fired(new URL("/base/", server.url), LONG_MS)).toMatchObject({ body: { text: "/base/orders" } });
 });
 
-test.skipIf(certificate === null)(
-  "a TLS target whose certificate is not trusted is refused, with the reason",
-  async () => {
-    await using server = await tlsTarget();
-    expect(await fired(server.url, LONG_MS)).toEqual({ kind: "refused", reason: "DEPTH_ZERO_SELF_SIGNED_CERT" });
-  },
-);
+test("a TLS target whose certificate is not trusted is refused, with the reason", async () => {
+  await using server = await tlsTarget();
+  expect(await fired(server.url, LONG_MS)).toEqual({ kind: "refused", reason: "DEPTH_ZERO_SELF_SIGNED_CERT" });
+});
 
-test.skipIf(certificate === null).each(["localhost", "127.0.0.1"])(
+test.each(["localhost", "127.0.0.1"])(
   "a TLS target at %s whose certificate is trusted, through every gate",
   async (host) => {
     await using server = await tlsTarget();
@@ -221,7 +215,7 @@ async function listening(server: Server): Promise<{ url: URL } & AsyncDisposable
 }
 
 async function tlsTarget(): Promise<{ url: URL } & AsyncDisposable> {
-  const { key, cert } = certificate ?? { key: "", cert: "" };
+  const { key, cert } = certificate;
   const server = await listening(
     createHttps({ key, cert }, (request, response) => {
       request.resume().on("end", () => response.writeHead(201).end("{}"));
@@ -244,7 +238,7 @@ async function firedByTrustingProcess(url: URL): Promise<unknown> {
     console.log(JSON.stringify(outcomes));
   `;
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program], {
-    env: { ...process.env, NODE_EXTRA_CA_CERTS: certificate?.certPath },
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: certificate.certPath },
   });
   expect(stderr).toBe("");
   return JSON.parse(stdout);

@@ -18,7 +18,7 @@ const LONG_MS = 60_000;
 const SHORT_MS = 300;
 
 const certificate = selfSigned();
-afterAll(() => certificate?.[Symbol.dispose]());
+afterAll(() => certificate[Symbol.dispose]());
 
 const indeterminate = (reason: string) => ({ kind: "indeterminate", reason });
 
@@ -269,15 +269,12 @@ test("a target that speaks only HTTP/1.1 gives no answer, and does not block the
   expect(await fired(server.url, LONG_MS)).toMatchObject({ kind: "indeterminate" });
 });
 
-test.skipIf(certificate === null)(
-  "a TLS target whose certificate is not trusted is refused, with the reason",
-  async () => {
-    await using server = await tlsTarget();
-    expect(await fired(server.url, LONG_MS)).toEqual({ kind: "refused", reason: "DEPTH_ZERO_SELF_SIGNED_CERT" });
-  },
-);
+test("a TLS target whose certificate is not trusted is refused, with the reason", async () => {
+  await using server = await tlsTarget();
+  expect(await fired(server.url, LONG_MS)).toEqual({ kind: "refused", reason: "DEPTH_ZERO_SELF_SIGNED_CERT" });
+});
 
-test.skipIf(certificate === null)("a TLS target whose certificate is trusted", async () => {
+test("a TLS target whose certificate is trusted", async () => {
   await using server = await tlsTarget();
   const created = { kind: "responded", status: 201, body: { text: "{}" } };
   expect(await firedByTrustingProcess(server.url)).toMatchObject([created, created]);
@@ -347,7 +344,7 @@ function reacting(
 }
 
 async function tlsTarget(): Promise<Listening> {
-  const { key, cert } = certificate ?? { key: "", cert: "" };
+  const { key, cert } = certificate;
   const server = createSecureServer({ key, cert });
   const { url, ...rest } = await listening(
     reacting(server, (stream) => {
@@ -377,7 +374,7 @@ async function firedByTrustingProcess(url: URL): Promise<unknown> {
     console.log(JSON.stringify(completions.map(({ outcome }) => outcome)));
   `;
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program], {
-    env: { ...process.env, NODE_EXTRA_CA_CERTS: certificate?.certPath },
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: certificate.certPath },
   });
   expect(stderr).toBe("");
   return JSON.parse(stdout);

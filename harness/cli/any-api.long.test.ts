@@ -21,7 +21,7 @@ function fileOf(url: string, traits: readonly Trait[], pending: object): object 
     : { account: "${account}", amount: 1999, reference: "${operation}" };
   const final = { pointer: field("state"), values: ["done", "failed"] };
   return {
-    name: "payouts",
+    name: traits.every((trait) => ["form", "xml", "jobs"].includes(trait)) ? "payouts" : "broken-payouts",
     urls: [url],
     callers: {
       alice: {

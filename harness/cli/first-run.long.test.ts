@@ -55,7 +55,9 @@ async function verdictsAfterWaiting(): Promise<Record<string, string>> {
   return Object.fromEntries(scenarios.map(({ id, verdict }) => [id, verdict]));
 }
 
-test("scenarios without links are played before Toxiproxy is there, and the others afterwards", async () => {
+test("scenarios without links are played before Toxiproxy is there, and the others afterwards", {
+  tags: "toxiproxy",
+}, async () => {
   // The "build" copies the server of this machine, which this start fetches if there is none.
   await using keeper = new Keeper();
   const { signal } = new AbortController();

@@ -8,11 +8,11 @@ import { readTarget } from "../target-file/target-file.ts";
 
 const readme = await readFile(join(PROJECT, "README.md"), "utf8");
 const commands = [...readme.matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, block = ""]) => block.trim().split("\n"));
-/** The whole zoo takes minutes. `zoo.test.ts` runs a part of it. */
+/** The whole zoo takes minutes. `zoo.integration.test.ts` runs a part of it. */
 const ZOO = "npm run -s idemproof -- zoo --quick";
 /** Measures for a minute, and would disturb other tests. `bench.long.test.ts` runs a short bench. */
 const BENCH = "npm run -s idemproof -- bench --threshold 'first-use.p50.difference < 15ms'";
-/** Adds a million records three times. `storage.test.ts` does the same with few. */
+/** Adds a million records three times. `storage.long.test.ts` does the same with few. */
 const CLEANUP =
   "npm run -s idemproof -- bench targets/reference/target.yaml targets/reference/unbounded.yaml targets/reference/partitioned.yaml --rate 50 --expired 1000000";
 /** Installation comes before the tests, and a test that runs all tests would never end. */
@@ -57,19 +57,23 @@ function canonical(body: string): string {
 }
 
 describe("the commands of the README", () => {
-  test.each(commands.filter((command) => !NOT_FROM_HERE.includes(command)))("%s", async (command) => {
-    const address = server.address();
-    const port = typeof address === "object" && address !== null ? address.port : 0;
-    // A full run would take too long here. Its reports go to a folder of this test.
-    const line = command === "npm start" ? "npm start -- --quick --only retry-after-answer,client-network" : command;
-    const here = line.startsWith("npm start") ? ` --report-dir ${join(directory, "reports")}` : "";
-    const adapted = `${line}${here}`
-      .replace("127.0.0.1:3000", `127.0.0.1:${port}`)
-      .replace("reports/latest/history.ndjson", join(directory, "reports", "history.ndjson"));
-    const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", adapted], {});
-    expect(code, `${stdout}\n${stderr}`).toBe(0);
-    expect(stdout).not.toBe("");
-  });
+  test.each(commands.filter((command) => !NOT_FROM_HERE.includes(command)))(
+    "%s",
+    { tags: "toxiproxy" },
+    async (command) => {
+      const address = server.address();
+      const port = typeof address === "object" && address !== null ? address.port : 0;
+      // A full run would take too long here. Its reports go to a folder of this test.
+      const line = command === "npm start" ? "npm start -- --quick --only retry-after-answer,client-network" : command;
+      const here = line.startsWith("npm start") ? ` --report-dir ${join(directory, "reports")}` : "";
+      const adapted = `${line}${here}`
+        .replace("127.0.0.1:3000", `127.0.0.1:${port}`)
+        .replace("reports/latest/history.ndjson", join(directory, "reports", "history.ndjson"));
+      const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", adapted], {});
+      expect(code, `${stdout}\n${stderr}`).toBe(0);
+      expect(stdout).not.toBe("");
+    },
+  );
 
   test("are the two commands of the first screen, and the tests", () => {
     expect(commands.slice(0, 2)).toEqual(["npm ci", "npm start"]);

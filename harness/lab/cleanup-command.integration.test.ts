@@ -59,7 +59,7 @@ test("a cleanup that fails is in the log, with the last line that it wrote", asy
   expect(await written("left-behind.log")).toBe("a thing; take it away (the server is gone)\n");
 });
 
-test("the harness cleans up for a keeper that was killed", async () => {
+test("the harness cleans up for a keeper that was killed", { tags: "ps" }, async () => {
   const keeper = new Keeper();
   await keeper.runAtEnd(cleanup(`echo done > ${place}/out`));
   const pid = await startSleeping(keeper);

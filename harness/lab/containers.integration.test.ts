@@ -15,8 +15,6 @@ import { LABEL, startContainer } from "./container.ts";
 import { Keeper } from "./process/keeper.ts";
 import { startToxiproxy } from "./toxiproxy/toxiproxy.ts";
 
-/** .ci/docker.sh sets this when it has an engine, testcontainers, and the images. */
-const hasEngine = process.env["IDEMPROOF_TEST_CONTAINERS"] === "on";
 const NODE_IMAGE = process.env["IDEMPROOF_NODE_IMAGE"] ?? "";
 /** A process that nothing keeps alive ends within this time. */
 const LONGER_THAN_A_START_MS = 1_000;
@@ -46,7 +44,7 @@ async function leftOfContainers(): Promise<readonly string[]> {
   }
 }
 
-describe.runIf(hasEngine)("with a Docker engine", () => {
+describe("with a Docker engine", { tags: "docker" }, () => {
   test("PostgreSQL runs in a container of the run's own, with its log, and ends with the run", async () => {
     const keeper = new Keeper();
     const { url, mayBeKilled } = await startPostgres(keeper, logs, { ...OPTIONS, database: { kind: "container" } });

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";

@@ -5,7 +5,7 @@ import { isSkewed, skewedClock } from "./skewed-clock.ts";
 const HOUR_MS = 3_600_000;
 const variables = skewedClock();
 
-test.skipIf(variables === null)("a process with them is more than a day ahead, and its timers are right", () => {
+test("a process with them is more than a day ahead, and its timers are right", { tags: "faketime" }, () => {
   const program = "const t = Date.now(); setTimeout(() => console.log(t, Math.round(performance.now())), 300)";
   const began = Date.now();
   const { stdout } = spawnSync(process.execPath, ["-e", program], {
@@ -19,19 +19,14 @@ test.skipIf(variables === null)("a process with them is more than a day ahead, a
   expect(ranMs).toBeLessThan(20_000);
 });
 
-const hasPython = spawnSync("python3", ["--version"]).status === 0;
-
-test.skipIf(variables === null || !hasPython)(
-  "Python, which sleeps until a moment of the monotonic clock, can sleep",
-  () => {
-    const { status, stderr } = spawnSync("python3", ["-c", "import time; time.sleep(0.01)"], {
-      env: { ...process.env, ...variables },
-      encoding: "utf8",
-      timeout: 20_000,
-    });
-    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
-  },
-);
+test("Python, which sleeps until a moment of the monotonic clock, can sleep", { tags: ["faketime", "python"] }, () => {
+  const { status, stderr } = spawnSync("python3", ["-c", "import time; time.sleep(0.01)"], {
+    env: { ...process.env, ...variables },
+    encoding: "utf8",
+    timeout: 20_000,
+  });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+});
 
 test("the time that a process shows tells whether its clock was moved", () => {
   const now = new Date("2026-12-01T12:00:00Z");

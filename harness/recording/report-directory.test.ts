@@ -67,15 +67,12 @@ test("exactly one of many claims gets the directory of a killed process", async 
   expect(claims.filter(({ status }) => status === "fulfilled")).toHaveLength(1);
 });
 
-test.skipIf(process.platform !== "linux")(
-  "a later process with the same number does not keep an old claim alive",
-  async () => {
-    const path = place("same-number");
-    await using _ = await ReportDirectory.claim(path);
-    await writeFile(join(path, "writing"), `${process.pid} 1 2026-12-01T00:00:00.000Z id\n`);
-    await expect(ReportDirectory.claim(path)).resolves.toBeDefined();
-  },
-);
+test("a later process with the same number does not keep an old claim alive", { tags: "linux" }, async () => {
+  const path = place("same-number");
+  await using _ = await ReportDirectory.claim(path);
+  await writeFile(join(path, "writing"), `${process.pid} 1 2026-12-01T00:00:00.000Z id\n`);
+  await expect(ReportDirectory.claim(path)).resolves.toBeDefined();
+});
 
 test("a claim file with other content does not block a claim", async () => {
   const path = place("odd");

@@ -46,7 +46,7 @@ describe.each(stores)("with $name", (store: Store) => {
   );
 
   // Without a lease there are no takeovers, because a request in flight ends with its transaction.
-  test.runIf(store.hasLease).each(deployments)(
+  test.each(store.hasLease ? deployments : [])(
     "a key in flight with algorithm %d is taken over with algorithm %d after its lease",
     async (held, now) => {
       const gate = new Gate();

@@ -32,8 +32,10 @@ const times = <Value>(count: number, make: (index: number) => Value): Value[] =>
   Array.from({ length: count }, (_, index) => make(index));
 
 describe.each(stores)("with $name", (store: Store) => {
-  /** Tests for claims with a lease, which can be taken over. one-transaction.test.ts has those without. */
-  const leased = test.runIf(store.hasLease);
+  /** Tests for claims with a lease, which can be taken over. one-transaction.integration.test.ts has those without. */
+  const leased = (name: string, body: () => Promise<void>, timeoutMs?: number): void => {
+    if (store.hasLease) test(name, body, timeoutMs);
+  };
 
   /** Two replicas. */
   let one: Service;
@@ -322,25 +324,28 @@ describe.each(stores)("with $name", (store: Store) => {
     await store.steps.complete(one.pool, holder.claim, answer);
   });
 
-  leased.each(["commit", "rollback"])("a claim that meets an uncommitted one waits for its %s", async (end) => {
-    const identity = { scope: "test", key: randomUUID() };
-    const durations = { leaseMs: 60_000, retentionMs: 60_000 };
-    // A pool with one connection is a single session.
-    const session = openPool({ databaseUrl: database.url, poolSize: 1, leaseMs: 60_000 });
-    await store.steps.cleanUp(session, new AbortController().signal);
-    await session.query("begin");
-    const first = await store.steps.claim(session, identity, "hash", durations);
-    const second = store.steps.claim(one.pool, identity, "hash", durations);
-    await vi.waitFor(async () => {
-      const { rows } = await database.pool.query("select from pg_locks where not granted");
-      expect(rows.length).toBeGreaterThan(0);
-    });
-    await session.query(end);
-    await session.end();
-    expect(first.won).toBe(true);
-    expect((await second).won).toBe(end === "rollback");
-    expect(await recordsOf(identity.key)).toHaveLength(1);
-  });
+  test.each(store.hasLease ? ["commit", "rollback"] : [])(
+    "a claim that meets an uncommitted one waits for its %s",
+    async (end) => {
+      const identity = { scope: "test", key: randomUUID() };
+      const durations = { leaseMs: 60_000, retentionMs: 60_000 };
+      // A pool with one connection is a single session.
+      const session = openPool({ databaseUrl: database.url, poolSize: 1, leaseMs: 60_000 });
+      await store.steps.cleanUp(session, new AbortController().signal);
+      await session.query("begin");
+      const first = await store.steps.claim(session, identity, "hash", durations);
+      const second = store.steps.claim(one.pool, identity, "hash", durations);
+      await vi.waitFor(async () => {
+        const { rows } = await database.pool.query("select from pg_locks where not granted");
+        expect(rows.length).toBeGreaterThan(0);
+      });
+      await session.query(end);
+      await session.end();
+      expect(first.won).toBe(true);
+      expect((await second).won).toBe(end === "rollback");
+      expect(await recordsOf(identity.key)).toHaveLength(1);
+    },
+  );
 
   leased("an attempt that saw the record before another takeover takes nothing over", async () => {
     const identity = { scope: "test", key: randomUUID() };

@@ -11,7 +11,7 @@ const KEEP_ALIVE = "02";
 /** An earlier connection with the same port may still be in the list. */
 const ESTABLISHED = "01";
 
-test.skipIf(process.platform !== "linux")("a connection notices that its server is gone without a word", async () => {
+test("a connection notices that its server is gone without a word", { tags: "linux" }, async () => {
   await using database = await Database.start();
   const pool = openPool({ databaseUrl: database.url, poolSize: 1, leaseMs: 60_000 });
   const { rows } = await pool.query<{ port: number }>("select inet_client_port() as port");

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { idemproof } from "../../harness/dev/testing/command.ts";
 
 let folder = "";
@@ -32,20 +32,31 @@ const RACES = ["duplicates-at-once", "retry-after-answer"];
 
 const STORE_FAULTS = ["store-evicts", "store-restarts", "store-fails-over"];
 
-test.each([
+const NEEDS: Readonly<Record<string, string>> = {
+  mysql: "mysql",
+  "redis-before-postgres": "redis",
+  "inbox-broker": "rabbitmq",
+  "put-to-client-id": "toxiproxy",
+};
+
+describe.each([
   ["mysql", [...RACES, "look-alike-keys", "fault-before-commit", "store-restarts"]],
   ["redis-before-postgres", [...RACES, ...STORE_FAULTS]],
   ["sharded", [...RACES, "fault-before-commit"]],
   ["inbox-webhook", [...RACES, "signed-anew", "database-errors"]],
   ["inbox-broker", [...RACES, "orders-of-equal-requests", "database-errors"]],
   ["put-to-client-id", [...RACES, "other-payload-after-completion", "client-network"]],
-])("the target %s keeps every promise", async (target, scenarios) => {
-  const { code, stdout, stderr, skipped } = await play(target, scenarios);
-  expect(code, `${stderr}\n${stdout}`).toBe(0);
-  expect(skipped).toEqual([]);
+])("the target %s", (target, scenarios) => {
+  test("keeps every promise", { tags: NEEDS[target] ?? [] }, async () => {
+    const { code, stdout, stderr, skipped } = await play(target, scenarios);
+    expect(code, `${stderr}\n${stdout}`).toBe(0);
+    expect(skipped).toEqual([]);
+  });
 });
 
-test("the target redis-expiry keeps its promises in races, and shows each of its documented limits", async () => {
+test("the target redis-expiry keeps its promises in races, and shows each of its documented limits", {
+  tags: "redis",
+}, async () => {
   const { code, stdout, stderr, skipped } = await play("redis-expiry", [
     ...RACES,
     ...STORE_FAULTS,

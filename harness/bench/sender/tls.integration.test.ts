@@ -9,18 +9,15 @@ import { created, REQUEST } from "../../dev/testing/raw-answers.ts";
 import { Sender } from "./sender.ts";
 
 const certificate = selfSigned();
-afterAll(() => certificate?.[Symbol.dispose]());
+afterAll(() => certificate[Symbol.dispose]());
 
-test.skipIf(certificate === null)(
-  "a request to a target whose certificate is not trusted is refused, with the reason",
-  async () => {
-    await using server = await tlsTarget();
-    using sender = new Sender(60_000);
-    expect(await sender.send(server.url, REQUEST)).toEqual({ kind: "refused", reason: "DEPTH_ZERO_SELF_SIGNED_CERT" });
-  },
-);
+test("a request to a target whose certificate is not trusted is refused, with the reason", async () => {
+  await using server = await tlsTarget();
+  using sender = new Sender(60_000);
+  expect(await sender.send(server.url, REQUEST)).toEqual({ kind: "refused", reason: "DEPTH_ZERO_SELF_SIGNED_CERT" });
+});
 
-test.skipIf(certificate === null).each(["localhost", "127.0.0.1"])(
+test.each(["localhost", "127.0.0.1"])(
   "a target at %s whose certificate is trusted answers two requests over one connection",
   async (host) => {
     await using server = await tlsTarget();
@@ -31,7 +28,7 @@ test.skipIf(certificate === null).each(["localhost", "127.0.0.1"])(
 );
 
 async function tlsTarget(): Promise<{ url: URL; connections: () => number } & AsyncDisposable> {
-  const { key, cert } = certificate ?? { key: "", cert: "" };
+  const { key, cert } = certificate;
   const server: Server = createServer({ key, cert }, (request, response) => {
     request.resume().on("end", () => response.writeHead(201).end("{}"));
   });
@@ -59,7 +56,7 @@ async function sendFromTrustingProcess(url: URL): Promise<unknown> {
     console.log(JSON.stringify(outcomes));
   `;
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program], {
-    env: { ...process.env, NODE_EXTRA_CA_CERTS: certificate?.certPath },
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: certificate.certPath },
   });
   expect(stderr).toBe("");
   return JSON.parse(stdout);

@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,22 +10,21 @@ const program = fileURLToPath(new URL("./load.js", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "idemproof-load-test-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test.skipIf(!hasWrk())(
-  "the benchmark compares itself with wrk at both servers, finds every attempt in the history, and prints the ratio last",
-  async () => {
-    const size = ["--rounds", "2", "--seconds", "1", "--connections", "10", "--rate", "200"];
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, [program, ...size]);
-    expect(stderr).toBe("");
-    const lines = stdout.trimEnd().split("\n");
-    for (const server of ["trivial server", "reference"]) {
-      expect(lines.filter((line) => line.startsWith(`${server} round `))).toHaveLength(2);
-      expect(stdout).toMatch(new RegExp(`^${server}: all [1-9]\\d* attempts are in the history`, "m"));
-    }
-    expect(stdout).toMatch(/^open loop at 200 a second: late by p50 [\d.]+ ms, p99 [\d.]+ ms, max [\d.]+ ms/m);
-    expect(lines.at(-2)).toMatch(/^ratio at the reference: \d+\.\d{3}$/);
-    expect(lines.at(-1)).toMatch(/^ratio: \d+\.\d{3}$/);
-  },
-);
+test("the benchmark compares itself with wrk at both servers, finds every attempt in the history, and prints the ratio last", {
+  tags: "wrk",
+}, async () => {
+  const size = ["--rounds", "2", "--seconds", "1", "--connections", "10", "--rate", "200"];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, [program, ...size]);
+  expect(stderr).toBe("");
+  const lines = stdout.trimEnd().split("\n");
+  for (const server of ["trivial server", "reference"]) {
+    expect(lines.filter((line) => line.startsWith(`${server} round `))).toHaveLength(2);
+    expect(stdout).toMatch(new RegExp(`^${server}: all [1-9]\\d* attempts are in the history`, "m"));
+  }
+  expect(stdout).toMatch(/^open loop at 200 a second: late by p50 [\d.]+ ms, p99 [\d.]+ ms, max [\d.]+ ms/m);
+  expect(lines.at(-2)).toMatch(/^ratio at the reference: \d+\.\d{3}$/);
+  expect(lines.at(-1)).toMatch(/^ratio: \d+\.\d{3}$/);
+});
 
 test("without wrk it exits with 2 and says how to install it", async () => {
   const ran = await promisify(execFile)(process.execPath, [program], { env: { PATH: folder } }).catch((error) => error);
@@ -34,12 +33,3 @@ test("without wrk it exits with 2 and says how to install it", async () => {
     stderr: "wrk was not found: install it, for example by `apt-get install wrk`\n",
   });
 });
-
-function hasWrk(): boolean {
-  try {
-    execFileSync("sh", ["-c", "command -v wrk"]);
-    return true;
-  } catch {
-    return false;
-  }
-}

@@ -23,9 +23,13 @@ const RUN_WITHIN_MS = 90_000;
 /** More orders than the plain request and the first bursts. */
 const MID_RUN = 30;
 
+/** CI retries a test after an accusation only if the name says that the target is broken. */
+const nameOf = (behaviour: string): string => (behaviour === "none" ? "correct" : "broken");
+
 /** A run on the command line. */
 async function runCommand(behaviour: string, ...args: readonly string[]): Promise<Ran> {
   const place = await writeTargetFolder(join(folder, behaviour), {
+    name: nameOf(behaviour),
     start: { command: misbehaving(behaviour, MID_RUN) },
   });
   const began = performance.now();
@@ -54,6 +58,7 @@ async function runHere(
   parts: Readonly<Record<string, unknown>> = {},
 ): Promise<unknown> {
   const place = await writeTargetFolder(join(folder, `${behaviour}-here-${after}-${randomUUID()}`), {
+    name: nameOf(behaviour),
     start: { command: misbehaving(behaviour, after) },
     ...parts,
   });

@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +17,6 @@ import { SharedRabbitmq } from "./shared-rabbitmq.ts";
 const QUEUE = "orders";
 const TIMEOUT_MS = 10_000;
 const signal = new AbortController().signal;
-const isInstalled = existsSync("/usr/sbin/rabbitmq-server");
 
 let folder = "";
 beforeAll(async () => {
@@ -26,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-describe.runIf(isInstalled)("a RabbitMQ of this machine", () => {
+describe("a RabbitMQ of this machine", { tags: "rabbitmq" }, () => {
   const keeper = new Keeper();
   let url = "";
   let broker: Broker;

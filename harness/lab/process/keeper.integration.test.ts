@@ -1,4 +1,4 @@
-import { execFile, spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdtemp, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -75,7 +75,7 @@ test.each([
   ["a daemon in a session of its own", "setsid sleep 1000 >/dev/null 2>&1 & sleep 1000"],
   ["a daemon whose starter has gone", "setsid sh -c 'sleep 1000 & sleep 1000' >/dev/null 2>&1 & exit 0"],
   ["a process that is stopped", "kill -STOP $$; sleep 1000"],
-])("%s is gone when the keeper ends", async (_, script) => {
+])("%s is gone when the keeper ends", { tags: "linux" }, async (_, script) => {
   const keeper = new Keeper();
   const { mark } = await shell(keeper, script);
   await until(async () => (await livingOf(mark, "/nowhere")).length > 0);
@@ -85,7 +85,9 @@ test.each([
   expect(await leftAfter(0, { mark, directory: await emptyFolder() })).toEqual([]);
 });
 
-test("a process that works in the keeper's directory ends too, whatever its environment", async () => {
+test("a process that works in the keeper's directory ends too, whatever its environment", {
+  tags: "linux",
+}, async () => {
   const keeper = new Keeper();
   const directory = await keeper.makeDirectory("idemproof-tested-");
   await shell(keeper, `cd ${directory} && setsid env -i sleep 1000 >/dev/null 2>&1 & sleep 1000`);
@@ -95,13 +97,10 @@ test("a process that works in the keeper's directory ends too, whatever its envi
   await expect(stat(directory)).rejects.toThrow("ENOENT");
 });
 
-/** A namespace in which the test may choose the number of the next process. */
-const hasOwnNumbers = spawnSync("unshare", ["--pid", "--fork", "--mount-proc", "true"]).status === 0;
-
-test.skipIf(!hasOwnNumbers)(
-  "a process of another program with the number of one that ended is left alone",
-  async () => {
-    const script = `
+test("a process of another program with the number of one that ended is left alone", {
+  tags: "pid-namespace",
+}, async () => {
+  const script = `
     const { fork, spawn } = require("node:child_process");
     const { writeFileSync } = require("node:fs");
     const keeper = fork(${JSON.stringify(fileURLToPath(new URL("keeper-process.js", import.meta.url)))}, ["marker"]);
@@ -116,17 +115,16 @@ test.skipIf(!hasOwnNumbers)(
       keeper.send({ do: "end" });
     });
     keeper.send({ do: "start", id: 1, command });`;
-    const { stdout } = await promisify(execFile)("unshare", [
-      "--pid",
-      "--fork",
-      "--mount-proc",
-      process.execPath,
-      "-e",
-      script,
-    ]);
-    expect(stdout).toBe("true 0 null\n");
-  },
-);
+  const { stdout } = await promisify(execFile)("unshare", [
+    "--pid",
+    "--fork",
+    "--mount-proc",
+    process.execPath,
+    "-e",
+    script,
+  ]);
+  expect(stdout).toBe("true 0 null\n");
+});
 
 test("a daemon that keeps the output open does not hide the end of its starter", async () => {
   await using keeper = new Keeper();
@@ -170,7 +168,7 @@ test("a log has a maximum length", async () => {
   expect(handle.slice(-40)).toContain("[the log was longer and is cut here]\n");
 });
 
-test("a keeper that is killed leaves its work to the harness", async () => {
+test("a keeper that is killed leaves its work to the harness", { tags: "linux" }, async () => {
   const keeper = new Keeper();
   const directory = await keeper.makeDirectory("idemproof-tested-");
   const { mark, process: kept } = await shell(keeper, "trap '' TERM; sleep 1000");
@@ -192,7 +190,7 @@ async function parentsOf(mark: string): Promise<readonly number[]> {
   return all.map(Number).filter((pid) => !own.has(pid));
 }
 
-test("a keeper that is killed while it ends leaves its work to the harness", async () => {
+test("a keeper that is killed while it ends leaves its work to the harness", { tags: "linux" }, async () => {
   const keeper = new Keeper();
   const directory = await keeper.makeDirectory("idemproof-tested-");
   const { process: started, mark } = await shell(keeper, "trap '' TERM; echo ready; while :; do sleep 0.05; done");

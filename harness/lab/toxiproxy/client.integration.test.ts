@@ -1,3 +1,4 @@
+// @module-tag toxiproxy
 import { mkdtemp, rm } from "node:fs/promises";
 import { Agent, type ClientRequest, createServer, request, type Server } from "node:http";
 import { type AddressInfo, createConnection, createServer as createTcpServer } from "node:net";

@@ -6,7 +6,6 @@ import { idemproof } from "../../dev/testing/command.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { accepts } from "../../lab/port.ts";
 import { Keeper } from "../../lab/process/keeper.ts";
-import { installedServer } from "./installed.ts";
 import { startMysql } from "./mysql.ts";
 import { readMysql } from "./query.ts";
 import { MysqlSession } from "./session.ts";
@@ -15,11 +14,9 @@ const OPTIONS = { secrets: [], signal: new AbortController().signal };
 
 let folder = "";
 let keeper: Keeper;
-let isInstalled = false;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-mysql-"));
   keeper = new Keeper();
-  isInstalled = (await installedServer(keeper, join(folder, "log"), OPTIONS)) !== null;
 });
 afterAll(async () => {
   await keeper[Symbol.asyncDispose]();
@@ -31,8 +28,9 @@ async function rowsOf(url: string, sql: string): Promise<readonly object[]> {
   return (await session.query(sql)).rows;
 }
 
-test("a server of this machine is started with an empty database, and ends with the run", async ({ skip }) => {
-  skip(!isInstalled, "this machine has no MySQL");
+test("a server of this machine is started with an empty database, and ends with the run", {
+  tags: "mysql",
+}, async () => {
   const own = new Keeper();
   const { url, ended } = await startMysql(own, folder, OPTIONS);
   expect(await rowsOf(url, "select database() as name")).toEqual([{ name: "idemproof" }]);
@@ -42,8 +40,7 @@ test("a server of this machine is started with an empty database, and ends with 
   expect(await accepts(Number(new URL(url).port))).toBe(false);
 });
 
-test("on a server that runs already, each lab has a database of its own, and drops it", async ({ skip }) => {
-  skip(!isInstalled, "this machine has no MySQL");
+test("on a server that runs already, each lab has a database of its own, and drops it", { tags: "mysql" }, async () => {
   const { url } = await startMysql(keeper, folder, OPTIONS);
   process.env["IDEMPROOF_MYSQL_URL"] = url;
   const own = new Keeper();
@@ -58,8 +55,7 @@ test("on a server that runs already, each lab has a database of its own, and dro
   expect(await rowsOf(url, "show databases like 'idemproof%'")).toHaveLength(1);
 });
 
-test("books in MySQL are read exactly, as of one moment, and cannot be changed", async ({ skip }) => {
-  skip(!isInstalled, "this machine has no MySQL");
+test("books in MySQL are read exactly, as of one moment, and cannot be changed", { tags: "mysql" }, async () => {
   const { url } = await startMysql(keeper, folder, OPTIONS);
   await rowsOf(url, "create table ledger (id bigint, amount decimal(30))");
   await rowsOf(url, "insert into ledger values (9007199254740993, 900719925474099312345)");

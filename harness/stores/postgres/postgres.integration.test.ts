@@ -123,7 +123,7 @@ function copy(from: string, to: string): void {
 
 const isRoot = userInfo().uid === 0;
 
-test("the installed binaries are used, repaired, or reported missing", async () => {
+test("the installed binaries are used, repaired, or reported missing", { tags: "linux" }, async () => {
   const installed = new InstalledProject(await mkdtemp(join(folder, "installed-")));
   const lib = join(installed.native, "lib");
   const links = readdirSync(lib, { withFileTypes: true }).filter((entry) => entry.isSymbolicLink());

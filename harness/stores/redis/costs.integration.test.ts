@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
@@ -10,15 +9,6 @@ import { requestCosts } from "../request-costs.ts";
 import { RedisCounter } from "./costs.ts";
 import { startRedis } from "./redis.ts";
 
-function isInstalled(): boolean {
-  try {
-    execFileSync("redis-server", ["--version"], { stdio: "ignore" });
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 test("a server that cannot be reached is named with its address", async () => {
   const port = await freePort();
   await expect(RedisCounter.open(`redis://127.0.0.1:${port}`)).rejects.toMatchObject({
@@ -27,7 +17,7 @@ test("a server that cannot be reached is named with its address", async () => {
   });
 });
 
-describe.runIf(isInstalled())("the commands of a request", () => {
+describe("the commands of a request", { tags: "redis" }, () => {
   let folder = "";
   let keeper: Keeper;
   let url = "";

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { createConnection, createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -17,15 +16,6 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 const OPTIONS = { secrets: [], signal: new AbortController().signal };
-
-function isInstalled(): boolean {
-  try {
-    execFileSync("redis-server", ["--version"], { stdio: "ignore" });
-    return true;
-  } catch {
-    return false;
-  }
-}
 
 function ask(url: string, command: string): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -51,7 +41,7 @@ async function runWithRedis(name: string, env: Readonly<Record<string, string>>)
   return { ...ran, log };
 }
 
-test.runIf(isInstalled())("a Redis on PATH is started for the run, saves nothing, and ends with the run", async () => {
+test("a Redis on PATH is started for the run, saves nothing, and ends with the run", { tags: "redis" }, async () => {
   const keeper = new Keeper();
   const { url, ended } = await startRedis(keeper, folder, OPTIONS);
   expect(ended()).toBe(null);
@@ -61,7 +51,7 @@ test.runIf(isInstalled())("a Redis on PATH is started for the run, saves nothing
   expect(await accepts(Number(new URL(url).port))).toBe(false);
 });
 
-test.runIf(isInstalled())("a Redis that ends says so", async () => {
+test("a Redis that ends says so", { tags: "redis" }, async () => {
   const keeper = new Keeper();
   const { url, ended } = await startRedis(keeper, folder, OPTIONS);
   // Redis does not answer this command.
@@ -70,7 +60,7 @@ test.runIf(isInstalled())("a Redis that ends says so", async () => {
   await keeper[Symbol.asyncDispose]();
 });
 
-test.runIf(isInstalled())("after a failover the address leads to a replica that lacks the last writes", async () => {
+test("after a failover the address leads to a replica that lacks the last writes", { tags: "redis" }, async () => {
   await using keeper = new Keeper();
   const { url, ended, store } = await startRedis(keeper, folder, OPTIONS);
   await ask(url, "SET early 1");

@@ -17,7 +17,7 @@ import { htmlReport } from "./report-page.tsx";
 const executablePath = chromiumPath();
 const FIRST_SCREEN = { width: 1280, height: 720 };
 
-describe.skipIf(executablePath === null)("report.html in Chromium", () => {
+describe("report.html in Chromium", { tags: "chromium" }, () => {
   const directory = mkdtempSync(join(tmpdir(), "idemproof-page-"));
   const file = join(directory, "report.html");
   let browser: Browser;
