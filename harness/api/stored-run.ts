@@ -4,8 +4,7 @@ import { Failure, messageOf } from "../core/fail.ts";
 import { judgeClient } from "../judge/client/judge-client.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
-import { readClientHistory } from "../recording/read-client-history.ts";
-import { readHistory } from "../recording/read-history.ts";
+import { readAnyHistory } from "../recording/read-history.ts";
 import { clientReportOf } from "../report/make-client-report.ts";
 import { reportOf } from "../report/make-report.ts";
 import type { Report } from "../report/report.ts";
@@ -19,9 +18,9 @@ export interface StoredRun {
 /** The lines are not checked against a schema. There are millions of them, and the harness wrote them. */
 export async function storedRun(path: string): Promise<StoredRun> {
   try {
-    const client = readClientHistory(path);
-    if (client !== null) return { report: clientReportOf(judgeClient(client)), judgement: null };
-    const judgement = judge(await readHistory(path), invariants);
+    const history = await readAnyHistory(path);
+    if ("rounds" in history) return { report: clientReportOf(judgeClient(history)), judgement: null };
+    const judgement = judge(history, invariants);
     return { report: reportOf(judgement), judgement };
   } catch (error) {
     if (error instanceof Failure) throw error;

@@ -4,7 +4,6 @@
  */
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
-import { Failure } from "../core/fail.ts";
 
 /** A part of the reader's buffer, which holds this line until the next one is read. */
 export interface Line {
@@ -15,18 +14,17 @@ export interface Line {
 
 /** Fits into the cache of one core. */
 const CHUNK_BYTES = 256 * 1024;
-/** The longest lines are readings of the books, which have up to 64 MiB. Longer ones are of another file. */
-const LINE_BYTES_MAX = 256 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
-export function* linesOf(path: string): Generator<Line, void> {
+/** `checkLength` gets the bytes of an unfinished line before each read, and may throw to refuse the file. */
+export function* linesOf(path: string, checkLength?: (bytes: number) => void): Generator<Line, void> {
   const descriptor = openSync(path, "r");
   try {
     let bytes = Buffer.allocUnsafe(CHUNK_BYTES);
     /** Bytes of a line whose end has not been read yet. */
     let begun = 0;
     for (;;) {
-      if (begun >= LINE_BYTES_MAX) throw tooLong(path);
+      checkLength?.(begun);
       if (begun === bytes.length) bytes = Buffer.concat([bytes], 2 * bytes.length);
       const read = readSync(descriptor, bytes, begun, bytes.length - begun, null);
       if (read === 0) break;
@@ -44,11 +42,6 @@ export function* linesOf(path: string): Generator<Line, void> {
   } finally {
     closeSync(descriptor);
   }
-}
-
-function tooLong(path: string): Failure {
-  const limit = `${LINE_BYTES_MAX / 1024 ** 2} MiB`;
-  return new Failure("usage", `${path}: found a line of more than ${limit}, expected a history.ndjson`);
 }
 
 /** ASCII needs no decoding, and almost all lines are ASCII. */

@@ -71,7 +71,7 @@ describe("a history that was cut", () => {
       const judgement = await judgeFile(whole.subarray(0, place)).catch((error: unknown) => error);
       if (judgement instanceof Error) {
         // It was cut within the first line.
-        expect(judgement.message).toContain("found no event in this file, expected a history.ndjson");
+        expect(judgement.message).toContain("found no event that starts a run, expected a history.ndjson");
         continue;
       }
       expect((judgement as Judgement).result, `cut at ${place}`).toBe("inconclusive");

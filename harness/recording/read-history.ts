@@ -1,40 +1,53 @@
 /** Reads a history back for the judge, in one pass. */
 import { stat } from "node:fs/promises";
 import { Failure, messageOf } from "../core/fail.ts";
+import type { ClientEvent, ClientHistory } from "../model/client/client-history.ts";
 import type { Event } from "../model/run/event.ts";
 import type { RunHistory } from "../model/run/history.ts";
 import { FirstReleaseEvents } from "./first-release.ts";
 import { HistoryBuilder } from "./history-builder.ts";
-import { linesOf, textOf } from "./lines.ts";
+import { HistoryGuard } from "./history-guard.ts";
+import { type Line, linesOf, textOf } from "./lines.ts";
+import { readClientHistory } from "./read-client-history.ts";
 
-const FORMAT = 1;
 /** Some millions of attempts. A run has thousands, and the longest bench about a million. */
 const HISTORY_BYTES_MAX = 4 * 1024 ** 3;
 /** Further damaged lines are only counted. */
 const DAMAGE_LISTED_MAX = 20;
 
-/** Lines that cannot be read are left out and named in `damage`. Throws a `usage` failure if the file is no history. */
+/** The history of a target. See `readAnyHistory`. */
 export async function readHistory(path: string): Promise<RunHistory> {
+  const history = await readAnyHistory(path);
+  if ("rounds" in history)
+    throw new Failure("usage", `${path}: found the history of a client, expected that of a target`);
+  return history;
+}
+
+/**
+ * Lines that cannot be read are left out, and the history says so. Throws a `usage` failure if the file is not the history
+ * of one run.
+ */
+export async function readAnyHistory(path: string): Promise<RunHistory | ClientHistory> {
   await checkReadable(path);
+  const guard = new HistoryGuard(path);
   const builder = new HistoryBuilder();
   const firstRelease = new FirstReleaseEvents();
   const damage: string[] = [];
   let lines = 0;
-  let filledLines = 0;
   let damagedLines = 0;
   let lastDamaged = 0;
-  for (const line of linesOf(path)) {
+  const unread = linesOf(path, guard.checkLength);
+  for (const line of unread) {
     lines += 1;
-    if (builder.addLine(line)) {
-      filledLines += 1;
-      continue;
+    if (builder.addLine(line)) continue;
+    const event = guard.eventIn(textOf(line), lines);
+    if (event === null) continue;
+    if ("type" in event && event.type === "client-run" && event.run instanceof Object) {
+      return readClientHistory(event.run as ClientHistory["run"], clientEvents(unread, lines, guard));
     }
-    // Some editors put a byte order mark before the first line.
-    const text = lines === 1 ? textOf(line).replace(/^\ufeff/, "") : textOf(line);
-    if (text.trim() === "") continue;
-    filledLines += 1;
     try {
-      builder.add(firstRelease.converted(eventIn(text, path)));
+      if (event instanceof Error) throw event;
+      builder.add(firstRelease.converted(event as Event));
     } catch (error) {
       if (error instanceof Failure) throw error;
       damagedLines += 1;
@@ -42,13 +55,25 @@ export async function readHistory(path: string): Promise<RunHistory> {
       if (damage.length < DAMAGE_LISTED_MAX) damage.push(`line ${lines}: ${messageOf(error)}`);
     }
   }
-  if (filledLines > 0 && damagedLines === filledLines) {
-    throw new Failure("usage", `${path}: found no event in this file, expected a history.ndjson as a run writes it`);
-  }
+  guard.checkEnd();
   if (damagedLines > damage.length) damage.push(`damaged lines that are not listed: ${damagedLines - damage.length}`);
   // If only the last line is damaged, the file was cut there, and nothing before the end is missing.
   const isOnlyCut = damagedLines === 1 && lastDamaged === lines;
   return builder.build(damage, damagedLines > 0 && !isOnlyCut);
+}
+
+/** A damaged line gives undefined. */
+function* clientEvents(
+  unread: Iterable<Line>,
+  linesRead: number,
+  guard: HistoryGuard,
+): Generator<ClientEvent | undefined> {
+  let number = linesRead;
+  for (const line of unread) {
+    number += 1;
+    const event = guard.eventIn(textOf(line), number);
+    if (event !== null) yield event instanceof Error ? undefined : (event as ClientEvent);
+  }
 }
 
 /** A pipe is read like a file, as in `zcat history.ndjson.gz | idemproof check /dev/stdin`. */
@@ -62,18 +87,4 @@ async function checkReadable(path: string): Promise<void> {
     "usage",
     `${path}: found ${(found.size / 1024 ** 3).toFixed(1)} GiB, expected a history of at most ${HISTORY_BYTES_MAX / 1024 ** 3} GiB: play fewer scenarios in a run (--only)`,
   );
-}
-
-function eventIn(text: string, path: string): Event {
-  const value: unknown = JSON.parse(text);
-  const isEvent = typeof value === "object" && value !== null && "type" in value && "at" in value;
-  if (!isEvent || typeof value.at !== "number") throw new Error("valid JSON, but not an event with a type and a time");
-  // In another format the same words may mean something else, and a verdict would be a guess.
-  if (value.type === "run" && "format" in value && value.format !== FORMAT) {
-    throw new Failure(
-      "usage",
-      `${path}: found a history of format ${String(value.format)}, expected format ${FORMAT}: check it with the version of idemproof that wrote it`,
-    );
-  }
-  return value as Event;
 }

@@ -1,0 +1,115 @@
+/** Refuses a file that is not the history of exactly one run, as early as its lines show it. */
+import { Failure } from "../core/fail.ts";
+
+const FORMAT = 1;
+/** A history describes its run in the first line. A file that has not done so within these limits is something else. */
+const OPENING_MAX = { lines: 100, bytes: 4 * 1024 ** 2 };
+/** The longest lines are readings of the ground truth, which have up to 64 MiB. */
+const LINE_BYTES_MAX = 256 * 1024 ** 2;
+/** A crash damages one line. Each damaged line costs an exception, so a file full of them would take minutes. */
+const DAMAGED_LINES_MAX = 10_000;
+/** Finds a history that follows a cut line. Recorded text cannot match, because its quotes are escaped. */
+const LATER_RUN = /(?!^)\{"type":"(?:client-)?run","format":/;
+
+export interface AnyEvent {
+  readonly type: unknown;
+  readonly at: number;
+  readonly format?: unknown;
+  readonly run?: unknown;
+}
+
+export class HistoryGuard {
+  readonly #path: string;
+  #hasRun = false;
+  /** A run that ends before its target is ready records only its end. */
+  #hasEnd = false;
+  #damagedLines = 0;
+  #isEmpty = true;
+  #openingBytes = 0;
+  #hint = hintFor("");
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Checks a line whose end has not been read yet. */
+  readonly checkLength = (bytes: number): void => {
+    if (!this.#hasRun && bytes >= OPENING_MAX.bytes) throw this.#noHistory();
+    if (bytes >= LINE_BYTES_MAX) throw this.#noHistory(`a line of more than ${LINE_BYTES_MAX / 1024 ** 2} MiB`);
+  };
+
+  /** The event of a line, why the line is damaged, or null for an empty line. `number` counts from 1. */
+  eventIn(text: string, number: number): AnyEvent | Error | null {
+    if (!this.#hasRun) this.#checkOpening(text, number);
+    // This also removes the byte order mark that some editors write.
+    const trimmed = text.trim();
+    if (trimmed === "") return null;
+    this.#isEmpty = false;
+    const event = parsed(trimmed);
+    if (event instanceof Error) this.#checkDamage(trimmed, number);
+    else if (event.type === "run" || event.type === "client-run") this.#checkRun(event, number);
+    else this.#hasEnd ||= event.type === "ended";
+    return event;
+  }
+
+  /** Call it after the last line. An empty file is the history of a run that was killed at its start. */
+  checkEnd(): void {
+    if (!this.#isEmpty && !this.#hasRun && !this.#hasEnd) throw this.#noHistory();
+  }
+
+  #checkOpening(text: string, number: number): void {
+    if (number === 1) this.#hint = hintFor(text);
+    this.#openingBytes += text.length;
+    if (number > OPENING_MAX.lines || this.#openingBytes > OPENING_MAX.bytes) throw this.#noHistory();
+  }
+
+  #checkDamage(text: string, number: number): void {
+    if (LATER_RUN.test(text)) throw this.#secondRun(number);
+    this.#damagedLines += 1;
+    if (this.#damagedLines <= DAMAGED_LINES_MAX) return;
+    throw this.#noHistory(`more than ${DAMAGED_LINES_MAX} lines without an event up to line ${number}`);
+  }
+
+  #checkRun(event: AnyEvent, number: number): void {
+    if (!(event.run instanceof Object)) return;
+    if (this.#hasRun || this.#hasEnd) throw this.#secondRun(number);
+    this.#hasRun = true;
+    // In another format the same words may mean something else, and a verdict would be a guess.
+    if ((event.format ?? FORMAT) === FORMAT) return;
+    throw new Failure(
+      "usage",
+      `${this.#path}: found a history of format ${JSON.stringify(event.format)}, expected format ${FORMAT}: check it with the version of idemproof that wrote it`,
+    );
+  }
+
+  #secondRun(number: number): Failure {
+    return new Failure(
+      "usage",
+      `${this.#path}: found the start of a second run in line ${number}, expected the history of one run: split the file there, and check each history on its own`,
+    );
+  }
+
+  #noHistory(found = "no event that starts a run"): Failure {
+    return new Failure(
+      "usage",
+      `${this.#path}: found ${found}, expected a history.ndjson as a run writes it${this.#hint}`,
+    );
+  }
+}
+
+function parsed(text: string): AnyEvent | Error {
+  try {
+    const value: Partial<AnyEvent> | null = JSON.parse(text);
+    if (value?.type !== undefined && typeof value.at === "number") return value as AnyEvent;
+    return new Error("valid JSON, but not an event with a type and a time");
+  } catch (error) {
+    return error as SyntaxError;
+  }
+}
+
+/** `firstLine` was read as UTF-8, so other bytes have become U+FFFD. */
+function hintFor(firstLine: string): string {
+  if (firstLine.startsWith("\x1f\ufffd")) return ": the file is compressed, so unpack it with gunzip first";
+  if (firstLine.slice(0, 8).includes('{\0"')) return ": the file is UTF-16, so save it as UTF-8";
+  return ": name that file of the report folder, unchanged, with one event in each line";
+}
