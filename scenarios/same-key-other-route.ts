@@ -1,30 +1,65 @@
-/** One key for two different operations of the same API. */
+/** One key for two different operations of the same API, or one event for two endpoints of a receiver. */
 
-import type { Scenario } from "../harness/model/run/scenario.ts";
+import type { AttemptPlan, Plan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
+import type { Subscriber } from "../harness/model/target/fan-out.ts";
 import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-route",
   title: "Same key, another route",
-  requirement: "A key that was used on one route never gets the answer of another route",
-  exercises: ["scopes-are-isolated"],
+  requirement:
+    "A key that was used on one route never gets the answer of another route, and no event is lost to another endpoint",
+  exercises: ["scopes-are-isolated", "acknowledged-message-has-its-effect"],
 
   plan(context) {
     const { endpoints, callers } = context;
     const [one, other] = endpoints;
     if (other === undefined) return { skip: "the target file names only one operation" };
+    if (one.subscribers !== undefined && context.contract.scope.endpoint === "undocumented") return fanOut(context);
     return rivalsInTurnAndRacing(context, (name) => [
       { operation: name, endpoint: one.name, caller: callers[0] },
       {
         operation: `${name}-other`,
         ...bodyOf(context, name),
         key: keyOf(name),
-        endpoint: other.name,
+        endpoint: one.subscribers?.[0]?.endpoint ?? other.name,
         caller: callers[0],
       },
     ]);
   },
 };
+
+/** An inbox that endpoints share makes the second one skip an event that only the first has seen. */
+function fanOut(context: PlanContext): Plan {
+  const steps = context.endpoints.flatMap(({ name, subscribers = [] }) =>
+    subscribers.map((subscriber) => afterSubscriber(context, name, subscriber)),
+  );
+  if (steps.length === 0) return { skip: "the target file names no two endpoints that can get the same event" };
+  // Endpoints that refuse each other's events are correct, and leave only this event to judge.
+  const control = { operation: "control", endpoint: context.endpoints[0].name, caller: context.callers[0] };
+  return [...steps, { do: "send", attempts: [control] }];
+}
+
+function afterSubscriber(context: PlanContext, endpoint: string, subscriber: Subscriber): Step {
+  const operation = `${endpoint}-after-${subscriber.endpoint}`;
+  const own: AttemptPlan = { operation, endpoint, caller: context.callers[0] };
+  const first = { ...own, operation: `${operation}-first`, endpoint: subscriber.endpoint, key: keyOf(operation) };
+  if (!subscriber.mustHandle) {
+    // One effect is enough: the first endpoint may handle the event in place of the second.
+    return {
+      do: "send",
+      attempts: [{ ...first, reference: operation, payload: { kind: "invalid", eventOf: endpoint } }, own],
+    };
+  }
+  const payload = { kind: "original", isFanOut: true } as const;
+  return {
+    do: "send",
+    attempts: [
+      { ...first, ...bodyOf(context, operation), payload },
+      { ...own, payload },
+    ],
+  };
+}
 
 export default scenario;

@@ -8,6 +8,7 @@ import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
 import type { Gate } from "../model/run/event.ts";
 import type { OrderLimits } from "../model/run/order.ts";
 import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { otherSubscribers } from "../model/target/fan-out.ts";
 import { changeableFields, freeTexts, spellingsOf, variedFields } from "../model/target/payload.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 
@@ -126,6 +127,7 @@ function endpointOf(
     pairs: operation.different.length,
     hasInvalid: operation.invalid !== undefined && file.deliveries?.[name] === undefined,
     delivery: wayOf(file, name),
+    ...(file.deliveries && { subscribers: otherSubscribers(file.deliveries, name) }),
     hasBody: operation.request.body !== undefined,
     query: operation.query ?? null,
     slowMs: operation.slow?.ms ?? statements?.slowMsOf(name) ?? null,

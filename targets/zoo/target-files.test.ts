@@ -70,6 +70,12 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
     ...file,
     totals: { sql: "select reference as operation, sum(change) as stock from stock_moves group by 1", on: "postgres" },
   }),
+  // Its defect needs a second endpoint.
+  "inbox-shared-by-endpoints": (file) => ({
+    ...file,
+    deliveries: { ...file.deliveries, "invoice-paid": expect.objectContaining({ webhook: "POST /hooks/invoices" }) },
+    operations: { ...file.operations, "invoice-paid": expect.anything() },
+  }),
   "release-on-timeout": (file) => ({ ...file, processor: { honoursKeys: false } }),
   // The cleanup runs so often, and slow work is so slow, that every slow claim is deleted.
   "cleanup-deletes-live-claim": (file) => ({

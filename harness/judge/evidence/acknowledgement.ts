@@ -57,6 +57,7 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
 function askedBy(contract: Contract, attempt: Attempt): string {
   const identity = operationIdentity(contract, attempt);
   const { payload } = attempt;
+  if ("isFanOut" in payload) return `${identity} at ${attempt.endpoint}`;
   const isPlain = payload.kind === "original" || payload.kind === "spelling";
   return isPlain || !tellsPayloadsApart(contract) ? identity : `${identity} ${JSON.stringify(payload)}`;
 }

@@ -99,6 +99,8 @@ function pairsOf(history: History, uses: readonly (readonly KeyGroup[])[]): read
       const isSilent = promised === "undocumented";
       // Many services ignore a query that they do not know.
       if (isSilent && dimension === "query") return [];
+      // A sender reads only the status, and never gives one id to two events.
+      if (isSilent && dimension === "endpoint" && history.run.isReceiver) return [];
       const allowed = isSilent ? WITHOUT_HARM : promised;
       return [{ owner, first, other, dimension, allowed, isSilent, lone: loneOf(history, groups, first, other) }];
     });

@@ -5,6 +5,7 @@
 
 import type { Random } from "../../core/random.ts";
 import type { Contract } from "../target/contract.ts";
+import type { Subscriber } from "../target/fan-out.ts";
 import type { Condition, Payload, Spelling } from "../target/operation.ts";
 import type { FieldVariations } from "../target/payload.ts";
 import type { Gate } from "./event.ts";
@@ -115,6 +116,8 @@ export interface Endpoint {
   readonly hasInvalid: boolean;
   /** How its messages come, if it is a delivery and no request of a client. */
   readonly delivery: "webhook" | "queue" | null;
+  /** Only for a delivery: the other endpoints that may get its events. */
+  readonly subscribers?: readonly Subscriber[];
   readonly hasBody: boolean;
   readonly query: string | null;
   readonly slowMs: number | null;

@@ -33,7 +33,7 @@ export async function serve(receive) {
     try {
       const body = await textOf(request);
       if (!isSigned(request.headers, body)) return answer(401, "the signature is missing, wrong, or too old");
-      await receive(pool, JSON.parse(body));
+      await receive(pool, JSON.parse(body), request.url);
       return answer(200);
     } catch (error) {
       console.error(error);

@@ -1,0 +1,18 @@
+# yaml-language-server: $schema=../../../harness/target.schema.json
+name: inbox-shared-by-endpoints
+start:
+  command: exec node server.mjs
+  env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
+  ready: GET /health
+deliveries:
+  payment-succeeded:
+    webhook: POST /hooks/payments
+    id: /id
+    body: { id: "${message}", type: payment.succeeded, reference: "${operation}", amount: 1999 }
+    sign: { scheme: standard-webhooks, secret: secret-of-the-sender }
+  invoice-paid:
+    webhook: POST /hooks/invoices
+    id: /id
+    body: { id: "${message}", type: invoice.paid, reference: "${operation}", amount: 1999 }
+    sign: { scheme: standard-webhooks, secret: secret-of-the-sender }
+effects: { sql: "select id, reference as operation, amount from payments", on: postgres }
