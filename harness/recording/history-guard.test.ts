@@ -74,3 +74,8 @@ test("the refusal of a compressed or UTF-16 history names the fix", async () => 
   await expect(read(gzipSync(target))).rejects.toThrow("gunzip");
   await expect(read(Buffer.from(`\ufeff${target}`, "utf16le"))).rejects.toThrow("save it as UTF-8");
 });
+
+test("text before a history is ignored, and the cut start of another history is not", async () => {
+  expect(await read(`# from CI\n${target}`)).toMatchObject({ damage: [], hasGaps: false, attempts: 3 });
+  await expect(read(`${target.slice(0, 40)}\n${target}`)).rejects.toThrow("second run in line 2,");
+});

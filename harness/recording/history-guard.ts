@@ -23,6 +23,7 @@ export class HistoryGuard {
   #hasRun = false;
   /** A run that ends before its target is ready records only its end. */
   #hasEnd = false;
+  #hasCutEvent = false;
   #damagedLines = 0;
   #isEmpty = true;
   #openingBytes = 0;
@@ -65,6 +66,7 @@ export class HistoryGuard {
 
   #checkDamage(text: string, number: number): void {
     if (LATER_RUN.test(text)) throw this.#secondRun(number);
+    this.#hasCutEvent ||= text.startsWith('{"type":');
     this.#damagedLines += 1;
     if (this.#damagedLines <= DAMAGED_LINES_MAX) return;
     throw this.#noHistory(`more than ${DAMAGED_LINES_MAX} lines without an event up to line ${number}`);
@@ -72,7 +74,7 @@ export class HistoryGuard {
 
   #checkRun(event: AnyEvent, number: number): void {
     if (!(event.run instanceof Object)) return;
-    if (this.#hasRun || this.#hasEnd) throw this.#secondRun(number);
+    if (this.#hasRun || this.#hasEnd || this.#hasCutEvent) throw this.#secondRun(number);
     this.#hasRun = true;
     // In another format the same words may mean something else, and a verdict would be a guess.
     if ((event.format ?? FORMAT) === FORMAT) return;
@@ -111,5 +113,6 @@ function parsed(text: string): AnyEvent | Error {
 function hintFor(firstLine: string): string {
   if (firstLine.startsWith("\x1f\ufffd")) return ": the file is compressed, so unpack it with gunzip first";
   if (firstLine.slice(0, 8).includes('{\0"')) return ": the file is UTF-16, so save it as UTF-8";
+  if (firstLine.includes("}\r{")) return ": its lines end with CR, so save it with LF or CRLF";
   return ": name that file of the report folder, unchanged, with one event in each line";
 }

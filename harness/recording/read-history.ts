@@ -45,6 +45,11 @@ export async function readAnyHistory(path: string): Promise<RunHistory | ClientH
     if ("type" in event && event.type === "client-run" && event.run instanceof Object) {
       return readClientHistory(event.run as ClientHistory["run"], clientEvents(unread, lines, guard));
     }
+    // Text before the run, such as the banner of a command, stands for no lost event.
+    if ("type" in event && event.type === "run" && event.run instanceof Object) {
+      damagedLines = 0;
+      damage.length = 0;
+    }
     try {
       if (event instanceof Error) throw event;
       builder.add(firstRelease.converted(event as Event));
