@@ -159,7 +159,7 @@ export class Traffic {
       case "first-use":
         return isSuccess && !isMarked;
       case "replay":
-        return (isSuccess || replay.statuses.includes(outcome.status)) && (replay.marker === null || isMarked);
+        return (isSuccess || matchesAny(replay.statuses, outcome)) && (replay.marker === null || isMarked);
       case "conflict":
         return inFlight.answers !== "undocumented" && matchesAny(inFlight.answers, outcome);
       case "mismatch":

@@ -57,9 +57,15 @@ describe("a target file of the first release means what it meant:", () => {
   const names = readdirSync(join(KEPT, "targets")).filter((name) => name.endsWith(".yaml"));
   test.each(names)("%s", async (name) => {
     const { file, contract } = await readTarget(join(KEPT, "targets", name));
-    const before = jsonIn("targets", name.replace(".yaml", ".json")) as { file: object; contract: object };
+    const before = jsonIn("targets", name.replace(".yaml", ".json")) as {
+      file: object;
+      contract: { levels: Record<string, string> };
+    };
     // Keys that came later are allowed. How a contract is described promises nothing.
     const description = { title: expect.any(String), source: expect.any(String), asOf: expect.any(String) };
-    expect({ file, contract }).toMatchObject({ ...before, contract: { ...before.contract, ...description } });
+    // `strict` accused correct services by this rule. Now only a file that asks for it has it.
+    const { "no-blind-reexecution": _, ...inherited } = before.contract.levels;
+    const levels = { ...inherited, ...file.contract.levels };
+    expect({ file, contract }).toMatchObject({ ...before, contract: { ...before.contract, ...description, levels } });
   });
 });

@@ -29,5 +29,5 @@ export const strict = profile({
   afterRetention: ["new"],
   leaseMs: 60_000,
   internalHeaders: ["idempotency-replayed"],
-  levels: { "no-blind-reexecution": "must" },
+  levels: {},
 });

@@ -21,6 +21,7 @@ import { endedNotes } from "./evidence/ended-replicas.ts";
 import { refusalNotes } from "./evidence/refusals.ts";
 import { situationOf } from "./evidence/situation.ts";
 import { tellsReplays } from "./evidence/telling.ts";
+import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
@@ -79,11 +80,7 @@ export interface Judgement {
 }
 
 export function judge(history: RunHistory, invariants: readonly Invariant[]): Judgement {
-  const scenarios = history.scenarios.map((scenario) => {
-    const verdict = judgeScenario(scenario, invariants, history.lostAt);
-    scenario.putAway();
-    return verdict;
-  });
+  const scenarios = judgeScenarios(history, invariants);
   const reasons = runReasons(history, scenarios);
   const results = scenarios.map(({ result }) => result);
   const result = combine(reasons.length > 0 ? [...results, "inconclusive"] : results);
@@ -103,13 +100,34 @@ export function judge(history: RunHistory, invariants: readonly Invariant[]): Ju
   };
 }
 
+/** Any scenario can show that a quota is used up. That is rare, and then all are judged again with this knowledge. */
+function judgeScenarios(
+  { scenarios, lostAt }: RunHistory,
+  invariants: readonly Invariant[],
+): readonly ScenarioVerdict[] {
+  const exhaustion = new Set<string>();
+  const judgeOne = (history: History): ScenarioVerdict => {
+    for (const refusal of refusalsOfNewOperations(history)) exhaustion.add(refusal);
+    const verdict = judgeScenario(history, invariants, lostAt, exhaustion);
+    history.putAway();
+    return verdict;
+  };
+  const verdicts = scenarios.map(judgeOne);
+  return exhaustion.size === 0 ? verdicts : scenarios.map(judgeOne);
+}
+
 /** Without its database a target can keep no promise: what it then answered accuses the lab. */
 const LAB_LOST: Verdict = {
   result: "inconclusive",
   reason: "what looks like a violation may come from what the lab lost while the scenario was played",
 };
 
-function judgeScenario(history: History, invariants: readonly Invariant[], lostAt: Micros | null): ScenarioVerdict {
+function judgeScenario(
+  history: History,
+  invariants: readonly Invariant[],
+  lostAt: Micros | null,
+  exhaustion: Exhaustion,
+): ScenarioVerdict {
   const { scenario } = history;
   if (scenario.skipped !== null && history.attemptCount === 0) {
     const result = scenario.isLacking ? "inconclusive" : "skip";
@@ -128,15 +146,16 @@ function judgeScenario(history: History, invariants: readonly Invariant[], lostA
   const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
   const checked = invariants.map((invariant): Finding => {
     const level = history.contract.levels[invariant.id] ?? invariant.level;
-    const found = checkSafely(invariant, history);
+    const found = withoutExhaustion(history, exhaustion, checkSafely(invariant, history));
     if (isOutlived && found.result === "fail") return { invariant, history, level, verdict: LAB_LOST, limited: [] };
     return { invariant, history, level, ...withoutLimits(history, found) };
   });
   const findings = withoutConsequences(checked);
   const abandoned = abandonedNotes(history);
-  const reconciled = reconcileSafely(history);
+  const reconciled = reconcileSafely(history, exhaustion);
   const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
   const reasons = [
+    ...exhaustionReasons(history, exhaustion),
     ...scenarioReasons(history),
     ...notExercised(history, findings),
     ...inconclusiveReasons(findings),
@@ -190,9 +209,9 @@ function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdi
 }
 
 /** A reconciliation that fails proves nothing about the target. */
-function reconcileSafely(history: History): Reconciliation | Error {
+function reconcileSafely(history: History, exhaustion: Exhaustion): Reconciliation | Error {
   try {
-    return reconcile(history);
+    return reconcile(history, exhaustion);
   } catch (error) {
     return error instanceof Error ? error : new Error(String(error));
   }

@@ -9,19 +9,22 @@ import { describe } from "../model/target/operation.ts";
 import { acceptanceByReference } from "./evidence/acceptance.ts";
 import { acknowledgementsByReference } from "./evidence/acknowledgement.ts";
 import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/answers.ts";
+import { falseRefusals } from "./evidence/false-refusals.ts";
 import { keyAsTaken } from "./evidence/key-group.ts";
 import { lastReading, sightOf, subjectsOf } from "./evidence/record-and-effect.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "./evidence/reference-use.ts";
 import { severalPayloads } from "./evidence/several-payloads.ts";
 import { isVariation } from "./evidence/told-apart.ts";
 import { chargesOf, heldOf } from "./evidence/took-effect.ts";
+import { totalsOf, wrongTotalOf } from "./evidence/totals.ts";
+import { type Exhaustion, isExhausted } from "./exhaustion.ts";
 
 const CLASSES = [
   /** Acknowledged, and the books hold it once. */
   "exactly-once",
-  /** More effects, or more charges, than requests; or another payload of its key took effect too. */
+  /** More effects, charges, or additions to a total than requests; or another payload of its key took effect too. */
   "duplicated",
-  /** Acknowledged and not in the books, or not charged; or charged and completed without an effect. */
+  /** Acknowledged and not in the books, or not charged; charged and completed without an effect; or valid and refused after a fault. */
   "lost",
   /** Only ever rejected, and in the books or charged nevertheless. */
   "ghost",
@@ -63,15 +66,17 @@ export function notReconciled(reason: string): Reconciliation {
   return { counts: noCounts(), notCompared: 0, unresolved: [], reason };
 }
 
-export function reconcile(history: History): Reconciliation {
+export function reconcile(history: History, exhaustion: Exhaustion = new Set()): Reconciliation {
   const { effects } = history;
-  if (!effects.known) return notReconciled(effects.reason);
+  if (!effects.known && !history.totals.known) return notReconciled(effects.reason);
   const counts = noCounts();
   const unresolved: UnresolvedKey[] = [];
   const uses = rememberedReferences(history);
-  const evidence = evidenceOf(history);
+  const evidence = evidenceOf(history, exhaustion);
   for (const use of uses) {
-    const books = booksOf(history, use, effects.value.get(use.reference)?.length ?? 0);
+    const count = effectCountOf(history, use);
+    if (count === null) continue;
+    const books = booksOf(history, use, count);
     const found = classOf(use, books, evidence);
     counts[found] += 1;
     // What a target makes of a value that it may refuse is no reason to doubt the run.
@@ -80,6 +85,13 @@ export function reconcile(history: History): Reconciliation {
   }
   const all = referenceUses(history).length;
   return { counts, notCompared: all - uses.length, unresolved, reason: null };
+}
+
+/** Without `effects`, the totals show whether a plain request took effect. Null: nothing shows it. */
+function effectCountOf(history: History, use: ReferenceUse): number | null {
+  if (history.effects.known) return history.effects.value.get(use.reference)?.length ?? 0;
+  const totals = totalsOf(history, use) ?? [];
+  return totals.length === 0 ? null : Number(totals.some(({ state }) => state !== "missing"));
 }
 
 /** Of a whole run. */
@@ -103,7 +115,7 @@ function noCounts(): Record<KeyClass, number> {
 
 /** What the invariants conclude from all attempts together, by reference. */
 interface Evidence {
-  /** One of several payloads that took effect under one key. */
+  /** One of several payloads that took effect under one key, or added to a total more than once. */
   readonly doubled: ReadonlySet<string>;
   readonly acknowledged: ReadonlySet<string>;
   readonly lost: ReadonlySet<string>;
@@ -114,7 +126,7 @@ interface Evidence {
   readonly withoutEffect: ReadonlySet<string>;
 }
 
-function evidenceOf(history: History): Evidence {
+function evidenceOf(history: History, exhaustion: Exhaustion): Evidence {
   const doubled = new Set(severalPayloads(history).flatMap(({ executed }) => (executed.length > 1 ? executed : [])));
   const [acknowledged, lost] = [new Set<string>(), new Set<string>()];
   for (const [reference, { witnesses, references }] of acknowledgementsByReference(history)) {
@@ -126,6 +138,14 @@ function evidenceOf(history: History): Evidence {
     if (allowed === 0) rejected.add(reference);
     if (rejections.length === 0) continue;
     if (heldOf(history, rejections, [reference]).some(({ count }) => count > allowed)) ghosts.add(reference);
+  }
+  for (const use of rememberedReferences(history)) {
+    const harm = wrongTotalOf(history, use)?.harm;
+    if (harm) (harm === "twice" ? doubled : lost).add(use.reference);
+  }
+  for (const { reference, extent, refusal, earlier } of falseRefusals(history)) {
+    if (extent === "whole" || (extent === "part" && earlier === null)) ghosts.add(reference);
+    else if (extent === "part" || (extent === "nothing" && !isExhausted(exhaustion, refusal))) lost.add(reference);
   }
   return { doubled, acknowledged, lost, ghosts, rejected, withoutEffect: completedWithoutEffect(history) };
 }

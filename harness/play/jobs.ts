@@ -2,8 +2,10 @@
  * The jobs that one copy of the target has accepted. They are followed after the last scenario: requests for their state
  * would use up faults that strike once, and mix their statements into orders.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
+import { matchesAny } from "../model/target/contract.ts";
 import { hasEnded, type JobSight } from "../model/target/job.ts";
 import { meaningOf } from "../model/target/meaning.ts";
 import type { Attempt, Outcome } from "../model/target/operation.ts";
@@ -103,7 +105,7 @@ export function jobIn(stage: Stage, attempt: Attempt, outcome: Outcome): Followe
   const { pending } = operation;
   const shown = sightOf(stage, pending, outcome);
   const isAccepted = outcome.status === pending.status;
-  const isReplay = contract.replay.statuses.includes(outcome.status);
+  const isReplay = matchesAny(contract.replay.statuses, outcome);
   if (!isAccepted && !isReplay && !hasEnded(shown)) return null;
   const link = linkIn(stage, pending, attempt, outcome);
   // The link in the answer of a finished operation may lead to its result.

@@ -9,7 +9,7 @@ import type { Gate } from "../model/run/event.ts";
 import type { OrderLimits } from "../model/run/order.ts";
 import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { otherSubscribers } from "../model/target/fan-out.ts";
-import { changeableFields, freeTexts, spellingsOf, variedFields } from "../model/target/payload.ts";
+import { changeableFields, freeTexts, invalidListText, spellingsOf, variedFields } from "../model/target/payload.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 
 export interface RunSize {
@@ -126,6 +126,7 @@ function endpointOf(
     spellings: spellingsOf(operation, contract),
     pairs: operation.different.length,
     hasInvalid: operation.invalid !== undefined && file.deliveries?.[name] === undefined,
+    hasList: file.deliveries?.[name] === undefined && invalidListText(operation) !== null,
     delivery: wayOf(file, name),
     ...(file.deliveries && { subscribers: otherSubscribers(file.deliveries, name) }),
     hasBody: operation.request.body !== undefined,

@@ -6,7 +6,7 @@
 import { dirname, resolve } from "node:path";
 import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
-import { extendContract } from "../model/target/contract.ts";
+import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { PARTS, type Part, partOf } from "./deliveries.ts";
@@ -85,7 +85,7 @@ function check(
   if (profile === undefined) throw new Error(`there is no contract ${file.contract.extends}`);
   const written = input as DescribedTarget["written"];
   const warnings = unknownInBodies(value);
-  const contract = extendContract(profile, file.contract);
+  const contract = extendContract(forProcessor(profile, file), file.contract);
   const hasMore = part === null && parsed.data.deliveries !== undefined && file.deliveries === undefined;
   return {
     file,
@@ -95,6 +95,12 @@ function check(
     ...(hasMore && { alsoHas: "deliveries" as const }),
     ...(warnings.length > 0 && { warnings }),
   };
+}
+
+/** A processor that ignores keys charges again at every call, so the target must ask before it calls again. */
+function forProcessor(profile: Contract, { processor }: DescribedTarget["file"]): Contract {
+  if (processor?.honoursKeys !== false) return profile;
+  return { ...profile, levels: { ...profile.levels, "no-blind-reexecution": "must" } };
 }
 
 /** `contract: strict` is short for `contract: { extends: strict }`. */

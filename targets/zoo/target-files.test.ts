@@ -167,8 +167,10 @@ function withoutFaults(kept: readonly string[]): TargetFile {
   const { "create-charge": _, ...operations } = reference.operations;
   const start = startOf(reference);
   const settings = Object.entries(start.env).filter(([name]) => !FAULT_SETTINGS.includes(name) || kept.includes(name));
+  const { levels: ___, ...contract } = reference.contract;
   return {
     ...reference,
+    contract,
     operations: Object.fromEntries(
       Object.entries(operations).map(([name, { failpoints: __, ...operation }]) => [name, operation]),
     ),

@@ -3,9 +3,10 @@ import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
 import type { Client } from "../client.ts";
 import { Identity } from "../identity.ts";
+import { ofDuplicates } from "./duplicates.ts";
 import { ofKeys } from "./keys.ts";
 import { type Observation, type PromiseName, UNSEEN, unseen } from "./observation.ts";
-import { ofDuplicates, ofReplay } from "./retries.ts";
+import { ofReplay } from "./retries.ts";
 import { ofError, ofPayloads, ofScope } from "./reuse.ts";
 import { sendSettled } from "./settled.ts";
 

@@ -1,10 +1,8 @@
-/** What a retry gets: after the first answer, and while the first request is in flight. */
-import type { Contract } from "../../model/target/contract.ts";
+/** What a retry gets after the first response. */
+import { type Contract, matchesAny, type Statuses } from "../../model/target/contract.ts";
 import type { Exchange } from "../client.ts";
-import { answered, type Observation, type Trial, unseen } from "./observation.ts";
+import type { Observation, Trial } from "./observation.ts";
 
-const COPIES = 5;
-const BURSTS = 4;
 const REPEATED_HEADERS = ["content-type", "location"];
 const MARKER = /replay|idempot|repeat|duplicate|cached?$/i;
 
@@ -32,6 +30,7 @@ export function ofReplay({ first, identity }: Trial, retry: Exchange): readonly 
       promise: "replay.statuses",
       value: after.status === before.status ? [] : [after.status],
       seen: `the first request got ${before.status}, and its retry ${after.status}`,
+      fits: (claimed) => after.status === before.status || matchesAny(claimed as Statuses, after),
     },
     {
       promise: "replay.headers",
@@ -63,50 +62,4 @@ function ofMarker({ answer: first }: Exchange, { answer: retry }: Exchange): Obs
       return marker === null || retry.headers[marker.header.toLowerCase()] === marker.value;
     },
   };
-}
-
-export async function ofDuplicates({ client, identity }: Trial): Promise<readonly Observation[]> {
-  const conflicts: Exchange[] = [];
-  let isRace = false;
-  const isTold = ({ answer }: Exchange): boolean => "retry-after" in answer.headers;
-  for (let burst = 0; burst < BURSTS; burst += 1) {
-    const all = await client.sendTogether(
-      COPIES,
-      burst === 0 && client.operation.slow !== undefined ? { condition: "slow" } : {},
-    );
-    const [winner, ...others] = all.filter(({ isSuccess }) => isSuccess);
-    if (winner === undefined) continue;
-    isRace ||= others.some((one) => !identity.isSame(winner, one));
-    conflicts.push(...all.filter((one) => one.isRefusal || (one.answer.status === 503 && isTold(one))));
-  }
-  const race = isRace ? "duplicates at the same moment got different successes, which a run reports; " : "";
-  const [conflict] = conflicts;
-  // A service that holds duplicates back may still refuse them after a longer wait.
-  const answers =
-    conflict === undefined
-      ? unseen(
-          "inFlight.answers",
-          `${race}no duplicate was refused in ${BURSTS} bursts of ${COPIES}. Write [] if duplicates always wait`,
-        )
-      : answered("inFlight.answers", conflicts, `${race}a duplicate at the same moment: ${conflict.shown}`);
-  const told = conflicts.filter(isTold).length;
-  const value = told === conflicts.length ? "required" : "optional";
-  return [
-    isRace
-      ? {
-          promise: answers.promise,
-          value: answers.value,
-          seen: answers.seen,
-          actual: "duplicates get different successes",
-        }
-      : answers,
-    conflict === undefined
-      ? unseen("inFlight.retryAfter", "no duplicate was refused")
-      : {
-          promise: "inFlight.retryAfter",
-          value,
-          seen: `${told} of ${conflicts.length} refused duplicates had Retry-After`,
-          fits: (claimed) => claimed === "optional" || claimed === value,
-        },
-  ];
 }

@@ -3,6 +3,7 @@
 import type { Recorded } from "../../model/run/history.ts";
 import { AFTER_RETENTION_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { hasSpoiledItem } from "../../model/target/invalid-item.ts";
 import type { Attempt, Micros } from "../../model/target/operation.ts";
 import { isAlwaysNewAgain, isSuccess } from "./answers.ts";
 import { promisesEffect } from "./jobs.ts";
@@ -35,7 +36,11 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
   for (const { reference, attempts, lastAt } of history.operations) {
     // With a changed field it may be the reference that was changed, and the effect has another name.
     const first = attempts.find(
-      (one) => one.attempt.payload.kind !== "changed" && isSuccess(history, one) && promisesEffect(history, one),
+      (one) =>
+        one.attempt.payload.kind !== "changed" &&
+        !hasSpoiledItem(one.attempt) &&
+        isSuccess(history, one) &&
+        promisesEffect(history, one),
     );
     if (first === undefined) continue;
     const asked = askedBy(contract, first.attempt);

@@ -5,7 +5,7 @@
  */
 
 import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
-import type { Contract } from "../../model/target/contract.ts";
+import { type Contract, matchesAny, matchesByCode } from "../../model/target/contract.ts";
 import { type Body, EXCERPT_CHARACTERS, type Responded, sameBody } from "../../model/target/operation.ts";
 
 export interface Difference {
@@ -24,13 +24,15 @@ export function difference(
 ): Difference | null {
   // Of two attempts in flight together the replay's answer may be received first, so either one may be the replay.
   const { statuses } = contract.replay;
-  if (first.status !== later.status && !statuses.includes(later.status) && !statuses.includes(first.status)) {
+  if (first.status !== later.status && !matchesAny(statuses, later) && !matchesAny(statuses, first)) {
     return { what: "status", expected: String(first.status), actual: String(later.status) };
   }
   if (isGarbled(later.body, first.body) || isGarbled(first.body, later.body)) {
     const what = "body: one is JSON and the other is unreadable, as with a missing or wrong Content-Encoding";
     return { what, ...aroundDifference(first.body.text, later.body.text) };
   }
+  // A response that says "already done" by an error code cannot repeat the first one.
+  if (matchesByCode(statuses, later) || matchesByCode(statuses, first)) return null;
   if (contract.replay.body === "verbatim" && !sameBody(first.body, later.body)) {
     return bodyDifference(first.body, later.body);
   }

@@ -7,7 +7,7 @@
 import type { EndpointFacts } from "../../model/run/event.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
-import { type Contract, matchesAny } from "../../model/target/contract.ts";
+import { type Contract, matchesAny, matchesPromise } from "../../model/target/contract.ts";
 import { type Meaning, meaningOf } from "../../model/target/meaning.ts";
 import { describe, type Responded } from "../../model/target/operation.ts";
 
@@ -36,14 +36,12 @@ export function isSuccess(history: History, recorded: Recorded): recorded is Ans
 
 /** Was the attempt told that its duplicate is in flight? */
 export function isConflict(contract: Contract, recorded: Recorded): recorded is Answered {
-  const { answers } = contract.inFlight;
-  return answers !== "undocumented" && isAnswered(recorded) && matchesAny(answers, recorded.outcome);
+  return isAnswered(recorded) && matchesPromise(contract, contract.inFlight.answers, recorded.outcome);
 }
 
 /** Was the attempt told that its key belongs to another payload? */
 export function isMismatch(contract: Contract, recorded: Recorded): recorded is Answered {
-  const { mismatch } = contract;
-  return mismatch !== "undocumented" && isAnswered(recorded) && matchesAny(mismatch, recorded.outcome);
+  return isAnswered(recorded) && matchesPromise(contract, contract.mismatch, recorded.outcome);
 }
 
 export function isServerError(recorded: Recorded): recorded is Answered {

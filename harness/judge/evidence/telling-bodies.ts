@@ -1,7 +1,7 @@
 /** Whether equal bodies prove that two requests got one answer, or whether this target always answers the same. */
 import type { History } from "../../model/run/history.ts";
 import { plainText } from "./answer-difference.ts";
-import type { Answered } from "./answers.ts";
+import { type Answered, isSuccess } from "./answers.ts";
 import { hasOrdinaryKey, ownerOf } from "./key-group.ts";
 
 /**
@@ -19,13 +19,17 @@ export class TellingBodies {
   tellsExecutionsApart(owner: Answered): boolean {
     this.#byRequest ??= executionsByRequest(this.#history);
     const known = this.#byRequest.get(requestOf(owner));
-    return known !== undefined && known.owners >= 2 && known.bodies.size === known.owners;
+    if (known === undefined || known.owners < 2 || known.bodies.size < known.owners) return false;
+    // The success that is received first may be that of a duplicate, and all duplicates may get one constant body.
+    return known.keysByBody.get(withoutEcho(owner)) === 1;
   }
 }
 
 interface Executions {
   owners: number;
   readonly bodies: Set<string>;
+  /** How many keys got this body in any success. */
+  readonly keysByBody: Map<string, number>;
 }
 
 function executionsByRequest(history: History): ReadonlyMap<string, Executions> {
@@ -34,10 +38,14 @@ function executionsByRequest(history: History): ReadonlyMap<string, Executions> 
     const owner = hasOrdinaryKey(group) ? ownerOf(history, group) : null;
     if (owner === null) continue;
     const id = requestOf(owner);
-    const known = byRequest.get(id) ?? { owners: 0, bodies: new Set() };
+    const known = byRequest.get(id) ?? { owners: 0, bodies: new Set(), keysByBody: new Map() };
     byRequest.set(id, known);
     known.owners += 1;
     known.bodies.add(withoutEcho(owner));
+    const successes = group.attempts.filter((one) => isSuccess(history, one));
+    for (const body of new Set(successes.map(withoutEcho))) {
+      known.keysByBody.set(body, (known.keysByBody.get(body) ?? 0) + 1);
+    }
   }
   return byRequest;
 }

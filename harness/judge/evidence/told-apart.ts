@@ -9,6 +9,7 @@ import { parseJson } from "../../core/json.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import type { Verdict } from "../../model/run/invariant.ts";
 import { isForOtherEndpoint } from "../../model/target/delivery.ts";
+import { hasSpoiledItem } from "../../model/target/invalid-item.ts";
 import type { Attempt, Payload } from "../../model/target/operation.ts";
 import { formValue } from "../../model/target/payload-form.ts";
 import type { VariationName } from "../../model/target/payload-variation.ts";
@@ -20,7 +21,7 @@ const NEVER_EQUAL: readonly VariationName[] = ["sign", "scale", "size"];
 
 /** Is it a value that the harness made up, which the target may refuse, or fail at, whatever becomes of its key? */
 export function isVariation(attempt: Attempt): boolean {
-  return variationOf(attempt.payload) !== null || isForOtherEndpoint(attempt);
+  return variationOf(attempt.payload) !== null || isForOtherEndpoint(attempt) || hasSpoiledItem(attempt);
 }
 
 /** True for all payloads that are no variations. */

@@ -17,6 +17,7 @@ import {
 } from "../evidence/answers.ts";
 import { wasDeclined } from "../evidence/declines.ts";
 import { carries, groupsWithOwnKey, loneFirst } from "../evidence/key-group.ts";
+import { showsResponseOf } from "../evidence/own-effect.ts";
 
 export const distinctKeysStayDistinct = {
   id: "distinct-keys-stay-distinct",
@@ -92,7 +93,7 @@ function foreign(history: History, group: KeyGroup, references: ReadonlySet<stri
     const { text } = recorded.outcome.body;
     if (text.includes(recorded.attempt.reference)) continue;
     const shown = wordsIn(text).find((word) => references.has(word) && !carries(recorded.attempt, word));
-    if (shown === undefined) continue;
+    if (shown === undefined || !showsResponseOf(history, recorded, shown)) continue;
     return violation([recorded], {
       harm: "wrong-answer",
       message: `${name(recorded)} had the key ${group.key} to itself and was answered with ${shown}, another operation's${sentWith(history, shown)}`,

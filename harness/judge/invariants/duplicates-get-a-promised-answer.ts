@@ -2,7 +2,7 @@
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import type { Contract } from "../../model/target/contract.ts";
+import { type Contract, patternsText } from "../../model/target/contract.ts";
 import {
   type Answered,
   endpointOf,
@@ -97,7 +97,7 @@ function isPromised(history: History, recorded: Recorded): boolean {
 
 function accuse(history: History, { key, attempts }: KeyGroup, unpromised: Answered): Violation {
   const { contract } = history;
-  const successes = [...endpointOf(history, unpromised).success, ...contract.replay.statuses].join(" or ");
+  const successes = patternsText([...endpointOf(history, unpromised).success, ...contract.replay.statuses]);
   return violation([unpromised], {
     message: `${name(unpromised)}, one of ${attempts.length} attempts of one request with key ${key}, got an answer that no duplicate is promised`,
     expected: `a success (${successes})${inFlightText(contract)}`,
@@ -112,5 +112,5 @@ function adviceOn({ outcome: { status } }: Answered): string {
 
 function inFlightText({ inFlight: { answers } }: Contract): string {
   if (answers === "undocumented" || answers.length === 0) return "";
-  return `, or ${answers.map(({ status }) => status).join(" or ")} while in flight`;
+  return `, or ${patternsText(answers)} while in flight`;
 }

@@ -114,7 +114,8 @@ function trialsOf(
 
 function afterInvalid(history: History, group: KeyGroup, policy: Policy | null): Trial | null {
   const { contract } = history;
-  if (policy === null || !group.kinds.some(({ payload }) => payload.kind === "invalid")) return null;
+  // The promise is about the invalid body of the target file. Another layer may refuse an item that we spoiled.
+  if (policy === null || !group.kinds.some(({ payload }) => payload.kind === "invalid" && !payload.item)) return null;
   const attempts = withinRetention(contract, group);
   const error = firstCompleted(attempts, (one): one is Answered => isInvalidAnswer(history, one));
   if (error === null || !ownsItsKey(contract, group, error)) return null;

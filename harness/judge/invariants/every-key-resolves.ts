@@ -158,27 +158,19 @@ function lostHolder({ faults }: History, last: Recorded): FaultWindow | undefine
   );
 }
 
-/**
- * Why the key does not resolve. A claim in a table tells the others to wait. A transaction that was left open makes them
- * wait by themselves, and only the database can end it while its client stands still.
- */
+/** The fault after which the key did not resolve. */
 function reasonOf(history: History, last: Recorded): string {
   const found = lostHolder(history, last);
   if (found === undefined) return "";
   const where = found.replica === null ? "" : ` on replica ${found.replica}`;
-  const strike = `${found.fault}${where} at ${(found.from / 1_000_000).toFixed(1)} s`;
-  if (isToldToWait(history.contract, last.outcome)) {
-    return `; ${strike} took the holder of the key away, and its claim does not end: give the claim a lease`;
-  }
-  if (found.fault !== "pause-replica") return `; ${strike} may have left the key with its holder`;
-  return `; ${strike} froze the holder of the key inside an open transaction, whose locks block the others: let the database end such transactions (\`idle_in_transaction_session_timeout\` in PostgreSQL)`;
+  return `, after ${found.fault}${where} at ${seconds(found.from)}`;
 }
 
 /** The limit is over, and the key still gets the answer from that time. */
 function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
     harm: "fails-for-good",
-    message: `${name(last)}: the key was told to wait ${tries.length} times, its client waited as told, and new keys were served meanwhile: the ${describe(last.outcome)} was stored as the answer to the key`,
+    message: `${name(last)}: the key was told to wait ${tries.length} times, its client waited as told, and new keys were served meanwhile`,
     expected: "an answer to the request when the limit is over",
     actual: describe(last.outcome),
   });

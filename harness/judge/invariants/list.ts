@@ -1,4 +1,5 @@
 /** Every invariant under its id. `INVARIANT_IDS` in invariant.ts holds the ids in the order of the report. */
+
 import { INVARIANT_IDS, type Invariant, type InvariantId } from "../../model/run/invariant.ts";
 import { acknowledgedEffectExists } from "./acknowledged-effect-exists.ts";
 import { acknowledgedMessageHasItsEffect } from "./acknowledged-message-has-its-effect.ts";
@@ -25,6 +26,7 @@ import { onceCompletedAlwaysCompleted } from "./once-completed-always-completed.
 import { oneDownstreamOperation } from "./one-downstream-operation.ts";
 import { originalSurvivesRejection } from "./original-survives-rejection.ts";
 import { poisonDoesNotBlock } from "./poison-does-not-block.ts";
+import { refusalIsTrue } from "./refusal-is-true.ts";
 import { replayIsIdentical } from "./replay-is-identical.ts";
 import { replayIsMarked } from "./replay-is-marked.ts";
 import { retentionIsKept } from "./retention-is-kept.ts";
@@ -42,6 +44,7 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "totals-count-once": totalsCountOnce,
   "acknowledged-effect-exists": acknowledgedEffectExists,
   "no-effect-without-acceptance": noEffectWithoutAcceptance,
+  "refusal-is-true": refusalIsTrue,
   "effect-matches-answer": effectMatchesAnswer,
   "one-downstream-operation": oneDownstreamOperation,
   "no-blind-reexecution": noBlindReexecution,

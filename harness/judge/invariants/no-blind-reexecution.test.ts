@@ -9,7 +9,8 @@ import { historyOf } from "../../recording/history-builder.ts";
 import { judge } from "../judge.ts";
 import { noBlindReexecution } from "./no-blind-reexecution.ts";
 
-const check = (sketch: HistorySketch) => noBlindReexecution.check(sketch.build());
+const asked = { levels: { "no-blind-reexecution": "must" } } as const;
+const check = (sketch: HistorySketch) => noBlindReexecution.check(sketch.contract(asked).build());
 const charge = { endpoint: "charge" };
 const retried = () => new HistorySketch().attempt(charge, 0, 20, lost).attempt(charge, 30, 50).books([]);
 const after = (...results: CallSketch["result"][]) => check(retried().account(results.map((result) => ({ result }))));
@@ -53,20 +54,20 @@ test("without a processor it is excused, and a retry after retention may call ag
   expect(check(late.account([{ result: "charged" }, { result: "charged" }])).result).toBe("skip");
 });
 
-test("only the strict contract promises it; elsewhere it is reported and fails nothing", () => {
+test("no profile forbids to send the same key again", () => {
   for (const contract of contracts) {
     const blind = retried()
       .contract(contract)
       .account([{ result: "failed" }, { result: "charged" }]);
-    const { level } = judge(historyOf(blind.events()), [noBlindReexecution]).invariants[0] ?? {};
-    expect([contract.id, level]).toEqual([contract.id, contract.id === "strict" ? "must" : "info"]);
+    const { result } = judge(historyOf(blind.events()), [noBlindReexecution]).invariants[0] ?? {};
+    expect([contract.id, result]).toEqual([contract.id, "skip"]);
   }
 });
 
 test("what became of a declined call is known", () => {
   const sketch = (declined: "stored" | "released") =>
     new HistorySketch()
-      .contract({ stored: { ...strict.stored, declined: [declined] } })
+      .contract({ ...asked, stored: { ...strict.stored, declined: [declined] } })
       .attempt({ endpoint: "charge" }, 0, 20, answer(402))
       .attempt({ endpoint: "charge" }, 30, 50)
       .account([{ result: "declined" }, { result: "charged" }])
@@ -79,6 +80,7 @@ test("what became of a declined call is known", () => {
 test("agrees with a brute-force checker", () => {
   agreesWith(noBlindReexecution, (history) => {
     if (!history.downstream.known) return history.downstream.absent ? "skip" : "inconclusive";
+    if (history.contract.levels["no-blind-reexecution"] === undefined) return "skip";
     let checked = 0;
     let violated = 0;
     for (const { reference } of history.operations) {

@@ -6,8 +6,8 @@
  * second call is never needed without a question: had the answer arrived there would be nothing left to call
  * for, and had it not, it is unknown and must be asked for. So the sentence can be judged by the account alone.
  *
- * Only for contracts that promise it (`levels`). Most publishers rely on the processor to honour the key that
- * they send again, which is safe as long as it does; there it is reported and fails nothing.
+ * To send the same key again is safe with a processor that honours keys. So this rule applies only where `levels` names
+ * it: because the target file asks for it, or because its processor ignores keys.
  */
 import type { Call } from "../../model/run/account.ts";
 import type { History } from "../../model/run/history.ts";
@@ -24,6 +24,13 @@ export const noBlindReexecution = {
 
   check(history: History) {
     if (!history.downstream.known) return withoutBooks(history.downstream);
+    if (history.contract.levels["no-blind-reexecution"] === undefined) {
+      return {
+        result: "skip",
+        reason: "the processor honours keys, and contract.levels does not ask for this rule",
+        excused: true,
+      };
+    }
     const violations: Violation[] = [];
     let checked = 0;
     for (const { reference, attempts, requests } of rememberedReferences(history)) {

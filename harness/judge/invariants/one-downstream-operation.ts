@@ -63,7 +63,7 @@ function chargeOfNobody(history: History, use: ReferenceUse): Violation | "none"
   if (charged <= effects) return "none";
   return violation(attempts, {
     harm: "twice",
-    message: `the processor charged ${reference} ${charged} times, and the books hold ${counted(effects, "effect")}: its key was forgotten before it was known what became of the first charge; ${attempts.slice(0, 8).map(name).join(", ")}`,
+    message: `the processor charged ${reference} ${charged} times, and the books hold ${counted(effects, "effect")}: no attempt succeeded within the retention of its key; ${attempts.slice(0, 8).map(name).join(", ")}`,
     expected: `at most ${counted(Math.max(effects, requests), "charge")}`,
     actual: `${charged} charges in the processor's books`,
   });

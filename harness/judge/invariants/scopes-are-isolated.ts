@@ -27,7 +27,8 @@ import {
   name,
   withinRetention,
 } from "../evidence/answers.ts";
-import { carries, groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/key-group.ts";
+import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/key-group.ts";
+import { hasOwnEffect, showsResponseOf } from "../evidence/own-effect.ts";
 import { TellingBodies } from "../evidence/telling-bodies.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;
@@ -213,12 +214,13 @@ function signOfReplay(
   telling: TellingBodies,
 ): string | null {
   const { reference } = owner.attempt;
-  if (answered.outcome.body.text.includes(reference) && !carries(answered.attempt, reference)) {
+  if (showsResponseOf(history, answered, reference)) {
     return `it shows ${reference}, which only the owner had sent`;
   }
   if (answered === lone && isMarkedReplay(history.contract, answered) === true) {
     return "it is marked as a replay, and it was the first of its own scope";
   }
+  if (hasOwnEffect(history, answered)) return null;
   // Some publishers answer every retry with one error, such as 409. It shows no caller's result.
   const isResult = owner.outcome.status < 400;
   if (isResult && telling.tellsExecutionsApart(owner) && saySame(owner.outcome.body, answered.outcome.body)) {

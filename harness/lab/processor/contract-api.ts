@@ -9,7 +9,7 @@ import type { AnswerPattern, Contract } from "../../model/target/contract.ts";
 import { KeyBook } from "./key-book.ts";
 import type { KeyedRequest } from "./keyed-request.ts";
 import { jsonReply, type Reply } from "./processor-server.ts";
-import { type ErrorCode, errorReply, successReply, withHeader } from "./replies.ts";
+import { type ErrorCode, errorReply, replayOf, successReply, withHeader } from "./replies.ts";
 
 export interface Answered {
   readonly reaction: Reply;
@@ -109,7 +109,7 @@ export class ContractApi {
 
   #replay(request: KeyedRequest, first: Reply): Answered {
     const { statuses, marker } = this.client.contract.replay;
-    const reply = { ...first, status: statuses[0] ?? first.status };
+    const reply = replayOf(first, statuses[0] ?? first.status);
     this.#note(request, "replayed");
     return {
       reaction: marker ? withHeader(reply, marker.header, marker.value) : reply,

@@ -62,6 +62,13 @@ export function scriptedReply({ paths }: ClientFile, { method, path }: Incoming,
   return null;
 }
 
+/** The first response with the status of a replay. If the contract names an error code, the body holds that code. */
+export function replayOf(first: Reply, pattern: number | AnswerPattern): Reply {
+  if (typeof pattern === "number") return { ...first, status: pattern };
+  const body = { ...Object(parseJson(String(first.body))), ...markOf(pattern) };
+  return { ...first, status: pattern.status, body: JSON.stringify(body) };
+}
+
 export function withHeader(reply: Reply, name: string, value: string): Reply {
   return { ...reply, headers: { ...reply.headers, [name.toLowerCase()]: value } };
 }

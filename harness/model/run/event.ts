@@ -2,7 +2,7 @@
  * One line of `history.ndjson`. Verdicts rest on events alone, so everything that the judge needs is one, even the books.
  */
 
-import type { AnswerPattern, Contract } from "../target/contract.ts";
+import type { AnswerPattern, Contract, Statuses } from "../target/contract.ts";
 import type { Limit } from "../target/harm.ts";
 import type { Job, Pending } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
@@ -49,7 +49,7 @@ export interface RunFacts {
 
 export interface EndpointFacts {
   readonly success: readonly number[];
-  readonly invalidStatus: readonly number[];
+  readonly invalidStatus: Statuses;
   /** Answers that refuse the request although their status is one of `success`. */
   readonly refused?: readonly AnswerPattern[];
   /** Left out if the operation is done when it is answered. */

@@ -17,6 +17,7 @@ export const INVARIANT_IDS = [
   "totals-count-once",
   "acknowledged-effect-exists",
   "no-effect-without-acceptance",
+  "refusal-is-true",
   "effect-matches-answer",
   "one-downstream-operation",
   "no-blind-reexecution",

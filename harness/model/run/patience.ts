@@ -2,8 +2,10 @@
  * The rules of a patient client: how long it waits before it asks again, how long it waits for a key, and which
  * answers end its waiting. The player follows them, and the judge holds the target to them.
  */
-import { type Contract, matchesAny } from "../target/contract.ts";
+
+import { type Contract, matchesAny, matchesPromise } from "../target/contract.ts";
 import type { Micros, Outcome } from "../target/operation.ts";
+import { saysInProgress, USUAL_CONFLICTS } from "../target/retry-signal.ts";
 import type { Recorded } from "./history.ts";
 import { LOOK_UP_MS, RESOLVE_MARGIN_MS, RETRY_AFTER_MAX_MS, RETRY_MS } from "./tolerances.ts";
 
@@ -79,15 +81,14 @@ export function isRetryInTime({ retentionMs }: Contract, begunAt: Micros, now: M
   return retentionMs === "undocumented" || now < begunAt + (retentionMs - LOOK_UP_MS) * 1000;
 }
 
-/** The usual statuses for "in flight", for contracts that do not name theirs. */
-const USUAL_CONFLICTS: readonly number[] = [409, 423, 425, 429];
-
-export function isToldToWait({ inFlight: { answers }, replay, mismatch }: Contract, outcome: Outcome): boolean {
+export function isToldToWait(contract: Contract, outcome: Outcome): boolean {
+  const { inFlight, replay, mismatch } = contract;
   if (outcome.kind !== "responded") return false;
-  if (answers !== "undocumented") return matchesAny(answers, outcome);
+  if (inFlight.answers !== "undocumented") return matchesPromise(contract, inFlight.answers, outcome);
   // Some publishers use such a status for a replay or a mismatch.
-  if (replay.statuses.includes(outcome.status)) return false;
-  return USUAL_CONFLICTS.includes(outcome.status) && (mismatch === "undocumented" || !matchesAny(mismatch, outcome));
+  if (outcome.status < 400 || outcome.status >= 500 || matchesAny(replay.statuses, outcome)) return false;
+  if (saysInProgress(outcome)) return true;
+  return USUAL_CONFLICTS.includes(outcome.status) && !matchesPromise(contract, mismatch, outcome);
 }
 
 /**

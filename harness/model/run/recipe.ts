@@ -65,7 +65,15 @@ export function digestOf({ file, written }: DescribedTarget): string {
 
 /** Whether a target is described as it was when its run was planned. */
 export function isDescribedAsIn({ digest, digestCovers }: Recipe, target: DescribedTarget): boolean {
-  return digest === (digestCovers === undefined ? digestWithDefaults(target) : digestOf(target));
+  if (digestCovers === undefined) return digest === digestWithDefaults(target);
+  return digest === digestOf(target) || digest === digestOf(withoutLevels(target));
+}
+
+/** Levels change no plan, so a file may gain them after the run. */
+function withoutLevels(target: DescribedTarget): DescribedTarget {
+  const { contract } = target.written;
+  if (typeof contract !== "object") return target;
+  return { ...target, written: { ...target.written, contract: { ...contract, levels: undefined } } };
 }
 
 /** As in the first release. Any key with a default that was added since then changes it. */

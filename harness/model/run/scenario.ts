@@ -114,6 +114,8 @@ export interface Endpoint {
   /** The number of pairs of similar but different requests in the target file. */
   readonly pairs: number;
   readonly hasInvalid: boolean;
+  /** Its body has a list whose last item can be made invalid. */
+  readonly hasList?: boolean;
   /** How its messages come, if it is a delivery and no request of a client. */
   readonly delivery: "webhook" | "queue" | null;
   /** Only for a delivery: the other endpoints that may get its events. */

@@ -13,15 +13,20 @@ const undocumented = z.literal("undocumented");
 
 export const status = z.int().min(100).max(599).meta({ title: "a status from 100 to 599" });
 
-/** One allowed answer: a status, and for publishers that reuse a status, a value at a JSON pointer of the body. */
-const answer = z.union([
-  status.transform((status) => ({ status })),
-  z.strictObject({
-    status,
-    pointer: field.optional().describe("JSON pointer or pattern of the value that tells this answer from others"),
-    value: z.string().optional().describe("That value, as text. Without it any value will do"),
-  }),
-]);
+/** For publishers that use one status for several things: the status, and an error code in the body. */
+const coded = z.strictObject({
+  status,
+  pointer: field.optional().describe("JSON pointer or pattern of the value that tells this answer from others"),
+  value: z
+    .union([z.string(), z.number().transform(String), z.boolean().transform(String)])
+    .optional()
+    .describe("That value, such as an error code. Without it any value will do"),
+});
+
+/** One allowed answer. */
+const answer = z.union([status.transform((status) => ({ status })), coded]);
+/** The same where histories store a status as a number. */
+export const statuses = z.array(z.union([status, coded])).meta({ title: "a list of statuses" });
 export const answers = z.array(answer).min(1).meta({ title: "a list of answers such as [409]" });
 
 /** What becomes of a key that another caller, endpoint or query uses. */
@@ -87,10 +92,9 @@ const replay = z
       .describe(
         "`verbatim`: the same bytes as the first answer. `current-state`: the body may have changed since, and is not compared",
       ),
-    statuses: z
-      .array(status)
-      .meta({ title: "a list of statuses" })
-      .describe("Statuses that a replay may have instead of the first answer's"),
+    statuses: statuses.describe(
+      'Statuses that a replay may have instead of the first answer\'s. They count as a success, so name the error code of a refusal that means "already done": `{ status: 409, pointer: /code, value: already_done }`',
+    ),
     headers: headerNames.describe("Headers of the first answer that every replay repeats"),
     marker: z
       .union([z.null(), z.strictObject({ header: z.string(), value: z.string() })])
@@ -102,7 +106,9 @@ const inFlight = z
   .strictObject({
     answers: z
       .union([undocumented, z.array(answer).meta({ title: "a list of answers such as [409]" })])
-      .describe("The answer to a duplicate. `[]`: the target holds the duplicate back until the first answer is there"),
+      .describe(
+        "The answer to a duplicate. For a status that also refuses for good, such as 400, name the error code too. `[]`: the target holds the duplicate back until the first answer is there",
+      ),
     retryAfter: z.enum(["required", "optional"]).describe("Whether that answer must say how long to wait"),
   })
   .describe("What a duplicate gets while the first request is in flight.");
@@ -184,6 +190,7 @@ export const contractSchema = z.strictObject({
 
 export type Contract = z.output<typeof contractSchema>;
 export type AnswerPattern = z.output<typeof answer>;
+export type Statuses = readonly (number | AnswerPattern)[];
 export type Treatment = z.output<typeof treatment>;
 export type Storage = z.output<typeof storage>;
 
@@ -243,9 +250,28 @@ export function fittedKey(uuid: string, { key: { maxLength } }: Contract): strin
   return maxLength === "undocumented" || uuid.length <= maxLength ? uuid : uuid.replaceAll("-", "").slice(0, maxLength);
 }
 
-export function matchesAny(patterns: readonly AnswerPattern[], outcome: Responded): boolean {
-  for (const pattern of patterns) if (matches(pattern, outcome)) return true;
+export function matchesAny(patterns: Statuses, outcome: Responded): boolean {
+  for (const one of patterns) if (typeof one === "number" ? one === outcome.status : matches(one, outcome)) return true;
   return false;
+}
+
+/** Does the response have an error code that one of the patterns names? */
+export function matchesByCode(patterns: Statuses | string, outcome: Responded): boolean {
+  if (typeof patterns === "string") return false;
+  return patterns.some(
+    (one) => typeof one !== "number" && "pointer" in one && one.pointer !== undefined && matches(one, outcome),
+  );
+}
+
+/** A promise that names only the status does not cover a response whose error code another promise names. */
+export function matchesPromise(contract: Contract, promised: Statuses | "undocumented", outcome: Responded): boolean {
+  if (promised === "undocumented" || !matchesAny(promised, outcome)) return false;
+  const all = [contract.replay.statuses, contract.inFlight.answers, contract.mismatch];
+  return matchesByCode(promised, outcome) || !all.some((other) => matchesByCode(other, outcome));
+}
+
+export function statusOf(pattern: Statuses[number]): number {
+  return typeof pattern === "number" ? pattern : pattern.status;
 }
 
 export function matches(pattern: AnswerPattern, outcome: Responded): boolean {
@@ -256,11 +282,12 @@ export function matches(pattern: AnswerPattern, outcome: Responded): boolean {
 }
 
 /** Allowed answers as words: `400 or 409 with /code "busy"`. */
-export function patternsText(patterns: readonly AnswerPattern[]): string {
+export function patternsText(patterns: Statuses): string {
   return [...new Set(patterns.map(patternText))].join(" or ");
 }
 
-function patternText(pattern: AnswerPattern): string {
+function patternText(pattern: Statuses[number]): string {
+  if (typeof pattern === "number") return String(pattern);
   if (!("pointer" in pattern) || pattern.pointer === undefined) return String(pattern.status);
   const value = pattern.value === undefined ? "" : ` ${JSON.stringify(pattern.value)}`;
   return `${pattern.status} with ${pattern.pointer}${value}`;

@@ -4,7 +4,14 @@
  */
 
 import { parseJson } from "../../core/json.ts";
-import { type AnswerPattern, type Contract, matches, matchesAny } from "./contract.ts";
+import {
+  type AnswerPattern,
+  type Contract,
+  matchesAny,
+  matchesByCode,
+  matchesPromise,
+  type Statuses,
+} from "./contract.ts";
 import type { Responded } from "./operation.ts";
 
 export interface Meaning {
@@ -27,7 +34,7 @@ export interface Meaning {
 /** What the target file says about the answers of one operation. */
 export interface AnswerRules {
   readonly success: readonly number[];
-  readonly invalidStatus: readonly number[];
+  readonly invalidStatus: Statuses;
   /** Answers that refuse the request although their status is one of `success`. */
   readonly refused?: readonly AnswerPattern[] | undefined;
 }
@@ -51,36 +58,25 @@ export function meaningOf(contract: Contract, rules: AnswerRules, answer: Respon
 
 function read(contract: Contract, rules: AnswerRules, answer: Responded): Meaning {
   const { status } = answer;
-  const conflict = matchesPromised(contract.inFlight.answers, answer);
-  const mismatch = matchesPromised(contract.mismatch, answer);
-  const hasStatusOfSuccess = rules.success.includes(status) || contract.replay.statuses.includes(status);
-  const isRefusedByBody = refusesByBody(rules, answer);
+  const conflict = matchesPromise(contract, contract.inFlight.answers, answer);
+  const mismatch = matchesPromise(contract, contract.mismatch, answer);
+  const hasStatusOfSuccess = rules.success.includes(status) || matchesAny(contract.replay.statuses, answer);
+  const isRefusedByBody = refusesByBody(rules, answer) && !matchesByCode(contract.replay.statuses, answer);
   const isPromised = conflict || mismatch;
   return {
     success: hasStatusOfSuccess && !isRefusedByBody && !namesByBody(contract, answer),
     conflict,
     mismatch,
-    refused: rules.invalidStatus.includes(status) || (isRefusedByBody && !isPromised),
+    refused: matchesAny(rules.invalidStatus, answer) || (isRefusedByBody && !isPromised),
     throttled: status === 429 && !isPromised,
     unauthenticated: (status === 401 || status === 403) && !isPromised,
     error: status >= 500,
   };
 }
 
-type Promised = Contract["mismatch"] | Contract["inFlight"]["answers"];
-
-function matchesPromised(promised: Promised, answer: Responded): boolean {
-  return promised !== "undocumented" && matchesAny(promised, answer);
-}
-
 /** Some publishers answer a conflict or a mismatch with the status of a success; only the body tells them apart. */
 function namesByBody({ inFlight, mismatch, key }: Contract, answer: Responded): boolean {
-  const promised = [inFlight.answers, mismatch, key.missing, key.malformed];
-  return promised.some(
-    (patterns) =>
-      typeof patterns !== "string" &&
-      patterns.some((pattern) => "pointer" in pattern && pattern.pointer !== undefined && matches(pattern, answer)),
-  );
+  return [inFlight.answers, mismatch, key.missing, key.malformed].some((patterns) => matchesByCode(patterns, answer));
 }
 
 function refusesByBody({ refused = [] }: AnswerRules, answer: Responded): boolean {

@@ -24,8 +24,11 @@ export type Payload =
   | { readonly kind: "changed"; readonly field: string; readonly variation?: VariationName }
   /** Every field of `outcome` has another value. */
   | { readonly kind: "other" }
-  /** The payload that the target must refuse. With `eventOf`, the event of that other endpoint, which it may also accept. */
-  | { readonly kind: "invalid"; readonly eventOf?: string }
+  /**
+   * The payload that the target must refuse. It may accept two variants: the event of another endpoint (`eventOf`), and a
+   * list whose last item we spoiled (`item`).
+   */
+  | { readonly kind: "invalid"; readonly eventOf?: string; readonly item?: "last" }
   /** One of two requests that the target file lists as different. */
   | { readonly kind: "pair"; readonly index: number; readonly side: "first" | "second" };
 

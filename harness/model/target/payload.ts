@@ -7,6 +7,7 @@ import { fieldIn, isPattern, withField } from "../../core/field.ts";
 import { parseJson, pointerTo } from "../../core/json.ts";
 import { inLayout, withValue } from "../../core/payload-text.ts";
 import type { Contract } from "./contract.ts";
+import { withInvalidLastItem } from "./invalid-item.ts";
 import type { Payload, Spelling } from "./operation.ts";
 import { escapedFor, filledBody, type Values } from "./payload-format.ts";
 import { otherValueOf } from "./payload-value.ts";
@@ -81,10 +82,16 @@ function bodyText(operation: TargetOperation, payload: Payload): string {
     case "other":
       return withOtherValues(operation, fieldsWithoutReference(operation));
     case "invalid":
-      return listedText(operation, operation.invalid);
+      return (payload.item && invalidListText(operation)) ?? listedText(operation, operation.invalid);
     case "pair":
       return listedText(operation, operation.different[payload.index]?.[payload.side === "first" ? 0 : 1]);
   }
+}
+
+/** The body with an invalid last item in its list. Null: it has no list. */
+export function invalidListText(operation: TargetOperation): string | null {
+  const { invalid } = operation;
+  return withInvalidLastItem(plainText(operation), invalid === undefined ? null : listedText(operation, invalid));
 }
 
 /** With another reference, the effect would not be found in the books. */

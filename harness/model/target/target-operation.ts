@@ -1,6 +1,6 @@
 /** `operations` in a target file: what a client sends, and its other spellings and conditions. */
 import { z } from "zod";
-import { answers, status } from "./contract.ts";
+import { answers, status, statuses } from "./contract.ts";
 import { signSchema } from "./delivery.ts";
 import { pending } from "./job.ts";
 import { field, headers, json, jsonObject, path, text } from "./schema-text.ts";
@@ -57,7 +57,9 @@ export const operation = z.strictObject({
     .default([])
     .describe("Pairs of bodies that look alike but mean two different requests"),
   invalid: variation.optional().describe("A body that the target must refuse as invalid"),
-  invalidStatus: z.array(status).default([400, 422]).describe("The statuses of that refusal"),
+  invalidStatus: statuses
+    .default([400, 422])
+    .describe("The statuses of that refusal, each with or without an error code"),
   refused: answers
     .optional()
     .describe(

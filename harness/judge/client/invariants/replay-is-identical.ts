@@ -1,7 +1,7 @@
 /** For `stutter`: the proxy has no books, so two different successes are its proof of a second execution. */
 import type { ApiAnswer, ClientRequest } from "../../../model/client/client-history.ts";
 import { verdictOf } from "../../../model/run/invariant.ts";
-import type { Contract } from "../../../model/target/contract.ts";
+import { type Contract, statusOf } from "../../../model/target/contract.ts";
 import { type ClientInvariant, shownBy } from "../client-invariant.ts";
 import { type ClientOperation, retriesOf } from "../operations.ts";
 
@@ -59,7 +59,7 @@ function pairsIn(operation: ClientOperation): readonly Pair[] {
 function differenceIn(pair: Pair, { replay }: Contract): string | null {
   const { first, second } = pair;
   if (hasAnotherId(pair)) return "a second success with another id";
-  if (second.status !== first.status && !replay.statuses.includes(second.status ?? 0))
+  if (second.status !== first.status && !replay.statuses.map(statusOf).includes(second.status ?? 0))
     return `${first.status}, and then ${second.status}`;
   return replay.body === "verbatim" && first.digest !== second.digest ? "another body" : null;
 }

@@ -1,0 +1,75 @@
+/** What a duplicate gets while the first request is in flight. */
+import { errorCodeOf } from "../../model/target/error-code.ts";
+import { retrySignalOf, USUAL_CONFLICTS } from "../../model/target/retry-signal.ts";
+import type { Exchange } from "../client.ts";
+import { answered, type Observation, type Trial, unseen } from "./observation.ts";
+
+const COPIES = 5;
+const BURSTS = 4;
+
+export async function ofDuplicates({ client, identity }: Trial): Promise<readonly Observation[]> {
+  const refusals: Exchange[] = [];
+  let isRace = false;
+  for (let burst = 0; burst < BURSTS; burst += 1) {
+    const all = await client.sendTogether(
+      COPIES,
+      burst === 0 && client.operation.slow !== undefined ? { condition: "slow" } : {},
+    );
+    const [winner, ...others] = all.filter(({ isSuccess }) => isSuccess);
+    if (winner === undefined) continue;
+    isRace ||= others.some((one) => !identity.isSame(winner, one));
+    refusals.push(...all.filter((one) => one.isRefusal || (one.answer.status === 503 && hasRetryAfter(one))));
+  }
+  const isFinal = ({ answer }: Exchange): boolean => retrySignalOf(client.target.contract, answer) === "final";
+  const conflicts = refusals.filter((one) => !isFinal(one));
+  const final = refusals.find(isFinal);
+  let answers = ofAnswers(conflicts);
+  if (final !== undefined) {
+    answers = withHarm(answers, `a duplicate of a success got ${final.shown}`, "duplicates get a final refusal");
+  }
+  if (isRace) {
+    answers = withHarm(
+      answers,
+      "duplicates at the same moment got different successes",
+      "duplicates get different successes",
+    );
+  }
+  return [answers, ofRetryAfter(conflicts)];
+}
+
+function ofAnswers(conflicts: readonly Exchange[]): Observation {
+  const [conflict] = conflicts;
+  // A service that holds duplicates back may still refuse them after a longer wait.
+  if (conflict === undefined) {
+    const seen = `no duplicate was told to wait in ${BURSTS} bursts of ${COPIES}. Write [] if duplicates always wait`;
+    return unseen("inFlight.answers", seen);
+  }
+  const patterns = conflicts.map(
+    ({ answer }) => (USUAL_CONFLICTS.includes(answer.status) ? null : errorCodeOf(answer)) ?? answer.status,
+  );
+  return {
+    ...answered("inFlight.answers", conflicts, `a duplicate at the same moment: ${conflict.shown}`),
+    value: [...new Map(patterns.map((one) => [JSON.stringify(one), one])).values()],
+  };
+}
+
+/** Harm never becomes a promise. */
+function withHarm({ promise, value, seen }: Observation, happened: string, actual: string): Observation {
+  return { promise, value, seen: `${happened}, which a run reports; ${seen}`, actual };
+}
+
+function ofRetryAfter(conflicts: readonly Exchange[]): Observation {
+  if (conflicts.length === 0) return unseen("inFlight.retryAfter", "no duplicate was told to wait");
+  const told = conflicts.filter(hasRetryAfter).length;
+  const value = told === conflicts.length ? "required" : "optional";
+  return {
+    promise: "inFlight.retryAfter",
+    value,
+    seen: `${told} of ${conflicts.length} refused duplicates had Retry-After`,
+    fits: (claimed) => claimed === "optional" || claimed === value,
+  };
+}
+
+function hasRetryAfter({ answer }: Exchange): boolean {
+  return "retry-after" in answer.headers;
+}

@@ -1,0 +1,37 @@
+/** Refusals after which a well-behaved client stops and believes that its operation did not happen. */
+import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
+import { type RetrySignal, retrySignalOf } from "../../model/target/retry-signal.ts";
+import { type Answered, isRejected, isTurnedAway } from "./answers.ts";
+import { wasDeclined } from "./declines.ts";
+import { refusesExpiredSignature } from "./expired-signature.ts";
+import { groupsWithOwnKey } from "./key-group.ts";
+import { oncePerHistory } from "./once.ts";
+import { type ReferenceUse, rememberedReferences } from "./reference-use.ts";
+
+/** Operations that give the target no reason for a refusal: the plain request, with a key and a marker of their own. */
+export const validOperations = oncePerHistory((history): readonly ReferenceUse[] => {
+  const plain = new Set(groupsWithOwnKey(history).flatMap((group) => plainOperationOf(group) ?? []));
+  return rememberedReferences(history).filter(
+    ({ reference, operations }) =>
+      operations.length === 1 &&
+      operations.every((one) => plain.has(one.operation)) &&
+      !wasDeclined(history, reference),
+  );
+});
+
+function plainOperationOf({ kinds }: KeyGroup): string | undefined {
+  const operation = kinds[0]?.operation;
+  const isPlain = kinds.every((one) => one.operation === operation && one.payload.kind === "original" && !one.forged);
+  return isPlain ? operation : undefined;
+}
+
+export function isFinalRefusal(history: History, recorded: Recorded): recorded is Answered {
+  return refusalOf(history, recorded) === "final";
+}
+
+/** Null: it is no refusal of the operation, or the run asked for it. */
+export function refusalOf(history: History, recorded: Recorded): RetrySignal | null {
+  const isOfCaller: boolean = isTurnedAway(recorded);
+  if (isOfCaller || !isRejected(history, recorded) || recorded.attempt.condition === "fails") return null;
+  return refusesExpiredSignature(history, recorded) ? null : retrySignalOf(history.contract, recorded.outcome);
+}

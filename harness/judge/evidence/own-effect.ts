@@ -1,0 +1,32 @@
+/** Ground truth beats similar bodies: a request that has its own effect was not taken for another one. */
+import type { History, Recorded } from "../../model/run/history.ts";
+import { saySame } from "./answer-difference.ts";
+import { type Answered, isSuccess } from "./answers.ts";
+import { carries } from "./key-group.ts";
+
+/** Operations that share a marker need one effect each. False without ground truth. */
+export function hasOwnEffect(history: History, { attempt: { reference } }: Recorded): boolean {
+  if (!history.effects.known) return false;
+  const acknowledged = history.operations.filter(
+    (one) => one.reference === reference && one.attempts.some((attempt) => isSuccess(history, attempt)),
+  );
+  return (history.effects.value.get(reference)?.length ?? 0) >= Math.max(1, acknowledged.length);
+}
+
+/**
+ * Is this the response to the operation with that marker? A cart lists earlier items, so the marker alone proves it only if
+ * the request left no effect of its own. Otherwise the body must be that operation's, and name no third one.
+ */
+export function showsResponseOf(history: History, answered: Answered, reference: string): boolean {
+  const { attempt, outcome } = answered;
+  const { text } = outcome.body;
+  if (!text.includes(reference) || carries(attempt, reference) || text.includes(attempt.reference)) return false;
+  if (!hasOwnEffect(history, answered)) return true;
+  const shown = history.operations.filter((one) => text.includes(one.reference));
+  return (
+    shown.every((one) => one.reference === reference) &&
+    shown.some(({ attempts }) =>
+      attempts.some((one) => isSuccess(history, one) && saySame(one.outcome.body, outcome.body)),
+    )
+  );
+}

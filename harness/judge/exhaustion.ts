@@ -1,0 +1,73 @@
+/**
+ * A run can use up a quota, a stock, or a balance. Then the target rightly refuses valid requests, and those refusals say
+ * nothing about keys. The proof is a new operation that gets the same refusal at its first attempt, without a fault.
+ */
+import type { History, Recorded } from "../model/run/history.ts";
+import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
+import { excerpt } from "../model/target/operation.ts";
+import { namesTheKey, saysInProgress } from "../model/target/retry-signal.ts";
+import { type Answered, isAnswered, isMarkedReplay, isSuccess } from "./evidence/answers.ts";
+import { falseRefusals } from "./evidence/false-refusals.ts";
+import { refusalOf, validOperations } from "./evidence/final-refusal.ts";
+
+/** The refusals that new operations got in a run, each without what differs from request to request. */
+export type Exhaustion = ReadonlySet<string>;
+
+/** Other keys, such as very long ones, may be refused for their form or be taken for each other. */
+const RANDOM_KEY = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,32})$/;
+
+export function refusalsOfNewOperations(history: History): readonly string[] {
+  return validOperations(history).flatMap(({ attempts: [first, second] }) => {
+    if (first === undefined || !isAnswered(first) || refusalOf(history, first) === null) return [];
+    const isAlone = second === undefined || second.invokedAt > first.completedAt;
+    return isAlone && !meetsFault(history, first) && !mayBeAboutKey(history, first) ? [signatureOf(first)] : [];
+  });
+}
+
+function meetsFault({ faults, otherFaults }: History, { invokedAt, completedAt }: Recorded): boolean {
+  return [...faults, ...otherFaults].some(({ from, until }) => from <= completedAt && until >= invokedAt);
+}
+
+function mayBeAboutKey({ contract }: History, first: Answered): boolean {
+  const { attempt, outcome } = first;
+  if (!RANDOM_KEY.test(attempt.key ?? "") || isMarkedReplay(contract, first) === true) return true;
+  return namesTheKey(outcome) || saysInProgress(outcome);
+}
+
+function signatureOf({ attempt, outcome }: Answered): string {
+  const text = excerpt(outcome.body.text.replaceAll(attempt.reference, "#")).replaceAll(/[\w-]+/g, (word) =>
+    /\d/.test(word) ? "#" : word,
+  );
+  return `${outcome.status} ${text}`;
+}
+
+export function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is Answered {
+  return exhaustion.size > 0 && isAnswered(recorded) && exhaustion.has(signatureOf(recorded));
+}
+
+/** Takes out the violations that rest on such a refusal. What the ground truth proves stays. */
+export function withoutExhaustion(history: History, exhaustion: Exhaustion, verdict: Verdict): Verdict {
+  if (verdict.result !== "fail" || exhaustion.size === 0) return verdict;
+  const contradicted = falseRefusals(history).filter(({ extent }) => extent !== "nothing" && extent !== "unknown");
+  const refusals = history.attempts
+    .filter((one) => isExhausted(exhaustion, one))
+    .filter(({ attempt }) => contradicted.every(({ reference }) => reference !== attempt.reference));
+  const ids = new Set(refusals.map(({ attempt }) => attempt.id));
+  const holds = ({ harm, attempts }: Violation): boolean =>
+    harm === "twice" || harm === "lost" || !attempts.some((id) => ids.has(id));
+  const left = verdict.violations.filter(holds);
+  const [refusal] = refusals;
+  if (left.length > 0 || refusal === undefined) return verdictOf(verdict.checked, left, "");
+  return { result: "inconclusive", reason: reasonOf(refusal) };
+}
+
+/** A scenario in which nothing succeeded has tested nothing. */
+export function exhaustionReasons(history: History, exhaustion: Exhaustion): readonly string[] {
+  if (exhaustion.size === 0 || history.attempts.some((one) => isSuccess(history, one))) return [];
+  const refusal = history.attempts.find((one) => isExhausted(exhaustion, one));
+  return refusal === undefined ? [] : [reasonOf(refusal)];
+}
+
+function reasonOf(refusal: Answered): string {
+  return `the target refuses new valid requests too (${signatureOf(refusal)}). If a quota, a stock, or a balance is used up, start the target with a larger one`;
+}

@@ -1,0 +1,54 @@
+/** After a final refusal a client believes that nothing happened, and that its request was at fault. */
+
+import type { History } from "../../model/run/history.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
+import { errorCodeOf } from "../../model/target/error-code.ts";
+import { excerpt } from "../../model/target/operation.ts";
+import { isConflict, name } from "../evidence/answers.ts";
+import { type FalseRefusal, falseRefusals } from "../evidence/false-refusals.ts";
+import { validOperations } from "../evidence/final-refusal.ts";
+
+export const refusalIsTrue = {
+  id: "refusal-is-true",
+  level: "must",
+  statement: "A valid request gets no final refusal after it took effect, or because an earlier attempt failed",
+
+  check(history: History) {
+    const { effects, run } = history;
+    if (run.isReceiver) return { result: "skip", reason: "a sender delivers again after any refusal", excused: true };
+    if (!effects.known && !effects.absent) return withoutBooks(effects);
+    const violations = falseRefusals(history).map((found) => accuse(history, found));
+    const retried = validOperations(history).filter(({ attempts }) => attempts.length > 1);
+    return verdictOf(Math.max(retried.length, violations.length), violations, "no valid request was sent twice");
+  },
+} as const satisfies Invariant;
+
+function accuse({ contract }: History, found: FalseRefusal): Violation {
+  const { earlier, refusal, extent } = found;
+  const { outcome } = refusal;
+  const code = isConflict(contract, refusal) ? errorCodeOf(outcome) : null;
+  return violation([...(earlier === null ? [] : [earlier]), refusal], {
+    harm: extent === "acknowledged" || extent === "whole" ? "wrong-answer" : "fails-for-good",
+    message: messageOf(found),
+    expected: "a success, or a response that tells the client to retry",
+    actual: `${outcome.status} ${excerpt(outcome.body.text)}`,
+    ...(code !== null && { permit: `contract.inFlight.answers: [${JSON.stringify(code)}]` }),
+  });
+}
+
+function messageOf({ reference, earlier, refusal, extent, found }: FalseRefusal): string {
+  const refused = `${name(refusal)} got a final refusal for ${reference}`;
+  const after = earlier === null ? refused : `${refused} after ${name(earlier)}`;
+  switch (extent) {
+    case "acknowledged":
+      return `${refused}, but the same request succeeded${earlier === null ? "" : ` in ${name(earlier)}`}`;
+    case "whole":
+      return `${after}, but the operation took effect (${found})`;
+    case "part":
+      return `${after}, and only a part of the operation took effect (${found})`;
+    case "nothing":
+      return `${after}, although the request is valid and has not taken effect (${found})`;
+    case "unknown":
+      return `${after}, although the request is valid`;
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * Does a refusal tell its client to retry? A status such as 400 does not, even if `inFlight.answers` lists it: the same
+ * status also means "insufficient funds". The client needs `Retry-After`, a status that means "wait", an error code that
+ * the contract names, or a body that says so.
+ */
+import { type Contract, matchesByCode, matchesPromise } from "./contract.ts";
+import type { Responded } from "./operation.ts";
+
+/** The usual statuses for "in flight", for contracts that do not name theirs. */
+export const USUAL_CONFLICTS: readonly number[] = [409, 423, 425, 429];
+const REQUEST_TIMEOUT = 408;
+
+const IN_PROGRESS =
+  /in.?(progress|flight|process)|(already|still|currently|being|is).?(processing|running|executing|pending)|being.?(processed|handled|executed)|"(processing|pending|retry)"\s*[,}]|concurrent|outstanding.request|\bbusy|(?<![a-z])locked|key.{0,12}in.?use|(retry|try.?again).?(later|shortly)|"retry_?able":\s*true/i;
+const ABOUT_THE_KEY = /idempot|(?<![a-z])key(?![a-z])|duplicate|conflict|mismatch|fingerprint|reuse/i;
+const ALREADY_DONE = /already.?(exists|paid|captured|charged|completed|processed)/i;
+
+/** `unclear`: a client may retry, but must take the response for a refusal if it never gets another one. */
+export type RetrySignal = "retry" | "unclear" | "final";
+
+export function retrySignalOf(contract: Contract, refusal: Responded): RetrySignal {
+  const { answers } = contract.inFlight;
+  const promised = answers === "undocumented" ? [] : answers;
+  const { status, body } = refusal;
+  if (saysInProgress(refusal) || matchesByCode(promised, refusal)) return "retry";
+  const isListed = matchesPromise(contract, promised, refusal);
+  // The contract names the code that means "wait" under this status, and this is another one.
+  if (!isListed && promised.some((one) => one.status === status)) return "final";
+  if (USUAL_CONFLICTS.includes(status)) {
+    return ALREADY_DONE.test(body.text) && !/key|request/i.test(body.text) ? "unclear" : "retry";
+  }
+  if (!isListed) return "final";
+  if (!/\w/.test(body.text)) return "retry";
+  return namesTheKey(refusal) ? "unclear" : "final";
+}
+
+/** The response asks for a retry by itself, whatever the contract says. */
+export function saysInProgress({ status, headers, body }: Responded): boolean {
+  return status === REQUEST_TIMEOUT || headers["retry-after"] !== undefined || IN_PROGRESS.test(body.text);
+}
+
+/** The body blames the key or a duplicate, not the operation. */
+export function namesTheKey({ body }: Responded): boolean {
+  return ABOUT_THE_KEY.test(body.text);
+}

@@ -1,0 +1,21 @@
+/** A service that checks and stores the items of a list in one loop may keep the items before the invalid one. */
+
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
+
+const scenario: Scenario = {
+  id: "invalid-last-item",
+  title: "A list with an invalid last item, then the corrected retry",
+  requirement: "When a list is refused for its last item, the corrected retry does not store the first items again",
+  exercises: ["at-most-one-effect"],
+
+  plan({ endpoints, callers }) {
+    const withList = endpoints.filter(({ hasList }) => hasList);
+    if (withList.length === 0) return { skip: "no request has a list of items in its body" };
+    return withList.map(({ name }): Step => {
+      const corrected: AttemptPlan = { operation: name, endpoint: name, caller: callers[0] };
+      return { do: "send", attempts: [{ ...corrected, payload: { kind: "invalid", item: "last" } }, corrected] };
+    });
+  },
+};
+
+export default scenario;
