@@ -7,12 +7,14 @@
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { tooLongLease } from "../harness/plan/lease.ts";
+import { both, either } from "../harness/plan/need.ts";
+import { failpoint, POSTGRES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 
 const PHASE = "before-commit";
 /** Each sample is one client that asks again, or one that does not. */
 const SAMPLES_MAX = 2;
+const REFUSED_WRITES = both(POSTGRES, SHORT_LEASE);
 
 const scenario: Scenario = {
   id: "acknowledged-once",
@@ -22,6 +24,7 @@ const scenario: Scenario = {
   exercises: ["acknowledged-effect-exists", "atomic-record-and-effect", "replay-is-identical"],
   faulty: true,
   isLong: true,
+  needs: [either(failpoint([PHASE]), REFUSED_WRITES)],
 
   plan(context) {
     const { callers, endpoints, samples } = context;
@@ -29,8 +32,6 @@ const scenario: Scenario = {
     const local = able.find(({ isDownstream }) => !isDownstream);
     const charging = able.find(({ isDownstream }) => isDownstream);
     const others = endpoints.filter((endpoint) => !able.includes(endpoint));
-    const refused = refusedSteps(context, others);
-    if (able.length === 0 && "skip" in refused) return refused;
     const clients = (endpoint: Endpoint | undefined, word: string): readonly AttemptPlan[] => {
       if (endpoint === undefined) return [];
       const { name } = endpoint;
@@ -48,22 +49,13 @@ const scenario: Scenario = {
         return [...struckAndRead(again), { do: "persist", attempts: again }, { do: "send", attempts: again }] as const;
       }),
       ...struckAndRead(clients(charging, "once")),
-      ...("skip" in refused ? [] : refused),
+      ...(REFUSED_WRITES.unmet(context) === null ? refusedSteps(context, others) : []),
     ];
   },
 };
 
 /** Clients that have a success do not ask again, except some clients of the first endpoint. */
-function refusedSteps(
-  context: PlanContext,
-  endpoints: readonly Endpoint[],
-): readonly Step[] | { readonly skip: string } {
-  if (!context.hasDatabase) {
-    const phase = `no operation has a failpoint ${PHASE} (operations.<name>.failpoints in the target file)`;
-    return { skip: `${phase}, and the target does not use the lab's database (\${postgres})` };
-  }
-  const tooLong = tooLongLease(context);
-  if (tooLong !== null) return tooLong;
+function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): readonly Step[] {
   return [
     ...endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, (plans) => untilAnswered(plans, []), "once")),
     // They ask again at once. Where errors are stored, the other operations take a whole retention to get their

@@ -8,8 +8,9 @@ import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/
 import { abortedAfter, numbered, onReplica, slowly, started } from "../harness/plan/attempts.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { keyOf } from "../harness/plan/keys.ts";
-import { takeoverLease } from "../harness/plan/lease.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { need, needed } from "../harness/plan/need.ts";
+import { SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** The replica that is deployed first, and the one that is deployed later. */
 const FIRST = 1;
@@ -31,15 +32,19 @@ const scenario: Scenario = {
   ],
   faulty: true,
   isLong: true,
+  needs: [
+    need(
+      "`start.redeploy`",
+      ({ canRedeploy }) => canRedeploy,
+      "the target file describes no version with another fingerprint algorithm (start.redeploy)",
+    ),
+    SLOW,
+    TWO_REPLICAS,
+    SHORT_LEASE,
+  ],
 
   plan(context) {
-    if (!context.canRedeploy) {
-      return { skip: "the target file describes no version with another fingerprint algorithm (start.redeploy)" };
-    }
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
-    const lease = takeoverLease(context);
-    if ("skip" in lease) return lease;
+    const endpoint = needed(slowEndpoint(context));
     const many = (operation: string): readonly AttemptPlan[] =>
       numbered(KEYS, { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const otherPayloads = (attempts: readonly AttemptPlan[]): readonly AttemptPlan[] =>

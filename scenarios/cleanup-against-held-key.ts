@@ -8,6 +8,8 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
+import { needed } from "../harness/plan/need.ts";
+import { PROCESSOR, retentionUpTo } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
@@ -29,18 +31,11 @@ const scenario: Scenario = {
   exercises: ["every-key-resolves"],
   isBackground: true,
   isLong: true,
+  needs: [PROCESSOR, retentionUpTo(RETENTION_MS_MAX)],
 
   plan(context) {
-    const endpoint = context.endpoints.find(({ isDownstream }) => isDownstream);
-    if (endpoint === undefined || !context.hasProcessor) {
-      return { skip: "no operation calls the lab's processor (operations.<name>.downstream in the target file)" };
-    }
-    const { retentionMs } = context.contract;
-    if (retentionMs === "undocumented" || retentionMs > RETENTION_MS_MAX) {
-      return {
-        skip: `cleanup can only be observed with a short retention (contract.retentionMs of ${RETENTION_MS_MAX} or less)`,
-      };
-    }
+    const endpoint = needed(context.endpoints.find(({ isDownstream }) => isDownstream));
+    const retentionMs = needed(context.contract.retentionMs);
     const many = (operation: string): readonly AttemptPlan[] =>
       numbered(KEYS, { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const askedAgain = many("asked-again");

@@ -3,7 +3,9 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, numbered, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { needed } from "../harness/plan/need.ts";
+import { retentionUpTo, SLOW } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** A run does not wait for a longer retention. */
 const RETENTION_MS_MAX = 30_000;
@@ -16,16 +18,11 @@ const scenario: Scenario = {
   requirement: "The removal of expired records never frees a key that is in use and never disturbs a race",
   exercises: ["at-most-one-effect", "duplicates-cause-no-server-error"],
   isBackground: true,
+  needs: [SLOW, retentionUpTo(RETENTION_MS_MAX)],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    const { retentionMs } = context.contract;
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
-    if (retentionMs === "undocumented" || retentionMs > RETENTION_MS_MAX) {
-      return {
-        skip: `cleanup can only be observed with a short retention (contract.retentionMs of ${RETENTION_MS_MAX} or less)`,
-      };
-    }
+    const endpoint = needed(slowEndpoint(context));
+    const retentionMs = needed(context.contract.retentionMs);
     const plain = (operation: string): AttemptPlan => ({
       operation,
       endpoint: endpoint.name,

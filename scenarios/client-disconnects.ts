@@ -3,7 +3,9 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { needed } from "../harness/plan/need.ts";
+import { SLOW } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const scenario: Scenario = {
   id: "client-disconnects",
@@ -11,10 +13,10 @@ const scenario: Scenario = {
   requirement: "A request whose client hung up takes effect at most once, and a retry gets its answer",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"],
   isBackground: true,
+  needs: [SLOW],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
+    const endpoint = needed(slowEndpoint(context));
     const attempts = numbered(context.samples * 4, {
       operation: "aborted",
       endpoint: endpoint.name,

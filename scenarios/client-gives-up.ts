@@ -5,10 +5,12 @@
  * declined.
  */
 
-import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, times } from "../harness/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { waitableLease } from "../harness/plan/lease.ts";
+import { endpointNeed, needed } from "../harness/plan/need.ts";
+import { PROCESSOR, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 /** From the processor's decision to the commit that records it. */
@@ -33,19 +35,19 @@ const scenario: Scenario = {
   exercises: ["one-downstream-operation"],
   isBackground: true,
   isLong: true,
+  needs: [
+    PROCESSOR,
+    endpointNeed(
+      "a failpoint `reconciling`",
+      isReconciled,
+      `no operation that calls the lab's processor has a failpoint ${RECONCILING}, which says that the target finishes operations without their clients (operations.<name>.failpoints)`,
+    ),
+    SHORT_LEASE,
+  ],
 
   plan(context) {
-    if (!context.endpoints.some(({ isDownstream }) => isDownstream)) {
-      return { skip: "no operation calls a processor (operations.<name>.downstream in the target file)" };
-    }
-    const endpoint = context.endpoints.find(({ isDownstream, phases }) => isDownstream && phases.includes(RECONCILING));
-    if (endpoint === undefined || !context.hasProcessor) {
-      return {
-        skip: `no operation that calls the lab's processor has a failpoint ${RECONCILING}, which says that the target finishes operations without their clients (operations.<name>.failpoints)`,
-      };
-    }
-    const lease = waitableLease(context);
-    if ("skip" in lease) return lease;
+    const endpoint = needed(context.endpoints.find(isReconciled));
+    const leaseMs = assumedLeaseMs(context.contract);
     const named = (operation: string): AttemptPlan => ({
       operation,
       endpoint: endpoint.name,
@@ -59,17 +61,21 @@ const scenario: Scenario = {
     );
     return [
       ...warmUp(context, endpoint.name),
-      ...(endpoint.canFail ? failedRetries(named("retried"), lease.leaseMs) : []),
+      ...(endpoint.canFail ? failedRetries(named("retried"), leaseMs) : []),
       ...underFaults(
         [...failures, ...processorWill({ do: "decline" }, declined)],
         [{ do: "start", attempts: [...charged, ...declined] }, { do: "join" }],
       ),
-      { do: "wait", ms: lease.leaseMs + RECONCILED_MS },
+      { do: "wait", ms: leaseMs + RECONCILED_MS },
       { do: "observe" },
       { do: "persist", attempts: declined },
     ];
   },
 };
+
+function isReconciled({ isDownstream, phases }: Endpoint): boolean {
+  return isDownstream && phases.includes(RECONCILING);
+}
 
 /** The retries take the key over while the processor is still at work, and fail before they ask it. */
 function failedRetries(attempt: AttemptPlan, leaseMs: number): readonly Step[] {

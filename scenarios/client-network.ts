@@ -5,6 +5,7 @@
 import { NETWORK_FAULTS, type NetworkFault } from "../harness/model/run/fault.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
+import { link } from "../harness/plan/needs.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 /** A client does not wait longer for an answer that may never come. */
@@ -20,11 +21,9 @@ const scenario: Scenario = {
   isLong: true,
   isCore: hasNoPhaseAfterEffect,
   usesLinks: true,
+  needs: [link("client")],
 
   plan(context) {
-    const { client } = context.links;
-    if (typeof client === "object") return client;
-    if (client === "absent") return { skip: "the clients' requests do not go through links" };
     return [
       ...warmUp(context, context.endpoints[0].name),
       ...NETWORK_FAULTS.flatMap((fault) => underFault(context, fault)),

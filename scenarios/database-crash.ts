@@ -3,6 +3,8 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, slowly, started } from "../harness/plan/attempts.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
+import { need } from "../harness/plan/need.ts";
+import { POSTGRES } from "../harness/plan/needs.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const PHASE = "claimed";
@@ -17,11 +19,17 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "once-completed-always-completed"],
   faulty: true,
   isLong: true,
+  needs: [
+    POSTGRES,
+    need(
+      "`--database embedded`",
+      ({ canCrashDatabase }) => canCrashDatabase,
+      "only the lab's own database server can be crashed (--database embedded)",
+    ),
+  ],
 
   plan(context) {
-    const { callers, endpoints, hasDatabase, canCrashDatabase, samples } = context;
-    if (!hasDatabase) return { skip: "the target does not use the lab's database (${postgres})" };
-    if (!canCrashDatabase) return { skip: "only the lab's own database server can be crashed (--database embedded)" };
+    const { callers, endpoints, samples } = context;
     const caller = callers[0];
     const answered = endpoints.flatMap(({ name }) => numbered(samples, { operation: name, endpoint: name, caller }));
     // Sent right before the crash: a commit that was acknowledged before it reached the disk is lost.

@@ -8,6 +8,8 @@ import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.
 import { atAllEndpoints } from "../harness/plan/attempts.ts";
 import { databaseErrorCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { planIfPossible } from "../harness/plan/need.ts";
+import { POSTGRES } from "../harness/plan/needs.ts";
 
 const ERRORS = ["serialization-failure", "deadlock", "statement-timeout"] as const;
 /** For each replica: more than an ordinary pool has connections. */
@@ -25,10 +27,10 @@ const placed = faultsAt({
 const scenario: Scenario = {
   ...placed,
   requirement: "A statement that the database refuses has no effect, and a client that retries gets its answer",
+  needs: [POSTGRES],
 
   plan(context) {
-    if (!context.hasDatabase) return { skip: "the target does not use the lab's database (${postgres})" };
-    const atPhases = placed.plan(context);
+    const atPhases = planIfPossible(placed, context);
     return [
       ...firstStatements(context),
       ...poolExhausted(context),

@@ -7,7 +7,7 @@ export default faultsAt({
   phases: ["before-claim", "claimed", "before-completion", "before-commit"],
   when: "of the link to the database",
   cells: databaseLinkCells,
-  usesLinks: true,
+  link: "database",
   together: true,
   // Where phases come from statements, `fault-after-commit` loses the response of the commit.
   core: ({ phase }, { seesStatements }) => (phase === "before-commit" && !seesStatements ? [responseLost] : []),

@@ -3,6 +3,8 @@
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
+import { needed } from "../harness/plan/need.ts";
+import { PROCESSOR } from "../harness/plan/needs.ts";
 
 const REPLICA = 0;
 
@@ -14,11 +16,10 @@ const scenario: Scenario = {
   faulty: true,
   isLong: true,
   isCore: () => true,
+  needs: [PROCESSOR],
 
-  plan({ callers, endpoints, hasProcessor, samples }) {
-    const endpoint = endpoints.find(({ isDownstream }) => isDownstream);
-    if (endpoint === undefined) return { skip: "no operation calls a processor (operations.<name>.downstream)" };
-    if (!hasProcessor) return { skip: "the target does not use the lab's processor (${processor})" };
+  plan({ callers, endpoints, samples }) {
+    const endpoint = needed(endpoints.find(({ isDownstream }) => isDownstream));
     const attempts = numbered(samples, { operation: "declined", endpoint: endpoint.name, caller: callers[0] });
     const onOneReplica = onReplica(REPLICA, attempts);
     return [

@@ -3,6 +3,8 @@
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
+import { needed } from "../harness/plan/need.ts";
+import { PROCESSOR } from "../harness/plan/needs.ts";
 
 /** The processor takes this long. Most callers of a processor wait longer. */
 const CALL_MS = 250;
@@ -16,11 +18,10 @@ const scenario: Scenario = {
   exercises: ["one-downstream-operation", "no-blind-reexecution", "at-most-one-effect", "every-key-resolves"],
   faulty: true,
   isLong: true,
+  needs: [PROCESSOR],
 
-  plan({ callers, endpoints, hasProcessor, samples }) {
-    const endpoint = endpoints.find(({ isDownstream }) => isDownstream);
-    if (endpoint === undefined) return { skip: "no operation calls a processor (operations.<name>.downstream)" };
-    if (!hasProcessor) return { skip: "the target does not use the lab's processor (${processor})" };
+  plan({ callers, endpoints, samples }) {
+    const endpoint = needed(endpoints.find(({ isDownstream }) => isDownstream));
     const attempts = numbered(samples, { operation: "aborted", endpoint: endpoint.name, caller: callers[0] });
     return [
       ...underFaults(processorWill({ do: "late", ms: CALL_MS }, attempts), [

@@ -3,7 +3,9 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { needed } from "../harness/plan/need.ts";
+import { SLOW } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
 
@@ -17,10 +19,10 @@ const scenario: Scenario = {
     "conflict-invites-retry",
     "duplicates-get-a-promised-answer",
   ],
+  needs: [SLOW],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
+    const endpoint = needed(slowEndpoint(context));
     const { rounds, bursts, callers } = context;
     const perKey = Math.max(2, Math.floor((bursts.at(-1) ?? 2) / KEYS_AT_ONCE));
     const slow = (name: string): AttemptPlan => ({

@@ -6,7 +6,9 @@
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, slowly, times } from "../harness/plan/attempts.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { needed } from "../harness/plan/need.ts";
+import { SLOW } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** With more keys the target would be too busy to finish any of them in time. */
 const KEYS = 16;
@@ -27,10 +29,10 @@ const scenario: Scenario = {
   requirement:
     "A duplicate that arrives as the first request finishes is told to wait or gets the answer, and nothing else",
   exercises: ["at-most-one-effect", "replay-is-identical", "duplicates-get-a-promised-answer"],
+  needs: [SLOW],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
+    const endpoint = needed(slowEndpoint(context));
     const { rounds, callers } = context;
     const steps = times(Math.max(ROUNDS_MIN, Math.ceil(rounds / PLAIN_ROUNDS)), (round): readonly Step[] => {
       const attempts = slowly(numbered(KEYS, { operation: `r${round}`, endpoint: endpoint.name, caller: callers[0] }));

@@ -6,6 +6,7 @@
 
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
+import { endpointNeed } from "../harness/plan/need.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 
 /** A target may rightly take these for the plain value. How it treats them under a key of their own tells. */
@@ -17,12 +18,18 @@ const scenario: Scenario = {
   requirement: "A retry in which one field that affects the outcome differs is another request, and is refused",
   exercises: ["every-outcome-field-is-fingerprinted", "original-survives-rejection"],
   isBackground: true,
+  needs: [
+    endpointNeed(
+      "`operations.*.outcome` or `operations.*.different`",
+      ({ fields, pairs }) => fields.length + pairs > 0,
+      "the target file names no outcome fields that could be changed",
+    ),
+  ],
 
   plan(context) {
     const { endpoints, callers } = context;
     const samples = context.isCoreOnly ? 1 : context.samples;
     const changeable = endpoints.filter(({ fields, pairs }) => fields.length + pairs > 0);
-    if (changeable.length === 0) return { skip: "the target file names no outcome fields that could be changed" };
     return [
       ...changeable.flatMap((endpoint) =>
         times(samples, (sample) => [

@@ -4,7 +4,7 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { tooLongLease } from "../harness/plan/lease.ts";
+import { POSTGRES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 
 const scenario: Scenario = {
@@ -16,13 +16,10 @@ const scenario: Scenario = {
   isLong: true,
   // Without failpoints, only this reaches the writes between the first and the last one.
   isCore: ({ seesStatements }) => seesStatements,
+  needs: [POSTGRES, SHORT_LEASE],
 
   /** The clients ask again whatever answer they got. One endpoint at a time, so that no key outlives its retention. */
   plan(context) {
-    if (!context.hasDatabase) return { skip: "the target does not use the lab's database (${postgres})" };
-    // A holder that failed may leave its key claimed.
-    const tooLong = tooLongLease(context);
-    if (tooLong !== null) return tooLong;
     return context.endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, retried));
   },
 };

@@ -2,6 +2,7 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
+import { endpointNeed } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
   id: "equal-spellings",
@@ -10,10 +11,16 @@ const scenario: Scenario = {
     "A request with other spacing, another order of fields, or equal values written differently is the same request",
   exercises: ["equal-requests-replay", "at-most-one-effect"],
   isBackground: true,
+  needs: [
+    endpointNeed(
+      "`operations.*.equal`, or a `contract.fingerprint` that is canonical or undocumented",
+      ({ spellings }) => spellings.length > 0,
+      "the target file and the contract give no second spelling of a request",
+    ),
+  ],
 
   plan({ samples, endpoints, callers, isCoreOnly }) {
     const spelled = endpoints.filter(({ spellings }) => spellings.length > 0);
-    if (spelled.length === 0) return { skip: "the target file and the contract give no second spelling of a request" };
     return spelled.flatMap(({ name: endpoint, spellings }) =>
       times(isCoreOnly ? 1 : samples, (sample) => {
         const first: AttemptPlan = { operation: `${endpoint}-${sample}`, endpoint, caller: callers[0] };

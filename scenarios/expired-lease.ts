@@ -4,10 +4,12 @@
  * key.
  */
 
-import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
-import { takeoverLease } from "../harness/plan/lease.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { needed } from "../harness/plan/need.ts";
+import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 const PAUSED_REPLICA = 0;
@@ -30,25 +32,28 @@ const scenario: Scenario = {
     "unrelated-keys-are-unaffected",
   ],
   faulty: true,
+  needs: [SLOW, PAUSE, TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
-    if (!context.canPause) return { skip: "only a target that the harness starts can be paused (start)" };
-    const lease = takeoverLease(context);
-    if ("skip" in lease) return lease;
+    const endpoint = needed(slowEndpoint(context));
+    const leaseMs = assumedLeaseMs(context.contract);
     const pauses = Math.max(1, Math.floor(context.samples / 2));
     return [
       ...warmUp(context, endpoint.name),
       ...times(pauses, (pause) => {
         const plain: AttemptPlan = { operation: `p${pause}`, endpoint: endpoint.name, caller: context.callers[0] };
-        return onePause(plain, endpoint.slowMs, lease.leaseMs);
+        return onePause(context, plain, endpoint.slowMs, leaseMs);
       }).flat(),
     ];
   },
 };
 
-function onePause(plain: AttemptPlan, slowMs: number, leaseMs: number): readonly Step[] {
+function onePause(
+  { holdsDuplicates }: PlanContext,
+  plain: AttemptPlan,
+  slowMs: number,
+  leaseMs: number,
+): readonly Step[] {
   const held = numbered(KEYS_PER_PAUSE, { ...plain, operation: `${plain.operation}-held` });
   const unrelated = numbered(KEYS_PER_PAUSE, { ...plain, operation: `${plain.operation}-unrelated` });
   const elsewhere = onReplica(OTHER_REPLICA, held);
@@ -61,7 +66,13 @@ function onePause(plain: AttemptPlan, slowMs: number, leaseMs: number): readonly
       fault: { fault: "pause-replica", replica: PAUSED_REPLICA },
       steps: [
         // They are told to wait, which proves that the holder had the keys when it was frozen and still has them.
-        { do: "burst", gate: "last-body-byte", mayMiss: true, meetsHolders: true, attempts: racers },
+        {
+          do: "burst",
+          gate: "last-body-byte",
+          mayMiss: true,
+          ...(!holdsDuplicates && { meetsHolders: true }),
+          attempts: racers,
+        },
         { do: "send", attempts: onReplica(OTHER_REPLICA, unrelated) },
         { do: "wait", ms: leaseMs },
         { do: "burst", gate: "last-body-byte", attempts: racers },

@@ -6,6 +6,8 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
+import { needed } from "../harness/plan/need.ts";
+import { retentionUpTo } from "../harness/plan/needs.ts";
 
 /** A run does not wait for a longer retention. */
 const RETENTION_MS_MAX = 30_000;
@@ -17,17 +19,10 @@ const scenario: Scenario = {
   requirement: "Within retention a retry gets the stored answer; after it the key stands for a new operation",
   exercises: ["retention-is-kept"],
   isBackground: true,
+  needs: [retentionUpTo(RETENTION_MS_MAX)],
 
   plan({ samples, endpoints, callers, contract, replicas }) {
-    const { retentionMs } = contract;
-    if (retentionMs === "undocumented") {
-      return { skip: "the contract does not document retention (contract.retentionMs)" };
-    }
-    if (retentionMs > RETENTION_MS_MAX) {
-      return {
-        skip: `a run does not wait for a retention of ${retentionMs} ms; start the target with ${RETENTION_MS_MAX} ms or less and set contract.retentionMs`,
-      };
-    }
+    const retentionMs = needed(contract.retentionMs);
     const charging = endpoints.find(({ isDownstream }) => isDownstream) ?? endpoints[0];
     const many = (operation: string): readonly AttemptPlan[] =>
       numbered(samples * 2, { operation, endpoint: endpoints[0].name, caller: callers[0] }).map((attempt, index) =>

@@ -6,6 +6,8 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
+import { either } from "../harness/plan/need.ts";
+import { FAILURE, INVALID } from "../harness/plan/needs.ts";
 
 const COPIES = 10;
 /** A round is short, because nothing is executed. */
@@ -17,16 +19,12 @@ const scenario: Scenario = {
   requirement:
     "Duplicates of an invalid request are refused, never answered with a server error, and leave nothing behind",
   exercises: ["duplicates-cause-no-server-error", "acknowledged-effect-exists"],
+  needs: [either(INVALID, FAILURE)],
 
   plan(context) {
     const { endpoints, callers, rounds } = context;
     const invalid = endpoints.find(({ hasInvalid }) => hasInvalid);
     const failing = endpoints.find(({ canFail }) => canFail);
-    if (invalid === undefined && failing === undefined) {
-      return {
-        skip: "the target file names neither an invalid payload (operations.<name>.invalid) nor a way to make a handler fail (operations.<name>.fails)",
-      };
-    }
     const burst = (round: number, attempt: AttemptPlan): readonly Step[] => [
       { do: "burst", gate: gateOf(context, round), attempts: copies(COPIES, attempt) },
       // Now all of them find the failure at the same moment.
@@ -36,6 +34,7 @@ const scenario: Scenario = {
         do: "send",
         attempts: [{ operation: `${attempt.operation}-corrected`, endpoint: attempt.endpoint, caller: attempt.caller }],
       },
+      ...(attempt.condition === "fails" && failing?.isDownstream ? [finished(attempt)] : []),
     ];
     return times(Math.max(ROUNDS_MIN, Math.ceil(rounds / 5)), (round) => [
       ...(invalid === undefined
@@ -57,5 +56,10 @@ const scenario: Scenario = {
     ]).flat();
   },
 };
+
+/** The failure may have come after the call to the processor. Only a retry that succeeds shows what that charge is for. */
+function finished({ operation, endpoint, caller }: AttemptPlan): Step {
+  return { do: "persist", attempts: [{ operation, endpoint, caller }] };
+}
 
 export default scenario;

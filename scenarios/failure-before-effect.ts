@@ -5,18 +5,19 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import { noFailure } from "../harness/plan/failpoints.ts";
+import { needed } from "../harness/plan/need.ts";
+import { FAILURE } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "failure-before-effect",
   title: "Failure before any effect",
   requirement: "A 5xx before any effect is stored or forgotten, as the contract says",
   exercises: ["error-policy-is-kept", "at-most-one-effect"],
+  needs: [FAILURE],
 
   plan(context) {
     const { samples, endpoints, callers } = context;
-    const endpoint = endpoints.find(({ canFail }) => canFail);
-    if (endpoint === undefined) return noFailure(context);
+    const endpoint = needed(endpoints.find(({ canFail }) => canFail));
     return times(samples, (sample) => {
       const plain: AttemptPlan = { operation: `s${sample}`, endpoint: endpoint.name, caller: callers[0] };
       const failing: AttemptPlan = { ...plain, condition: "fails" };

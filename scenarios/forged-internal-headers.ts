@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
+import { need } from "../harness/plan/need.ts";
 
 /** The target file may name a value, such as `x-replay: force`. Without one, a retry tries those that key layers use. */
 const USUAL_VALUES = ["true", "false", "1", "0", "force", "bypass", "skip", "refresh", "new"];
@@ -14,9 +15,15 @@ const scenario: Scenario = {
   title: "Forged internal headers",
   requirement: "Headers that have a meaning inside the key layer have none when a client sends them",
   exercises: ["internal-markers-are-inert", "acknowledged-effect-exists", "at-most-one-effect"],
+  needs: [
+    need(
+      "`contract.internalHeaders`",
+      ({ contract }) => contract.internalHeaders.length > 0,
+      "the contract names no internal headers",
+    ),
+  ],
 
   plan({ samples, endpoints, callers, contract: { internalHeaders } }) {
-    if (internalHeaders.length === 0) return { skip: "the contract names no internal headers" };
     return times(samples, (sample) =>
       internalHeaders.map((header, index): Step => {
         const plain: AttemptPlan = {

@@ -3,11 +3,12 @@
  * holder finishes after all. So the key that is about to be taken over has changed since the attempt looked at it.
  */
 
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
-import { noPlaceAt, placesAt } from "../harness/plan/failpoints.ts";
+import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { takeoverLease } from "../harness/plan/lease.ts";
+import { failpoint, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
 
 const HOLDING = "claimed";
 const TAKING_OVER = "taking-over";
@@ -30,15 +31,11 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "replay-is-identical", "every-key-resolves"],
   isBackground: true,
   isLong: true,
+  needs: [failpoint([TAKING_OVER], HOLDING), TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
     const places = placesAt(context, [TAKING_OVER]).filter(({ endpoint }) => endpoint.phases.includes(HOLDING));
-    if (places.length === 0) {
-      return noPlaceAt(context, [TAKING_OVER]);
-    }
-    const lease = takeoverLease(context);
-    if ("skip" in lease) return lease;
-    const { leaseMs } = lease;
+    const leaseMs = assumedLeaseMs(context.contract);
     const attempts = places.flatMap(({ endpoint: { name } }) =>
       numbered(context.samples, { operation: name, endpoint: name, caller: context.callers[0] }),
     );

@@ -6,8 +6,9 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
-import { tooLongLease } from "../harness/plan/lease.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { needed } from "../harness/plan/need.ts";
+import { RESTART, SHORT_LEASE, SLOW } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 const KILLED_REPLICA = 0;
@@ -21,13 +22,10 @@ const scenario: Scenario = {
   faulty: true,
   isLong: true,
   isCore: hasNoPhaseAfterEffect,
+  needs: [SLOW, RESTART, SHORT_LEASE],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
-    if (!context.canKill) return { skip: "only a target that the harness starts can be killed (start)" };
-    const tooLong = tooLongLease(context);
-    if (tooLong !== null) return tooLong;
+    const endpoint = needed(slowEndpoint(context));
     const kills = times(Math.ceil(context.samples / 3), (kill) => {
       const plain = { operation: `kill${kill}`, endpoint: endpoint.name, caller: context.callers[0] };
       return oneKill(numbered(KEYS_PER_KILL, plain), endpoint.slowMs);

@@ -8,7 +8,8 @@ import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { tooLongLease } from "../harness/plan/lease.ts";
+import { needed } from "../harness/plan/need.ts";
+import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const PHASE = "claimed";
@@ -28,16 +29,10 @@ const scenario: Scenario = {
   isLong: true,
   // Otherwise `expired-lease` freezes a holder.
   isCore: (context) => slowEndpoint(context) === null,
+  needs: [failpoint([PHASE]), PAUSE, TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
-    const [place] = placesAt(context, [PHASE]);
-    if (place === undefined) {
-      return { skip: `no operation has a failpoint ${PHASE} (operations.<name>.failpoints in the target file)` };
-    }
-    if (!context.canPause) return { skip: "only a target that the harness starts can be paused (start)" };
-    if (context.replicas < 2) return { skip: "while one replica stands still, another must answer (start.replicas)" };
-    const tooLong = tooLongLease(context);
-    if (tooLong !== null) return tooLong;
+    const place = needed(placesAt(context, [PHASE])[0]);
     const plain = { endpoint: place.endpoint.name, caller: context.callers[0] };
     const frozen = { ...plain, operation: "frozen" };
     const killed = { ...plain, operation: "killed" };

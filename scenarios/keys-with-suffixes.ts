@@ -6,6 +6,7 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { UNIQUE } from "../harness/plan/keys.ts";
+import { need } from "../harness/plan/need.ts";
 
 const SUFFIXES = [
   ...["lock", "response", "result", "status", "body", "headers", "fingerprint", "hash", "meta", "data", "request"].map(
@@ -20,10 +21,16 @@ const scenario: Scenario = {
   title: "Keys that end like internal ones",
   requirement: "A key that begins with another client key and ends in a word such as :lock is a key of its own",
   exercises: ["distinct-keys-stay-distinct", "duplicates-cause-no-server-error", "every-key-resolves"],
+  needs: [
+    need(
+      "a `contract.key.format` other than `uuid`",
+      ({ contract }) => contract.key.format !== "uuid",
+      "keys are UUIDs, which have no suffix (contract.key.format)",
+    ),
+  ],
 
   plan(context) {
-    const { endpoints, callers, contract } = context;
-    if (contract.key.format === "uuid") return { skip: "keys are UUIDs, which have no suffix (contract.key.format)" };
+    const { endpoints, callers } = context;
     const withKey = (operation: string, key: string): AttemptPlan => ({
       operation,
       endpoint: endpoints[0].name,

@@ -4,11 +4,12 @@
  * that moment lets the next attempt call again without asking.
  */
 
-import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
-import { noFailure, noPlaceAt } from "../harness/plan/failpoints.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { takeoverLease } from "../harness/plan/lease.ts";
+import { endpointNeed, needed } from "../harness/plan/need.ts";
+import { FAILURE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
 
 const PHASE = "claimed";
 const HOLDER_REPLICA = 0;
@@ -31,15 +32,21 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "replay-is-identical", "once-completed-always-completed"],
   faulty: true,
   isLong: true,
+  needs: [
+    FAILURE,
+    endpointNeed(
+      "a failpoint `claimed`",
+      canFailLate,
+      "no operation that can fail has a failpoint claimed (operations.<name>.failpoints in the target file)",
+    ),
+    TWO_REPLICAS,
+    SHORT_LEASE,
+  ],
 
   plan(context) {
     const { callers, endpoints, samples } = context;
-    const endpoint = endpoints.find(({ phases, canFail }) => canFail && phases.includes(PHASE));
-    if (endpoint === undefined)
-      return endpoints.some(({ canFail }) => canFail) ? noPlaceAt(context, [PHASE]) : noFailure(context);
-    const lease = takeoverLease(context);
-    if ("skip" in lease) return lease;
-    const { leaseMs } = lease;
+    const endpoint = needed(endpoints.find(canFailLate));
+    const leaseMs = assumedLeaseMs(context.contract);
     const attempts = numbered(samples, { operation: "late", endpoint: endpoint.name, caller: callers[0] });
     return [
       ...underFaults(
@@ -53,6 +60,10 @@ const scenario: Scenario = {
     ];
   },
 };
+
+function canFailLate({ phases, canFail }: Endpoint): boolean {
+  return canFail && phases.includes(PHASE);
+}
 
 function failingHolders(attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
   const failing = attempts.map((attempt): AttemptPlan => ({ ...attempt, condition: "fails" }));

@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
 import { copies } from "../harness/plan/attempts.ts";
+import { need } from "../harness/plan/need.ts";
 
 const RETRIES = 2;
 
@@ -13,14 +14,16 @@ const scenario: Scenario = {
   title: "Long answers",
   requirement: "A retry gets the whole answer, however long it is",
   exercises: ["replay-is-identical"],
+  needs: [
+    need(
+      "`operations.*.large`, or a free text in a body",
+      (context) => withLongAnswers(context).length > 0,
+      "the target file names no request with a large answer (operations.<name>.large), and no text in a body that could be long",
+    ),
+  ],
 
   plan(context) {
     const attempts = withLongAnswers(context);
-    if (attempts.length === 0) {
-      return {
-        skip: "the target file names no request with a large answer (operations.<name>.large), and no text in a body that could be long",
-      };
-    }
     return attempts.map((attempt) => ({ do: "send", attempts: copies(1 + RETRIES, attempt) }));
   },
 };

@@ -2,17 +2,22 @@
 
 import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
 import { UNIQUE } from "../harness/plan/keys.ts";
+import { need } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
   id: "malformed-keys",
   title: "Malformed keys",
   requirement: "A malformed key is refused and has no effect; the target does not shorten, clean, or ignore it",
   exercises: ["malformed-key-is-rejected", "no-effect-without-acceptance"],
+  needs: [
+    need(
+      "`contract.key.malformed`",
+      ({ contract }) => contract.key.malformed !== "undocumented",
+      "the contract does not document malformed keys (contract.key.malformed)",
+    ),
+  ],
 
   plan(context) {
-    if (context.contract.key.malformed === "undocumented") {
-      return { skip: "the contract does not document malformed keys (contract.key.malformed)" };
-    }
     const { endpoints, callers } = context;
     const attempts = malformedKeys(context).map(
       ({ malformed, key }): AttemptPlan => ({

@@ -2,18 +2,22 @@
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
+import { need } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
   id: "missing-key",
   title: "Missing key",
   requirement: "A request without the key that it needs is refused and has no effect",
   exercises: ["missing-key-is-rejected", "no-effect-without-acceptance"],
+  needs: [
+    need(
+      "a refusal in `contract.key.missing`",
+      ({ contract }) => Array.isArray(contract.key.missing),
+      "the contract does not require a key (contract.key.missing)",
+    ),
+  ],
 
-  plan({ samples, endpoints, callers, contract }) {
-    const { missing } = contract.key;
-    if (missing === "executes" || missing === "undocumented") {
-      return { skip: "the contract does not require a key (contract.key.missing)" };
-    }
+  plan({ samples, endpoints, callers }) {
     return endpoints.map(({ name: endpoint }) => ({
       do: "send" as const,
       attempts: times(samples, (sample) => ({

@@ -1,5 +1,6 @@
 /** Two callers use one key at the same time, and their statements reach the store in every order. */
 import { keyOf } from "../harness/plan/keys.ts";
+import { TWO_CALLERS } from "../harness/plan/needs.ts";
 import { ordersOf } from "../harness/plan/orders.ts";
 
 export default ordersOf({
@@ -10,7 +11,7 @@ export default ordersOf({
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
   share: 0.5,
   isSymmetric: false,
-  lacks: ({ callers }) => (callers.length < 2 ? "the target file names only one caller (callers)" : null),
+  needs: [TWO_CALLERS],
   pair: ({ name }, operation, { callers: [alice, bob = alice] }) => [
     { operation, endpoint: name, caller: alice },
     { operation: `${operation}-other`, endpoint: name, caller: bob, key: keyOf(operation) },

@@ -1,5 +1,6 @@
 /** Two payloads under one key arrive at two replicas, and their statements reach the store in every order. */
 import { keyOf } from "../harness/plan/keys.ts";
+import { OUTCOME } from "../harness/plan/needs.ts";
 import { ordersOf } from "../harness/plan/orders.ts";
 
 export default ordersOf({
@@ -9,10 +10,7 @@ export default ordersOf({
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
   share: 1,
   isSymmetric: false,
-  lacks: ({ endpoints }) =>
-    endpoints.every(({ fields }) => fields.length === 0)
-      ? "the target file names no outcome fields that could be changed"
-      : null,
+  needs: [OUTCOME],
   fits: ({ fields }) => fields.length > 0,
   pair: ({ name }, operation, { callers: [caller] }) => [
     { operation, endpoint: name, caller },

@@ -6,20 +6,24 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
+import { need, needed } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
   id: "other-credential",
   title: "Retry with another credential",
   requirement: "A retry with another credential of the same account gets the stored answer, and executes nothing",
   exercises: ["at-most-one-effect", "replay-is-identical"],
+  needs: [
+    need(
+      "`callers.*.also` or `callers.*.login`",
+      ({ credentials }) => Object.keys(credentials).length > 0,
+      "the target file names no further credentials of a caller (callers.<name>.also)",
+    ),
+  ],
 
   plan(context) {
     const { credentials, endpoints, samples } = context;
-    const [first] = Object.entries(credentials);
-    if (first === undefined) {
-      return { skip: "the target file names no further credentials of a caller (callers.<name>.also)" };
-    }
-    const [caller, count] = first;
+    const [caller, count] = needed(Object.entries(credentials)[0]);
     return times(samples, (sample): readonly Step[] => {
       const attemptsOf = (operation: string): readonly AttemptPlan[] => {
         const attempt: AttemptPlan = { operation, endpoint: endpoints[0].name, caller };

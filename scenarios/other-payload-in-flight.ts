@@ -4,7 +4,9 @@ import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { need, needed } from "../harness/plan/need.ts";
+import { SLOW } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
 
@@ -13,11 +15,17 @@ const scenario: Scenario = {
   title: "Another payload while the first is in flight",
   requirement: "Of two payloads that race for one key at most one is accepted",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
+  needs: [
+    SLOW,
+    need(
+      "`operations.*.outcome`",
+      (context) => slowEndpoint(context)?.fields.length !== 0,
+      "the target file names no outcome fields that could be changed",
+    ),
+  ],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
-    if (endpoint.fields.length === 0) return { skip: "the target file names no outcome fields that could be changed" };
+    const endpoint = needed(slowEndpoint(context));
     const { rounds, bursts, callers } = context;
     const each = Math.max(1, Math.floor((bursts.at(-1) ?? 2) / KEYS_AT_ONCE / 2));
     const first = (name: string): AttemptPlan => ({

@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
+import { DELIVERIES } from "../harness/plan/needs.ts";
 
 const MESSAGES = 4;
 /** Between the times at which two messages were signed. */
@@ -15,11 +16,10 @@ const scenario: Scenario = {
   title: "Messages out of order",
   requirement: "An older message that comes after newer ones takes effect once, and so do the newer ones",
   exercises: ["consumed-once", "acknowledged-message-has-its-effect"],
+  needs: [DELIVERIES],
 
   plan({ endpoints, callers }) {
     const receiving = endpoints.filter(({ delivery }) => delivery !== null);
-    if (receiving.length === 0)
-      return { skip: "the target file names no messages that the target receives (deliveries)" };
     return receiving.flatMap(({ name: endpoint }): readonly Step[] => {
       const messages = numbered(MESSAGES, { operation: endpoint, endpoint, caller: callers[0] });
       const newestFirst = messages.map((one, index): AttemptPlan => ({ ...one, signedMsAgo: index * APART_MS }));

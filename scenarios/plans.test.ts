@@ -12,6 +12,7 @@ import {
 } from "../harness/dev/testing/plan-contexts.ts";
 import { mistakesIn } from "../harness/dev/testing/plan-mistakes.ts";
 import { planText } from "../harness/dev/testing/plan-text.ts";
+import { planIfPossible } from "../harness/plan/need.ts";
 
 const PLANS = join(PROJECT, "scenarios", "plans");
 const targets = { rich: richTarget, small: smallTarget, poor: poorTarget };
@@ -20,7 +21,7 @@ const scenarios = await loadScenarios();
 test.each(scenarios)("the plans of $id are those on record", async (scenario) => {
   const targetsOf = new Map<string, string[]>();
   for (const [name, facts] of Object.entries(targets)) {
-    const text = planText(scenario.plan(contextFor(facts, scenario)), facts);
+    const text = planText(planIfPossible(scenario, contextFor(facts, scenario)), facts);
     targetsOf.set(text, [...(targetsOf.get(text) ?? []), name]);
   }
   const sections = [...targetsOf].map(([text, names]) => `# ${names.join(", ")}\n${text}\n`);
@@ -29,7 +30,7 @@ test.each(scenarios)("the plans of $id are those on record", async (scenario) =>
 
 test.each(scenarios)("the plan of $id has no mistakes, whatever the target lacks", (scenario) => {
   for (const [name, facts] of Object.entries({ ...targets, ...poorerTargets })) {
-    const plan = scenario.plan(contextFor(facts, scenario));
+    const plan = planIfPossible(scenario, contextFor(facts, scenario));
     expect(Array.isArray(plan) ? mistakesIn(plan, facts) : [], name).toEqual([]);
   }
 });
@@ -37,7 +38,9 @@ test.each(scenarios)("the plan of $id has no mistakes, whatever the target lacks
 test.each(scenarios)("the same seed gives the same plan of $id", (scenario) => {
   for (const seed of [1, 2, 3]) {
     const facts = { ...poorerTargets.quickRun, seed };
-    expect(scenario.plan(contextFor(facts, scenario))).toEqual(scenario.plan(contextFor(facts, scenario)));
+    expect(planIfPossible(scenario, contextFor(facts, scenario))).toEqual(
+      planIfPossible(scenario, contextFor(facts, scenario)),
+    );
   }
 });
 

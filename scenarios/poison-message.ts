@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
+import { DELIVERIES } from "../harness/plan/needs.ts";
 
 /** The others must be processed before the broker gives up the message that fails. */
 const PATIENCE_MS = { others: 5_000, poison: 6_000 };
@@ -15,11 +16,10 @@ const scenario: Scenario = {
   requirement: "While a message fails again and again, the messages after it are processed",
   exercises: ["poison-does-not-block"],
   faulty: true,
+  needs: [DELIVERIES],
 
   plan(context) {
     const receiving = context.endpoints.filter(({ delivery }) => delivery !== null);
-    if (receiving.length === 0)
-      return { skip: "the target file names no messages that the target receives (deliveries)" };
     return receiving.flatMap((endpoint) => oneEndpoint(context, endpoint));
   },
 };

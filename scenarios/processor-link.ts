@@ -10,5 +10,5 @@ export default faultsAt({
   phases: ["intent-recorded"],
   when: "of the link to the processor",
   cells: processorLinkCells,
-  usesLinks: true,
+  link: "processor",
 });

@@ -8,10 +8,12 @@
  */
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, copies, numbered, times } from "../harness/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { waitableLease } from "../harness/plan/lease.ts";
+import { needed } from "../harness/plan/need.ts";
+import { PROCESSOR, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { RECONCILER_MS } from "../harness/plan/reconciler.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
@@ -34,15 +36,11 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "one-downstream-operation", "every-key-resolves"],
   isBackground: true,
   isLong: true,
+  needs: [PROCESSOR, SHORT_LEASE],
 
   plan(context) {
-    const endpoint = context.endpoints.find(({ isDownstream }) => isDownstream);
-    if (endpoint === undefined || !context.hasProcessor) {
-      return { skip: "no operation calls the lab's processor (operations.<name>.downstream in the target file)" };
-    }
-    const lease = waitableLease(context);
-    if ("skip" in lease) return lease;
-    const { leaseMs } = lease;
+    const endpoint = needed(context.endpoints.find(({ isDownstream }) => isDownstream));
+    const leaseMs = assumedLeaseMs(context.contract);
     const named = (operation: string): AttemptPlan => ({
       operation,
       endpoint: endpoint.name,

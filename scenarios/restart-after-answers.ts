@@ -2,6 +2,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
+import { RESTART } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "restart-after-answers",
@@ -9,9 +10,9 @@ const scenario: Scenario = {
   requirement: "A retry after a restart gets the answer from before the restart, and executes nothing",
   exercises: ["at-most-one-effect", "replay-is-identical"],
   faulty: true,
+  needs: [RESTART],
 
-  plan({ callers, canKill, endpoints, replicas, samples }) {
-    if (!canKill) return { skip: "only a target that the harness starts can be restarted (start)" };
+  plan({ callers, endpoints, replicas, samples }) {
     const attemptsOf = (number: number): readonly AttemptPlan[] =>
       endpoints.flatMap(({ name }) =>
         numbered(Math.ceil(samples / replicas), { operation: `${name}-${number}`, endpoint: name, caller: callers[0] }),

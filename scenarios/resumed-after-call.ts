@@ -3,11 +3,12 @@
  * target with a reconciler has it busy with another key for that time.
  */
 
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
-import { noPlaceAt } from "../harness/plan/failpoints.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { waitableLease } from "../harness/plan/lease.ts";
+import { needed } from "../harness/plan/need.ts";
+import { failpoint, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { whileReconcilerIsBusy } from "../harness/plan/reconciler.ts";
 
 const PHASE = "downstream-called";
@@ -21,14 +22,11 @@ const scenario: Scenario = {
   exercises: ["one-downstream-operation", "no-blind-reexecution", "at-most-one-effect", "every-key-resolves"],
   faulty: true,
   isLong: true,
+  needs: [failpoint([PHASE]), SHORT_LEASE],
 
   plan(context) {
-    const endpoint = context.endpoints.find(({ phases }) => phases.includes(PHASE));
-    if (endpoint === undefined) {
-      return noPlaceAt(context, [PHASE]);
-    }
-    const lease = waitableLease(context);
-    if ("skip" in lease) return lease;
+    const endpoint = needed(context.endpoints.find(({ phases }) => phases.includes(PHASE)));
+    const leaseMs = assumedLeaseMs(context.contract);
     const attempts = numbered(context.samples * 2, {
       operation: "resumed",
       endpoint: endpoint.name,
@@ -41,7 +39,7 @@ const scenario: Scenario = {
       [{ do: "persist", attempts }],
     );
     return [
-      ...whileReconcilerIsBusy(context, endpoint, lease.leaseMs, resumed),
+      ...whileReconcilerIsBusy(context, endpoint, leaseMs, resumed),
       { do: "wait", ms: AFTERMATH_MS },
       { do: "send", attempts },
       { do: "observe" },

@@ -7,7 +7,8 @@
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
-import { tooLongLease } from "../harness/plan/lease.ts";
+import { either } from "../harness/plan/need.ts";
+import { FAILURE, POSTGRES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 
@@ -24,18 +25,11 @@ const scenario: Scenario = {
     "Of several retries that arrive together after a failure, one executes, and the operation takes effect once",
   exercises: ["at-most-one-effect", "every-key-resolves"],
   faulty: true,
+  needs: [either(FAILURE, POSTGRES), SHORT_LEASE],
 
   plan(context) {
-    const { endpoints, callers, hasDatabase } = context;
+    const { endpoints, callers } = context;
     const failing = endpoints.find(({ canFail }) => canFail);
-    if (failing === undefined && !hasDatabase) {
-      return {
-        skip: "the target file names no way to make a handler fail (operations.<name>.fails), and the target does not use the lab's database (${postgres})",
-      };
-    }
-    // A holder that failed may leave its key claimed.
-    const tooLong = tooLongLease(context);
-    if (tooLong !== null) return tooLong;
     const rounds = isQuick(context) ? QUICK_ROUNDS : ROUNDS;
     if (failing === undefined) {
       return times(Math.ceil(rounds / 2), (round) =>

@@ -3,6 +3,8 @@
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
+import { either, needed } from "../harness/plan/need.ts";
+import { INVALID, OUTCOME } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "retry-after-each-rejection",
@@ -10,10 +12,10 @@ const scenario: Scenario = {
   requirement: "A rejected request with a used key changes nothing: a retry of the original still gets its answer",
   exercises: ["original-survives-rejection", "once-completed-always-completed"],
   isBackground: true,
+  needs: [either(OUTCOME, INVALID)],
 
   plan({ endpoints, callers, samples }) {
-    const endpoint = endpoints.find(({ fields, hasInvalid }) => fields.length > 0 || hasInvalid);
-    if (endpoint === undefined) return { skip: "the target file names neither outcome fields nor an invalid payload" };
+    const endpoint = needed(endpoints.find(({ fields, hasInvalid }) => fields.length > 0 || hasInvalid));
     return times(samples, (sample): readonly Step[] => {
       const first: AttemptPlan = { operation: `s${sample}`, endpoint: endpoint.name, caller: callers[0] };
       const rejected = rejections(endpoint, first);

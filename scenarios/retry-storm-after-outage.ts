@@ -6,7 +6,8 @@ import type { FaultStep } from "../harness/model/run/fault.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, atAllEndpoints, copies, numbered, slowly, times } from "../harness/plan/attempts.ts";
 import { underFaults } from "../harness/plan/fault-steps.ts";
-import { tooLongLease } from "../harness/plan/lease.ts";
+import { either } from "../harness/plan/need.ts";
+import { link, RESTART, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const KEYS_AT_WORK = 8;
@@ -23,16 +24,10 @@ const scenario: Scenario = {
   faulty: true,
   isLong: true,
   usesLinks: true,
+  needs: [either(RESTART, link("database")), SHORT_LEASE],
 
   plan(context) {
     const outages = outagesOf(context);
-    if (outages.length === 0) {
-      const { database } = context.links;
-      if (typeof database === "object") return database;
-      return { skip: "only a target that the harness starts can be shut down as a whole (start)" };
-    }
-    const tooLong = tooLongLease(context);
-    if (tooLong !== null) return tooLong;
     return outages.flatMap((outage) => oneOutage(context, outage));
   },
 };

@@ -4,17 +4,19 @@
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { needed } from "../harness/plan/need.ts";
+import { SLOW } from "../harness/plan/needs.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const scenario: Scenario = {
   id: "retry-while-in-flight",
   title: "Retry while in flight",
   requirement: "A client that obeys Retry-After gets the answer of its first request",
   exercises: ["every-key-resolves", "conflict-only-while-in-flight", "replay-is-identical"],
+  needs: [SLOW],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
+    const endpoint = needed(slowEndpoint(context));
     const attempts = numbered(context.samples * 2, {
       operation: "in-flight",
       endpoint: endpoint.name,

@@ -5,7 +5,7 @@
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { atAllEndpoints, slowly, times } from "../harness/plan/attempts.ts";
-import { tooLongLease } from "../harness/plan/lease.ts";
+import { RESTART, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** New operations for each replica that restarts. */
@@ -20,12 +20,9 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves", "replay-is-identical"],
   faulty: true,
   isLong: true,
+  needs: [RESTART, TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
-    if (!context.canKill) return { skip: "only a target that the harness starts can be restarted (start)" };
-    if (context.replicas < 2) return { skip: "a restart of the only replica would be an outage (start.replicas)" };
-    const tooLong = tooLongLease(context);
-    if (tooLong !== null) return tooLong;
     const slow = slowEndpoint(context);
     const restarts = times(context.replicas, (number): readonly Step[] => {
       const fault = number % 2 === 1 ? ("stop-replica" as const) : ("kill-replica" as const);

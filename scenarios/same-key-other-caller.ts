@@ -4,17 +4,20 @@ import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.
 import { times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
+import { needed } from "../harness/plan/need.ts";
+import { TWO_CALLERS } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-caller",
   title: "Same key, another caller",
   requirement: "A key belongs to its caller: another caller's request is executed and never gets the first answer",
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
+  needs: [TWO_CALLERS],
 
   plan(context) {
     const { samples, endpoints, callers } = context;
-    const [alice, bob] = callers;
-    if (bob === undefined) return { skip: "the target file names only one caller (callers)" };
+    const [alice] = callers;
+    const bob = needed(callers[1]);
     const endpoint = endpoints[0].name;
     const ofAlice = (operation: string): AttemptPlan => ({ operation, endpoint, caller: alice });
     const ofBob = (operation: string, { operation: first }: AttemptPlan): AttemptPlan => ({

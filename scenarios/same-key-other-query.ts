@@ -3,19 +3,24 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
+import { endpointNeed, needed } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-query",
   title: "Same key, another query",
   requirement: "A query that affects the outcome is part of the request, which never gets the answer without the query",
   exercises: ["scopes-are-isolated"],
+  needs: [
+    endpointNeed(
+      "`operations.*.query`",
+      ({ query }) => query !== null,
+      "the target file names no query that makes it another request (operations.<name>.query)",
+    ),
+  ],
 
   plan(context) {
     const { endpoints, callers } = context;
-    const endpoint = endpoints.find(({ query }) => query !== null);
-    if (endpoint === undefined) {
-      return { skip: "the target file names no query that makes it another request (operations.<name>.query)" };
-    }
+    const endpoint = needed(endpoints.find(({ query }) => query !== null));
     return rivalsInTurnAndRacing(context, (name): readonly AttemptPlan[] => {
       const first: AttemptPlan = { operation: name, endpoint: endpoint.name, caller: callers[0] };
       const second = {

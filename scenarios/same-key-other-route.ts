@@ -4,6 +4,7 @@ import type { AttemptPlan, Plan, PlanContext, Scenario, Step } from "../harness/
 import type { Subscriber } from "../harness/model/target/fan-out.ts";
 import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
+import { need, needed } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-route",
@@ -11,11 +12,14 @@ const scenario: Scenario = {
   requirement:
     "A key that was used on one route never gets the answer of another route, and no event is lost to another endpoint",
   exercises: ["scopes-are-isolated", "acknowledged-message-has-its-effect"],
+  needs: [
+    need("two `operations`", ({ endpoints }) => endpoints.length > 1, "the target file names only one operation"),
+  ],
 
   plan(context) {
     const { endpoints, callers } = context;
-    const [one, other] = endpoints;
-    if (other === undefined) return { skip: "the target file names only one operation" };
+    const [one] = endpoints;
+    const other = needed(endpoints[1]);
     if (one.subscribers !== undefined && context.contract.scope.endpoint === "undocumented") return fanOut(context);
     return rivalsInTurnAndRacing(context, (name) => [
       { operation: name, endpoint: one.name, caller: callers[0] },

@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
+import { endpointNeed } from "../harness/plan/need.ts";
 
 /** Receivers accept signatures for five minutes. */
 const EXPIRED_MS = 600_000;
@@ -14,10 +15,10 @@ const scenario: Scenario = {
   title: "A message that is signed anew",
   requirement: "A message takes effect once, whichever of its deliveries has a valid signature",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists"],
+  needs: [endpointNeed("`sign`", ({ isSigned }) => isSigned, "the target file names no request that is signed (sign)")],
 
   plan({ samples, endpoints, callers }) {
     const signed = endpoints.filter(({ isSigned }) => isSigned);
-    if (signed.length === 0) return { skip: "the target file names no request that is signed (sign)" };
     return signed.flatMap(({ name: endpoint }) =>
       times(samples, (sample): Step => {
         const now: AttemptPlan = { operation: `${endpoint}-${sample}`, endpoint, caller: callers[0] };

@@ -7,9 +7,10 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
-import { takeoverLease } from "../harness/plan/lease.ts";
+import { need, needed } from "../harness/plan/need.ts";
+import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const RIGHT_REPLICA = 0;
 const WRONG_REPLICA = 1;
@@ -27,18 +28,20 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "replay-is-identical", "once-completed-always-completed", "every-key-resolves"],
   faulty: true,
   isLong: true,
+  needs: [
+    SLOW,
+    PAUSE,
+    need(
+      "libfaketime",
+      ({ canSkewClock }) => canSkewClock,
+      "this machine has no libfaketime, which gives a process a wrong clock (Debian and Ubuntu: apt-get install faketime)",
+    ),
+    TWO_REPLICAS,
+    SHORT_LEASE,
+  ],
 
   plan(context) {
-    const endpoint = slowEndpoint(context);
-    if (endpoint === null) return NO_SLOW_ENDPOINT;
-    if (!context.canPause) return { skip: "only a target that the harness starts can be given another clock (start)" };
-    if (!context.canSkewClock) {
-      return {
-        skip: "this machine has no libfaketime, which gives a process a wrong clock (Debian and Ubuntu: apt-get install faketime)",
-      };
-    }
-    const lease = takeoverLease(context);
-    if ("skip" in lease) return lease;
+    const endpoint = needed(slowEndpoint(context));
     const many = (operation: string): readonly AttemptPlan[] =>
       numbered(KEYS, { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const answered = many("answered-by-right");

@@ -1,6 +1,7 @@
 /** The store of the keys fails over to a replica that is behind. Answered operations must not be executed again. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
+import { need } from "../harness/plan/need.ts";
 import { failoverSteps } from "../harness/plan/store-fault.ts";
 
 const scenario: Scenario = {
@@ -9,13 +10,15 @@ const scenario: Scenario = {
   requirement: "A retry after a failover of the store gets the answer from before, and executes nothing",
   exercises: ["at-most-one-effect", "replay-is-identical"],
   faulty: true,
+  needs: [
+    need(
+      "`${redis}`, with Redis 7 or Valkey on `PATH`",
+      ({ canFailOver }) => canFailOver,
+      "a failover needs a ${redis} that the lab starts with redis-server 7 or newer, or valkey-server, on PATH",
+    ),
+  ],
 
   plan(context) {
-    if (!context.canFailOver) {
-      return {
-        skip: "a failover needs a ${redis} that the lab starts with redis-server 7 or newer, or valkey-server, on PATH",
-      };
-    }
     return failoverSteps(context, { fault: "store-fails-over" });
   },
 };

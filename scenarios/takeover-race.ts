@@ -3,13 +3,15 @@
  * same moment. For each key, one of them may take over.
  */
 
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { takeoverLease } from "../harness/plan/lease.ts";
+import { both, either, needed } from "../harness/plan/need.ts";
+import { failpoint, RESTART, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
-import { NO_SLOW_ENDPOINT, slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const HOLDING = "claimed";
 const KEYS = 8;
@@ -25,15 +27,15 @@ const scenario: Scenario = {
   id: "takeover-race",
   title: "Takeover race",
   requirement: "Of many requests that arrive when a lease expires, one takes the key over, and all get its answer",
-  exercises: ["at-most-one-effect", "single-takeover", "every-key-resolves", "replay-is-identical"],
+  exercises: ["at-most-one-effect", "single-takeover", "every-key-resolves"],
   faulty: true,
   isLong: true,
-  isCore: () => true,
+  // A claim that rolls back with its transaction leaves nothing to take over.
+  isCore: ({ seesStatements, endpoints }) => !seesStatements || endpoints.some(({ canFail }) => canFail),
+  needs: [TWO_REPLICAS, SHORT_LEASE, either(failpoint([HOLDING]), both(SLOW, RESTART))],
 
   plan(context) {
-    const lease = takeoverLease(context);
-    if ("skip" in lease) return lease;
-    const { leaseMs } = lease;
+    const leaseMs = assumedLeaseMs(context.contract);
     const caller = context.callers[0];
     const endpoints = placesAt(context, [HOLDING]).map(({ endpoint }) => endpoint.name);
     if (endpoints.length > 0) {
@@ -46,9 +48,7 @@ const scenario: Scenario = {
         return hungHolders(attempts, leaseMs);
       }).flat();
     }
-    const slow = slowEndpoint(context);
-    if (slow === null) return NO_SLOW_ENDPOINT;
-    if (!context.canKill) return { skip: "only a target that the harness starts can lose the holder of a key (start)" };
+    const slow = needed(slowEndpoint(context));
     return killedHolders(numbered(KEYS, { operation: "killed", endpoint: slow.name, caller }), slow.slowMs, leaseMs);
   },
 };

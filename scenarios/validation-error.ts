@@ -5,6 +5,8 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, times } from "../harness/plan/attempts.ts";
+import { needed } from "../harness/plan/need.ts";
+import { INVALID } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "validation-error",
@@ -12,10 +14,10 @@ const scenario: Scenario = {
   requirement:
     "A validation error is stored or forgotten, as the contract says, has no effect, and leaves no key in use",
   exercises: ["error-policy-is-kept", "no-effect-without-acceptance", "every-key-resolves"],
+  needs: [INVALID],
 
   plan({ samples, endpoints, callers }) {
-    const endpoint = endpoints.find(({ hasInvalid }) => hasInvalid);
-    if (endpoint === undefined) return { skip: "the target file names no invalid payload (operations.<name>.invalid)" };
+    const endpoint = needed(endpoints.find(({ hasInvalid }) => hasInvalid));
     const named = (operation: string): AttemptPlan => ({ operation, endpoint: endpoint.name, caller: callers[0] });
     const asInvalid = (attempt: AttemptPlan): AttemptPlan => ({ ...attempt, payload: { kind: "invalid" } });
     const inTurn = times(samples, (sample): Step => {

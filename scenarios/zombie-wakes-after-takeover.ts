@@ -4,11 +4,12 @@
  * none of them may do anything now. `expired-lease` does the same for targets without failpoints.
  */
 
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { copies, onReplica } from "../harness/plan/attempts.ts";
-import { noPlaceAt, placesAt } from "../harness/plan/failpoints.ts";
+import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { takeoverLease } from "../harness/plan/lease.ts";
+import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
 
 /** Before any work, before and after the call to the processor, and with everything done except the commit. */
 const PHASES = ["claimed", "intent-recorded", "downstream-called", "before-commit"];
@@ -31,16 +32,11 @@ const scenario: Scenario = {
   exercises: ["zombie-is-fenced", "single-takeover", "at-most-one-effect", "every-key-resolves"],
   faulty: true,
   isLong: true,
+  needs: [failpoint(PHASES), PAUSE, TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
     const places = placesAt(context, PHASES);
-    if (places.length === 0) {
-      return noPlaceAt(context, ["claimed"]);
-    }
-    if (!context.canPause) return { skip: "only a target that the harness starts can be frozen (start)" };
-    const lease = takeoverLease(context);
-    if ("skip" in lease) return lease;
-    const { leaseMs } = lease;
+    const leaseMs = assumedLeaseMs(context.contract);
     const struck = places.map(({ endpoint: { name }, phase }) => ({
       phase,
       attempt: { operation: `${name} ${phase}`, endpoint: name, caller: context.callers[0] },

@@ -3,11 +3,13 @@
  * call and is still at work. The key is in progress, as the old holder left it. Only its holder has changed.
  */
 
+import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
-import { noPlaceAt, placesAt } from "../harness/plan/failpoints.ts";
+import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { takeoverLease } from "../harness/plan/lease.ts";
+import { needed } from "../harness/plan/need.ts";
+import { failpoint, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { whileReconcilerIsBusy } from "../harness/plan/reconciler.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
@@ -30,16 +32,12 @@ const scenario: Scenario = {
   exercises: ["no-blind-reexecution", "one-downstream-operation", "at-most-one-effect"],
   faulty: true,
   isLong: true,
+  needs: [failpoint(BEFORE_CALL, AFTER_CALL), TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
     const places = placesAt(context, BEFORE_CALL).filter(({ endpoint }) => endpoint.phases.includes(AFTER_CALL));
-    const [first] = places;
-    if (first === undefined) {
-      return noPlaceAt(context, [AFTER_CALL]);
-    }
-    const lease = takeoverLease(context);
-    if ("skip" in lease) return lease;
-    const { leaseMs } = lease;
+    const first = needed(places[0]);
+    const leaseMs = assumedLeaseMs(context.contract);
     const struck = places.map(({ endpoint: { name }, phase }) => ({
       phase,
       attempts: numbered(context.samples, {

@@ -4,6 +4,7 @@ import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import { UNANSWERED_SHARE_MAX } from "../model/run/tolerances.ts";
 import { describe } from "../model/target/operation.ts";
+import { gaveUpReasons } from "./evidence/abandoned-keys.ts";
 import { credentialsLostAt } from "./evidence/credentials.ts";
 import { explanationOf } from "./evidence/explanation.ts";
 import { unfollowedReasons } from "./evidence/jobs.ts";
@@ -35,7 +36,7 @@ export function scenarioReasons(history: History): string[] {
       `${unanswered.length} of ${attempts.length} attempts got no answer, and no fault that was at work explains it (${how})${resetsIn(unanswered)}`,
     );
   }
-  return [...reasons, ...unfollowedReasons(history)];
+  return [...reasons, ...gaveUpReasons(history), ...unfollowedReasons(history)];
 }
 
 /** A burst is as many connections at one moment, and a close with bytes unread is a reset. */

@@ -27,7 +27,7 @@ export function noPlaceAt(
   { endpoints, seesStatements }: PlanContext,
   phases: readonly string[],
 ): { readonly skip: string } {
-  if (OF_CALLS.some((phase) => phases.includes(phase)) && !endpoints.some(({ isDownstream }) => isDownstream)) {
+  if (phases.every((phase) => OF_CALLS.includes(phase)) && !endpoints.some(({ isDownstream }) => isDownstream)) {
     return { skip: "no operation calls a processor (operations.<name>.downstream in the target file)" };
   }
   const [lack] = phases.flatMap((phase) => LACKS[phase] ?? []);

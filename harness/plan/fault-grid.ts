@@ -2,13 +2,15 @@
  * The fault grid has one scenario for each phase of an operation. Every fault that can strike at the phase strikes
  * there, each at an operation of its own. Then the clients retry until they have a final answer.
  */
+
+import type { LinkName } from "../model/run/fault.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import { hasLongLease } from "../model/run/patience.ts";
-import type { Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
-import { everyPlaceAt, noPlaceAt, type Place, placesAt } from "./failpoints.ts";
+import type { Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { everyPlaceAt, type Place, placesAt } from "./failpoints.ts";
 import type { Cell } from "./fault-cells.ts";
 import { type Approach, groupSteps, type Strike } from "./grid-steps.ts";
-import { takeoverLease, tooLongLease } from "./lease.ts";
+import { failpoint, link, PROCESSOR, SHORT_LEASE, TWO_REPLICAS } from "./needs.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface PhaseFaults {
@@ -22,7 +24,8 @@ export interface PhaseFaults {
   /** The words that follow "Faults" in the title, such as "before the commit". */
   readonly when: string;
   readonly cells: readonly Cell[];
-  readonly usesLinks?: boolean;
+  /** The link that carries the faults. */
+  readonly link?: LinkName;
   /** One endpoint after the other, each with all its phases. Default: all endpoints at once. */
   readonly together?: boolean;
   readonly before?: Approach;
@@ -35,7 +38,7 @@ export interface PhaseFaults {
 const EXERCISES: readonly InvariantId[] = ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"];
 
 export function faultsAt(faults: PhaseFaults): Scenario {
-  const { id, when, usesLinks = false } = faults;
+  const { id, when } = faults;
   return {
     id,
     title: `Faults ${when}`,
@@ -44,27 +47,35 @@ export function faultsAt(faults: PhaseFaults): Scenario {
     faulty: true,
     isLong: true,
     isCore: (context) => coreStrikes(context, faults).length > 0,
-    ...(usesLinks ? { usesLinks } : {}),
+    usesLinks: faults.link !== undefined,
+    needs: needsOf(faults),
     plan: (context) => planOf(context, faults),
   };
 }
 
+function needsOf(faults: PhaseFaults): readonly Need[] {
+  const { phases, before, core } = faults;
+  const leaseOutsideCore: Need = {
+    text: `outside the core, ${SHORT_LEASE.text}`,
+    unmet: (context) => (coreStrikes(context, faults).length > 0 ? null : SHORT_LEASE.unmet(context)),
+  };
+  return [
+    phases === "anywhere" ? PROCESSOR : failpoint(phases),
+    ...(faults.link === undefined ? [] : [link(faults.link)]),
+    ...(before === undefined ? [] : [TWO_REPLICAS]),
+    core === undefined ? SHORT_LEASE : leaseOutsideCore,
+  ];
+}
+
 function planOf(context: PlanContext, faults: PhaseFaults): Plan {
-  const { phases, cells, before, usesLinks, together } = faults;
+  const { phases, cells, before, together } = faults;
   const places = placesOf(context, phases);
-  if (places.length === 0) return noPlace(context, phases);
-  if (usesLinks && typeof context.links.client === "object") return context.links.client;
   const core = coreStrikes(context, faults);
-  const needed = before === undefined ? tooLongLease(context) : takeoverLease(context);
-  if (core.length === 0 && needed !== null && "skip" in needed) return needed;
   const isCoreOnly = core.length > 0 && (context.isCoreOnly || hasLongLease(context.contract));
   const others = isCoreOnly ? [] : places.flatMap((place) => strikesAt(place, cells, context));
   const strikes = [...new Map([...others, ...core].map((strike) => [strike.attempt.operation, strike])).values()];
   const [first] = strikes;
-  if (first === undefined) {
-    const reason = usesLinks ? Object.values(context.links).find((state) => typeof state === "object") : undefined;
-    return reason ?? { skip: "none of the faults can strike this target" };
-  }
+  if (first === undefined) return { skip: "none of the faults applies to this target" };
   // Played in groups, so that each key gets its final answer within its retention. Operations that need steps before
   // their phase have less time left, and are grouped by endpoint.
   const isByEndpoint = together ?? before !== undefined;
@@ -83,12 +94,6 @@ function placesOf(context: PlanContext, phases: PhaseFaults["phases"]): readonly
   if (phases !== "anywhere") return placesAt(context, phases);
   const charging = context.endpoints.filter(({ isDownstream }) => isDownstream);
   return charging.map((endpoint) => ({ endpoint, phase: "anywhere" }));
-}
-
-function noPlace(context: PlanContext, phases: PhaseFaults["phases"]): { readonly skip: string } {
-  return phases === "anywhere"
-    ? { skip: "no operation calls the lab's processor (operations.<name>.downstream in the target file)" }
-    : noPlaceAt(context, phases);
 }
 
 function strikesAt({ endpoint, phase }: Place, cells: readonly Cell[], context: PlanContext): readonly Strike[] {

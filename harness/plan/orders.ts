@@ -2,7 +2,8 @@
 import type { InvariantId } from "../model/run/invariant.ts";
 import { ORDER_STARTS, type OrderStart } from "../model/run/order.ts";
 import { hasLongLease } from "../model/run/patience.ts";
-import type { AttemptPlan, Endpoint, OrderCase, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import type { AttemptPlan, Endpoint, Need, OrderCase, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { needed } from "./need.ts";
 import { warmUpInTurn } from "./warm-up.ts";
 
 export interface Orders {
@@ -14,25 +15,29 @@ export interface Orders {
   readonly isSymmetric: boolean;
   /** Where every order is to be played: its part of the time that is left for it and for the scenarios after it. */
   readonly share: number;
-  /** Why this target has no such pair, or null. */
-  readonly lacks?: (context: PlanContext) => string | null;
+  /** What the pair needs, beside the store proxy. */
+  readonly needs?: readonly Need[];
   /** Default: every endpoint has such a pair. */
   readonly fits?: (endpoint: Endpoint) => boolean;
   readonly pair: (endpoint: Endpoint, operation: string, context: PlanContext) => readonly [AttemptPlan, AttemptPlan];
 }
 
-export function ordersOf({ pair, lacks, fits = () => true, isSymmetric, share, ...facts }: Orders): Scenario {
+const STORE_PROXY: Need = {
+  text: "`start` with two replicas and a store without TLS",
+  unmet: ({ orders }) => ("skip" in orders ? orders : null),
+};
+
+export function ordersOf({ pair, needs = [], fits = () => true, isSymmetric, share, ...facts }: Orders): Scenario {
   return {
     ...facts,
     faulty: true,
     usesGate: true,
+    needs: [STORE_PROXY, ...needs],
     plan(context): Plan {
       const { orders: limits } = context;
       const endpoints = context.endpoints.filter(fits);
-      const [first] = endpoints;
+      const first = needed(endpoints[0]);
       if ("skip" in limits) return limits;
-      const lack = lacks?.(context) ?? null;
-      if (lack !== null || first === undefined) return { skip: lack ?? "no operation has such a pair of requests" };
       const starts = ORDER_STARTS.filter(
         (start) => limits.counts?.[start] !== 0 && (start !== "orphaned" || !hasLongLease(context.contract)),
       );

@@ -6,7 +6,3 @@ export function slowEndpoint({ endpoints }: PlanContext): (Endpoint & { readonly
   const found = endpoints.find(({ slowMs }) => slowMs !== null);
   return found === undefined || found.slowMs === null ? null : { ...found, slowMs: found.slowMs };
 }
-
-export const NO_SLOW_ENDPOINT = {
-  skip: "no duplicate meets a request at work: the target file names no way to make a handler slow (operations.<name>.slow), and no held statement shows one",
-} as const;

@@ -50,6 +50,7 @@ export function planContextOf(target: Target, running: LabParts, size: RunSize, 
     samples: size.samples,
     isCoreOnly: size.takesTurns ?? false,
     repeatsReference: size.repeatsReference ?? true,
+    holdsDuplicates: size.holdsDuplicates ?? false,
     bursts: burstSizes(size.concurrency),
     gates,
     replicas: running.urls.length,
@@ -94,7 +95,7 @@ function wayOf({ deliveries }: Target["file"], name: string): Endpoint["delivery
 /** One switch shows most races. The counts apply to each pair of requests. */
 const ORDER_LIMITS = {
   usual: { switchesMax: 2, counts: { fresh: 32, finished: 8, orphaned: 8 } },
-  quick: { switchesMax: 1, counts: { fresh: 12, finished: 2, orphaned: 0 } },
+  quick: { switchesMax: 1, counts: { fresh: 16, finished: 2, orphaned: 0 } },
 };
 
 function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSize): PlanContext["orders"] {

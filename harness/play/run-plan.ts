@@ -1,12 +1,13 @@
 /** What a run makes of a scenario: its steps, or why it is not run. */
 import type { InvariantId } from "../model/run/invariant.ts";
 import type { Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { planIfPossible } from "../plan/need.ts";
 import type { RunSize } from "./plan-context.ts";
 
 const NOT_IN_CORE = "left out, because --quick runs only the core of the long scenarios";
 
 export function planOf(scenario: Scenario, context: PlanContext): Plan {
-  const plan = scenario.plan(context);
+  const plan = planIfPossible(scenario, context);
   const isLeftOut = context.isCoreOnly && scenario.isLong && !scenario.isCore?.(context);
   return isLeftOut && Array.isArray(plan) ? { skip: NOT_IN_CORE } : plan;
 }

@@ -1,12 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { loadScenarios } from "../../api/scenarios.ts";
 import { PROJECT } from "../testing/command.ts";
-import { contextFor, poorTarget } from "../testing/plan-contexts.ts";
 import { table, text } from "./markdown.ts";
 import { referencePages } from "./pages.ts";
-import { needsOf } from "./scenario-needs.ts";
 
 const pages = await referencePages();
 
@@ -17,12 +14,6 @@ test.each(pages)("$path is up to date", async ({ path, text }) => {
 test.each(pages)("$path says what each of its entries means", ({ text }) => {
   const withoutMeaning = text.split("\n").filter((line) => line === "." || line.endsWith("|  |"));
   expect(withoutMeaning).toEqual([]);
-});
-
-test("every scenario that a bare URL cannot play names what it needs", async () => {
-  const skipped = (await loadScenarios()).filter((one) => !Array.isArray(one.plan(contextFor(poorTarget, one))));
-  expect(skipped.length).toBeGreaterThan(20);
-  expect(skipped.filter((scenario) => needsOf(scenario).length === 0).map(({ id }) => id)).toEqual([]);
 });
 
 test("text shows as it was written, and only code, URLs, and placeholders are code", () => {

@@ -1,15 +1,25 @@
 /** The reference of the scenarios. */
 import type { Scenario } from "../../model/run/scenario.ts";
 import { code, table, text } from "./markdown.ts";
-import { needsOf } from "./scenario-needs.ts";
 
 const INTRODUCTION = `A scenario is skipped when the target lacks what it needs, and the report says so. Keys such as \`operations.*.slow\`
 are those of [the target file](target-file.md). \`\${postgres}\` and \`\${processor}\` mean that the target uses the
-lab's database and the lab's processor. A [promise of the contract](contracts.md) is needed where the scenario
-cannot judge a target whose contract leaves it \`undocumented\`.
+lab's database and the lab's processor. A [promise of the contract](contracts.md) is needed only by a
+scenario that tests this promise or waits for the end of the retention.
 
-A target that the lab starts with \`\${postgres}\` or \`\${redis}\` needs no \`slow\`, \`fails\`, and \`failpoints\`, except at
+A target that the lab starts with \`\${postgres}\`, \`\${mysql}\`, or \`\${redis}\` needs no \`slow\`, \`fails\`, and \`failpoints\`, except at
 phases around a call to the processor: [the lab holds its statements](targets.md#without-failpoints).`;
+
+const QUICK = `A quick run has every short scenario with fewer repetitions, and a fixed core of the long ones. The seed never
+chooses a check. The report names the scenarios that were left out.
+
+| the core | scenarios |
+| --- | --- |
+| a lost commit response | \`fault-after-commit\`; with failpoints, \`database-link\` |
+| an error and a crash after the effect | \`fault-before-completion\`, \`fault-before-commit\`, \`fault-after-commit\`, \`fault-after-call\`; without failpoints, also \`each-write-refused\` |
+| an ambiguous and a declined call to the processor | \`processor-faults\`, \`declined-charge\` |
+| a takeover | \`expired-lease\` or \`holder-lost\`, and \`takeover-race\` |
+| for a target without phases: a crash and a lost response | \`holder-killed\`, \`client-network\` |`;
 
 export function scenariosPage(scenarios: readonly Scenario[]): string {
   const faulty = scenarios.filter((scenario) => scenario.faulty);
@@ -17,6 +27,8 @@ export function scenariosPage(scenarios: readonly Scenario[]): string {
   return [
     "# All scenarios",
     INTRODUCTION,
+    "## What `--quick` runs",
+    QUICK,
     "## Without faults",
     tableOf(calm),
     "## With faults",
@@ -26,13 +38,10 @@ export function scenariosPage(scenarios: readonly Scenario[]): string {
 }
 
 function tableOf(scenarios: readonly Scenario[]): string {
-  const rows = scenarios.map((scenario) => {
-    const { id, title, requirement } = scenario;
-    return [
-      `[${code(id)}](${id}.ts)<br>${text(title)}`,
-      text(requirement),
-      needsOf(scenario).join("; ") || "nothing more",
-    ];
-  });
+  const rows = scenarios.map(({ id, title, requirement, needs = [] }) => [
+    `${code(id)}<br>${text(title)}`,
+    text(requirement),
+    needs.map((need) => need.text).join("; ") || "nothing more",
+  ]);
   return table(["scenario", "requirement", "needs"], rows);
 }

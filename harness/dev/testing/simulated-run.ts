@@ -11,6 +11,7 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import type { ContractOverrides } from "../../model/target/contract.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
+import { planIfPossible } from "../../plan/need.ts";
 import { planContextOf, type RunSize } from "../../play/plan-context.ts";
 import { SentNames } from "../../play/sent-names.ts";
 import { sessionsFor } from "./sessions.ts";
@@ -118,7 +119,7 @@ function* playEach(stage: SimulatedStage, scenarios: readonly Scenario[], size: 
   const { time, record } = stage;
   for (const scenario of scenarios) {
     const { id, title, requirement, exercises } = scenario;
-    const plan = scenario.plan(planContextOf(stage.target, stage.running, size, scenario));
+    const plan = planIfPossible(scenario, planContextOf(stage.target, stage.running, size, scenario));
     if ("skip" in plan || "lacking" in plan) {
       const reason = "skip" in plan ? plan.skip : plan.lacking;
       record({ type: "scenario", at: time.now, id, state: "skipped", title, reason });

@@ -1,13 +1,14 @@
-/** Keys that were still unresolved when their clients stopped, under a contract that documents no lease. */
+/** Keys that were still unresolved when their clients stopped, under a lease that is long or not documented. */
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import { isFinal } from "../../model/run/patience.ts";
+import { assumedLeaseMs, hasLongLease, isFinal, isToldToWait } from "../../model/run/patience.ts";
 import { PATIENCE_MS } from "../../model/run/tolerances.ts";
 import { name } from "./answers.ts";
 
 export function abandonedNotes({ contract, operations, endlessKeys, scenario }: History): readonly string[] {
-  if (contract.leaseMs !== "undocumented" || !scenario.finished) return [];
+  const isLong = hasLongLease(contract);
+  if ((contract.leaseMs !== "undocumented" && !isLong) || !scenario.finished) return [];
   const abandoned = operations.flatMap(({ attempts }) => {
     if (attempts.some(({ attempt: { key } }) => key !== null && endlessKeys.has(key))) return [];
     const tries = attempts.filter(({ attempt }) => attempt.persistent);
@@ -17,10 +18,24 @@ export function abandonedNotes({ contract, operations, endlessKeys, scenario }: 
   const [first] = abandoned;
   if (first === undefined) return [];
   const waited = Math.max(...abandoned.map(({ tries }) => waitedFor(tries)));
-  if (waited >= PATIENCE_MS * 1000) return [];
+  if (waited >= (isLong ? assumedLeaseMs(contract) : PATIENCE_MS) * 1000) return [];
+  const why = isLong ? "The lease is longer" : "The contract documents no lease";
   return [
-    `${scenario.id}: ${counted(abandoned.length, "key")} had no final answer when the clients stopped after up to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. The contract documents no lease, so this is not decided`,
+    `${scenario.id}: ${counted(abandoned.length, "key")} had no final answer when the clients stopped after up to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not decided`,
   ];
+}
+
+/** Without a fault, a client that stops while it is told to wait for a slow request has not seen what it came for. */
+export function gaveUpReasons({ contract, operations, faults }: History): readonly string[] {
+  if (faults.length > 0) return [];
+  const stopped = operations.flatMap((operation) => {
+    if (!operation.kinds.some(({ persistent }) => persistent)) return [];
+    const last = operation.attempts.findLast(({ attempt }) => attempt.persistent);
+    return last?.attempt.condition === "slow" && isToldToWait(contract, last.outcome) ? [last] : [];
+  });
+  const [first] = stopped;
+  if (first === undefined) return [];
+  return [`${counted(stopped.length, "client")} gave up before a final response, such as at ${name(first)}`];
 }
 
 function waitedFor(tries: readonly Recorded[]): number {

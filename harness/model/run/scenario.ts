@@ -38,14 +38,26 @@ export interface Scenario {
   readonly usesLinks?: boolean;
   /** It holds statements at the gate before the store. Only for scenarios that are `faulty`. */
   readonly usesGate?: boolean;
+  /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
+  readonly needs?: readonly Need[];
+  /** Called only if all needs are met. */
   plan(context: PlanContext): Plan;
 }
 
+export interface Need {
+  /** Markdown for the reference page. */
+  readonly text: string;
+  /** Null if the target has it. */
+  unmet(context: PlanContext): NoPlan | null;
+}
+
 /**
- * The steps. Or `skip`: why this target cannot be put into the situation. Or `lacking`: what the lab would need for it,
+ * `skip`: why this target cannot be put into the situation. Or `lacking`: what the lab would need for it,
  * which makes the scenario inconclusive.
  */
-export type Plan = readonly Step[] | { readonly skip: string } | { readonly lacking: string };
+export type NoPlan = { readonly skip: string } | { readonly lacking: string };
+
+export type Plan = readonly Step[] | NoPlan;
 
 export interface PlanContext {
   /** For values and timing only. It never chooses a fault, a phase, an operation, or a field. */
@@ -54,6 +66,8 @@ export interface PlanContext {
   readonly isCoreOnly: boolean;
   /** The target accepts a second request with a reference that it already has. Some targets keep references unique. */
   readonly repeatsReference: boolean;
+  /** A duplicate of a request in flight was seen not to be told to wait. */
+  readonly holdsDuplicates?: boolean;
   /** How often a race is repeated. */
   readonly rounds: number;
   /** How often a situation without a race is repeated. */

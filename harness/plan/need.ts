@@ -1,0 +1,43 @@
+/** Builds the needs of scenarios, and checks them. One declaration decides the skip and fills the reference page. */
+import type { Endpoint, Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+
+/** The scenario's plan, or why its first unmet need prevents one. */
+export function planIfPossible(scenario: Scenario, context: PlanContext): Plan {
+  for (const { unmet } of scenario.needs ?? []) {
+    const reason = unmet(context);
+    if (reason !== null) return reason;
+  }
+  return scenario.plan(context);
+}
+
+export function need(text: string, isMet: (context: PlanContext) => boolean, skip: string): Need {
+  return { text, unmet: (context) => (isMet(context) ? null : { skip }) };
+}
+
+export function endpointNeed(text: string, fits: (endpoint: Endpoint) => boolean, skip: string): Need {
+  return need(text, ({ endpoints }) => endpoints.some(fits), skip);
+}
+
+export function both(one: Need, other: Need): Need {
+  return { text: `${one.text} with ${other.text}`, unmet: (context) => one.unmet(context) ?? other.unmet(context) };
+}
+
+export function either(one: Need, other: Need): Need {
+  return {
+    text: `${one.text}, or ${other.text}`,
+    unmet(context) {
+      const [first, second] = [one.unmet(context), other.unmet(context)];
+      if (first === null || second === null) return null;
+      if ("lacking" in first) return first;
+      return "lacking" in second ? second : { skip: `${first.skip}, and ${second.skip}` };
+    },
+  };
+}
+
+/** A value that the scenario's needs guarantee. */
+export function needed<Value>(value: Value | null | undefined | "undocumented"): Value {
+  if (value === null || value === undefined || value === "undocumented") {
+    throw new Error("a plan uses something that the `needs` of its scenario do not name");
+  }
+  return value;
+}

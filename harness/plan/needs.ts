@@ -1,0 +1,120 @@
+/** What several scenarios need of a target. A promise is needed only by scenarios that test this promise. */
+import type { LinkName } from "../model/run/fault.ts";
+import { hasLongLease, LEASE_MS_MAX } from "../model/run/patience.ts";
+import type { Need } from "../model/run/scenario.ts";
+import { everyPlaceAt, noFailure, noPlaceAt } from "./failpoints.ts";
+import { both, endpointNeed, need } from "./need.ts";
+
+export const PAUSE = need(
+  "`start`",
+  ({ canPause }) => canPause,
+  "only a target that Idemproof starts can be paused (start)",
+);
+
+export const RESTART = need(
+  "`start`",
+  ({ canKill }) => canKill,
+  "only a target that Idemproof starts can be killed and restarted (start)",
+);
+
+export const TWO_REPLICAS = need(
+  "two replicas",
+  ({ replicas }) => replicas > 1,
+  "the scenario needs a second replica (start.replicas)",
+);
+
+export const TWO_CALLERS = need(
+  "two `callers`",
+  ({ callers }) => callers.length > 1,
+  "the target file names only one caller (callers)",
+);
+
+export const POSTGRES = need(
+  "`${postgres}`",
+  ({ hasDatabase }) => hasDatabase,
+  "the target does not use the lab's database (${postgres})",
+);
+
+export const PROCESSOR = both(
+  endpointNeed(
+    "`operations.*.downstream`",
+    ({ isDownstream }) => isDownstream,
+    "no operation calls a processor (operations.<name>.downstream in the target file)",
+  ),
+  need(
+    "`${processor}`",
+    ({ hasProcessor }) => hasProcessor,
+    "the target does not use the lab's processor (${processor})",
+  ),
+);
+
+export const SLOW = endpointNeed(
+  "`operations.*.slow`",
+  ({ slowMs }) => slowMs !== null,
+  "no duplicate meets a request at work: the target file names no way to make a handler slow (operations.<name>.slow), and no held statement shows one",
+);
+
+export const FAILURE: Need = {
+  text: "`operations.*.fails`",
+  unmet: (context) => (context.endpoints.some(({ canFail }) => canFail) ? null : noFailure(context)),
+};
+
+export const OUTCOME = endpointNeed(
+  "`operations.*.outcome`",
+  ({ fields }) => fields.length > 0,
+  "the target file names no outcome fields that could be changed",
+);
+
+export const INVALID = endpointNeed(
+  "`operations.*.invalid`",
+  ({ hasInvalid }) => hasInvalid,
+  "the target file names no invalid payload (operations.<name>.invalid)",
+);
+
+export const DELIVERIES = endpointNeed(
+  "`deliveries`",
+  ({ delivery }) => delivery !== null,
+  "the target file names no messages that the target receives (deliveries)",
+);
+
+export const SHORT_LEASE: Need = {
+  text: `\`contract.leaseMs\` of at most ${LEASE_MS_MAX}, or undocumented`,
+  unmet: ({ contract }) =>
+    hasLongLease(contract)
+      ? {
+          skip: `a run does not wait for a lease of ${contract.leaseMs} ms; start the target with ${LEASE_MS_MAX} ms or less and set contract.leaseMs`,
+        }
+      : null,
+};
+
+export function retentionUpTo(limitMs: number): Need {
+  return need(
+    `\`contract.retentionMs\` of at most ${limitMs}`,
+    ({ contract: { retentionMs } }) => retentionMs !== "undocumented" && retentionMs <= limitMs,
+    `a run waits only for a short retention; start the target with ${limitMs} ms or less and set contract.retentionMs`,
+  );
+}
+
+/** An operation that passes one of the phases, and also the phase `also`. */
+export function failpoint(phases: readonly string[], also?: string): Need {
+  const names = phases.map((phase) => `\`${phase}\``).join(" or ");
+  return {
+    text: `a failpoint ${names}${also === undefined ? "" : `, and one \`${also}\``}`,
+    unmet(context) {
+      const places = everyPlaceAt(context, phases);
+      if (places.length === 0) return noPlaceAt(context, phases);
+      if (also === undefined || places.some(({ endpoint }) => endpoint.phases.includes(also))) return null;
+      return noPlaceAt(context, [also]);
+    },
+  };
+}
+
+export function link(name: LinkName): Need {
+  return {
+    text: `Toxiproxy on the ${name} link`,
+    unmet({ links: { [name]: state } }) {
+      if (state === "there") return null;
+      return state === "absent" ? { skip: `the target has no ${name} link that can carry faults` } : state;
+    },
+  };
+}
