@@ -16,11 +16,14 @@ export interface ZooTarget extends ShippedTarget {
   readonly possible: readonly string[];
   /** Scenarios that show all of these violations. Empty if not known. */
   readonly seenIn: readonly string[];
+  /** The id of the repair that its defect needs. The reference has none. */
+  readonly repair?: string;
 }
 
 /** The file `violates.json` of a target in the zoo. */
 interface Violates {
   readonly violates: readonly string[];
+  readonly repair: string;
   readonly mayViolate?: readonly string[];
   readonly seenIn?: readonly string[];
 }
@@ -48,8 +51,8 @@ export async function zooTargets(): Promise<readonly ZooTarget[]> {
   return Promise.all(
     zoo.map(async (target) => {
       const text = await readFile(join(ROOT, "zoo", target.id, "violates.json"), "utf8");
-      const { violates, mayViolate = [], seenIn = [] } = JSON.parse(text) as Violates;
-      return { ...target, declared: violates, possible: mayViolate, seenIn };
+      const { violates, repair, mayViolate = [], seenIn = [] } = JSON.parse(text) as Violates;
+      return { ...target, declared: violates, possible: mayViolate, seenIn, repair };
     }),
   );
 }

@@ -1,5 +1,5 @@
 /** How often the harness caught each broken target when it ran with several seeds, and how often it passed the reference. */
-import { differenceOf, type ZooResult } from "./kill-matrix.ts";
+import { differenceOf, wrongRepairOf, type ZooResult } from "./kill-matrix.ts";
 
 export interface SeededResult extends ZooResult {
   readonly seed: number;
@@ -20,6 +20,8 @@ export interface TargetCount {
   readonly declared: readonly string[];
   readonly missed: readonly InvariantCount[];
   readonly undeclared: readonly InvariantCount[];
+  /** In words, each with its seed. Left out if every run advised the declared repair. */
+  readonly wrongRepairs?: readonly string[];
 }
 
 export interface ReferenceCount {
@@ -42,6 +44,7 @@ export function targetCount(
   results: readonly SeededResult[],
 ): TargetCount {
   const differences = results.map((result) => ({ seed: result.seed, ...differenceOf(result) }));
+  const wrongRepairs = results.filter(wrongRepairOf).map((one) => `${wrongRepairOf(one)} (seed ${one.seed})`);
   return {
     id,
     caught: differences.filter(({ caught }) => caught).length,
@@ -49,6 +52,7 @@ export function targetCount(
     declared,
     missed: byInvariant(differences.map(({ seed, missed }) => ({ seed, invariants: missed }))),
     undeclared: byInvariant(differences.map(({ seed, undeclared }) => ({ seed, invariants: undeclared }))),
+    ...(wrongRepairs.length > 0 && { wrongRepairs }),
   };
 }
 
@@ -65,7 +69,10 @@ export function referenceCount(results: readonly SeededResult[]): ReferenceCount
 
 /** The harness can be trusted if it was right about every target with every seed. */
 export function isAlwaysRight({ targets, reference }: Pick<CatchCount, "targets" | "reference">): boolean {
-  return targets.every(({ caught, runs }) => caught === runs) && reference?.passed === reference?.runs;
+  return (
+    targets.every(({ caught, runs, wrongRepairs }) => caught === runs && wrongRepairs === undefined) &&
+    reference?.passed === reference?.runs
+  );
 }
 
 function byInvariant(

@@ -1,35 +1,102 @@
-/** The causes of a failed run as the report lists them: harm first, and each with the violation that shows it best. */
+/** The violations that a report lists, and their causes. */
 
-import { type Accusation, causesOf } from "../judge/causes.ts";
+import { grouped } from "../core/grouped.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { History } from "../model/run/history.ts";
-import type { Report, ReportedViolation } from "./report.ts";
+import { diagnoser } from "./advice/diagnosis.ts";
+import { causesOf, type Finding } from "./advice/grouping.ts";
+import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
+import { orderOf } from "./reported-order.ts";
+import { reportedViolation } from "./reported-violation.ts";
 
-export type ReportedCause = NonNullable<Report["causes"]>[number];
 type ReportedLimit = NonNullable<Report["limits"]>[number];
+type Found = Judgement["invariants"][number]["violations"][number];
 
-export function reportedCauses(
-  violations: readonly ReportedViolation[],
-  scenarios: ReadonlyMap<string, History>,
-): readonly ReportedCause[] {
-  const accusations = violations.map(
-    ({ id, invariant, scenario, key, attempts, witnesses, order, harm = null }): Accusation => ({
-      id,
-      invariant,
-      scenario,
-      key,
-      attempts,
-      harm,
-      order,
-      hasFaults: (scenarios.get(scenario)?.faults.length ?? 0) > 0,
-      detours: witnesses.filter(({ outcome }) => !outcome.startsWith("2")).length,
-    }),
+/** So many keys of each invariant, scenario, and operation are diagnosed. A grid of faults has fewer cells. */
+const KEYS_DIAGNOSED_MAX = 50;
+
+interface Failures {
+  /** The first violations of each invariant, then those that lead a cause. */
+  readonly violations: readonly ReportedViolation[];
+  readonly causes: NonNullable<Report["causes"]>;
+}
+
+export function failuresOf(judgement: Judgement): Failures {
+  const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
+  const findings = findingsOf(judgement, histories);
+  const causes = causesOf(findings);
+  const leads = new Set(causes.map(({ lead }) => lead));
+  const ids = new Map(
+    [...grouped(findings, ({ invariant }) => invariant).values()].flatMap((same) =>
+      same
+        .filter((one, index) => index < VIOLATIONS_LISTED_MAX || leads.has(one))
+        .map((one, index) => [one, `${one.invariant}.${index + 1}`] as const),
+    ),
   );
-  return causesOf(accusations).map(({ harm, lead, consequences }) => ({
-    ...(harm !== null && { harm }),
-    violation: lead.id,
-    consequences: consequences.map(({ id }) => id),
-  }));
+  return {
+    violations: [...ids].map(([one, id]) => reportedViolation(id, one, histories.get(one.scenario), leads.has(one))),
+    causes: causes.map(({ lead, members }) => ({
+      ...(lead.violation.harm && { harm: lead.violation.harm }),
+      ...(lead.repair && { repair: lead.repair.id }),
+      violation: ids.get(lead) ?? "",
+      consequences: members.filter((one) => one !== lead).flatMap((one) => ids.get(one) ?? []),
+      scenarios: [...new Set(members.map(({ scenario }) => scenario))],
+    })),
+  };
+}
+
+function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History>): readonly Finding[] {
+  const diagnose = diagnoser(judgement);
+  const sorted = judgement.invariants.map((one) => ({ ...one, violations: inTurns(one.violations, histories) }));
+  const keyOf = ({ scenario, violation }: Found): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
+  // A key is diagnosed under every invariant that it breaks, or a symptom could pass for a defect.
+  const keys = new Set(
+    sorted.flatMap(({ violations }) => violations.filter(({ turn }) => turn < KEYS_DIAGNOSED_MAX)).map(keyOf),
+  );
+  return sorted.flatMap(({ invariant: { id }, level, violations }) => {
+    const open = new Set(keys);
+    return violations
+      .filter((one) => open.delete(keyOf(one)) || one.turn < KEYS_DIAGNOSED_MAX)
+      .map(({ scenario, violation }): Finding => {
+        const history = histories.get(scenario);
+        const switches = (history && orderOf(history, violation))?.switches ?? null;
+        return {
+          ...diagnose(scenario, id, violation),
+          invariant: id,
+          isMust: level === "must",
+          scenario,
+          violation,
+          switches,
+        };
+      });
+  });
+}
+
+/**
+ * The first violation of each operation in each scenario, then the second of each: where it happens says more than how
+ * often.
+ */
+function inTurns(
+  violations: readonly Found[],
+  histories: ReadonlyMap<string, History>,
+): readonly (Found & { readonly turn: number })[] {
+  const turns = new Map<string, number>();
+  const endpoints = new Map<string, ReadonlyMap<string, string>>();
+  const placeOf = ({ scenario, violation }: Found): string => {
+    const history = histories.get(scenario);
+    if (history === undefined || Object.keys(history.run.endpoints).length < 2) return scenario;
+    const known =
+      endpoints.get(scenario) ?? new Map(history.attempts.map(({ attempt }) => [attempt.id, attempt.endpoint]));
+    endpoints.set(scenario, known);
+    return `${scenario} ${known.get(violation.attempts[0] ?? "")}`;
+  };
+  const inTurn = violations.map((found) => {
+    const place = placeOf(found);
+    const turn = turns.get(place) ?? 0;
+    turns.set(place, turn + 1);
+    return { ...found, turn };
+  });
+  return inTurn.sort((one, other) => one.turn - other.turn);
 }
 
 /** Documented harms that were seen, each limit once. */

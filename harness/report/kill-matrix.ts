@@ -10,6 +10,10 @@ export interface ZooResult {
   /** The only others that it may violate. */
   readonly possible: readonly string[];
   readonly violated: readonly string[];
+  /** The id of the repair that the target declares. */
+  readonly repair?: string | undefined;
+  /** The ids of the repairs that the report advises, in its order. */
+  readonly advised?: readonly string[];
   readonly verdict: Result;
   readonly reasons: readonly string[];
 }
@@ -23,6 +27,8 @@ export interface KillMatrix {
     readonly violated: readonly string[];
     readonly missed: readonly string[];
     readonly undeclared: readonly string[];
+    /** Left out if the declared repair was advised. */
+    readonly wrongRepair?: string;
   }[];
   readonly reference: {
     readonly accused: boolean;
@@ -37,7 +43,8 @@ export function killMatrix(targets: readonly ZooResult[], reference: ZooResult):
     targets: targets.map((result) => {
       const { id, declared, violated } = result;
       const { caught, missed, undeclared } = differenceOf(result);
-      return { id, caught, declared, violated, missed, undeclared };
+      const wrongRepair = wrongRepairOf(result);
+      return { id, caught, declared, violated, missed, undeclared, ...(wrongRepair && { wrongRepair }) };
     }),
     reference: {
       accused: reference.violated.length > 0,
@@ -59,7 +66,16 @@ export function differenceOf({ declared, possible, violated }: Pick<ZooResult, "
   return { caught: violated.length > 0 && missed.length === 0 && undeclared.length === 0, missed, undeclared };
 }
 
-/** The harness can be trusted if it caught every broken target and passed the reference. */
+/** In words. Null: the declared repair was advised. */
+export function wrongRepairOf({ repair, advised = [] }: ZooResult): string | null {
+  return repair === undefined || advised.includes(repair)
+    ? null
+    : `expected the repair ${repair}, found ${advised.join(", ") || "none"}`;
+}
+
+/** The harness can be trusted if it caught every broken target, advised its repair, and passed the reference. */
 export function zooVerdict({ targets, reference }: KillMatrix): boolean {
-  return targets.every(({ caught }) => caught) && reference.verdict === "pass";
+  return (
+    targets.every(({ caught, wrongRepair }) => caught && wrongRepair === undefined) && reference.verdict === "pass"
+  );
 }

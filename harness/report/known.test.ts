@@ -10,10 +10,10 @@ import type { Report } from "./report.ts";
 import { knownLines } from "./reporters/known-text.ts";
 
 /** A run in which `times` effects belong to one operation, called by another name each time. */
-function ran(times: number, { endpoint = "create", operation = "op" } = {}): Report {
+function ran(times: number, { endpoint = "create", operation = "op", replayed = "1" } = {}): Report {
   const sketch = new HistorySketch()
     .attempt({ endpoint, operation }, 0, 20, answer(201, { id: "1" }))
-    .attempt({ endpoint, operation }, 30, 50, answer(201, { id: "1" }))
+    .attempt({ endpoint, operation }, 30, 50, answer(201, { id: replayed }))
     .books(Array.from({ length: times }, () => effect(operation)));
   return reportOf(judge(historyOf(sketch.events()), invariants));
 }
@@ -30,10 +30,25 @@ test("the same violation of another operation is new", () => {
   expect(fresh[0]).toMatchObject({ invariant: "at-most-one-effect", scenario: "tested", operation: "refund" });
 });
 
-test("the same violation with another cause is new", () => {
+test("the same violation with another cause is known, unless its own harm is another one", () => {
   const now = ran(2);
   const causes = now.causes?.map((one) => ({ ...one, harm: "lost" as const }));
-  expect(comparedWith({ ...now, causes }, [ran(2)]).result).toBe("fail");
+  const harmed = now.invariants.map((one) => ({
+    ...one,
+    violations: one.violations.map((found) => ({ ...found, harm: "lost" as const })),
+  }));
+  expect(comparedWith({ ...now, causes }, [ran(2)]).result).toBe("pass");
+  expect(comparedWith({ ...now, causes, invariants: harmed }, [ran(2)]).result).toBe("fail");
+});
+
+test("a known cause stays known when a check that the earlier run lacked finds it too", () => {
+  const now = ran(2, { replayed: "2" });
+  const lacking = (then: Report): Report => ({
+    ...then,
+    invariants: then.invariants.filter(({ id }) => id !== "at-most-one-effect"),
+  });
+  expect(comparedWith(now, [lacking(now)]).result).toBe("pass");
+  expect(comparedWith(now, [{ ...now, invariants: [] }]).result).toBe("fail");
 });
 
 test("a violation that is gone is fixed, if its scenario was played", () => {

@@ -2,15 +2,30 @@
  * Compares a run with earlier reports of the same service. A team can then adopt the gate on a service that already
  * fails: only what no earlier report has fails the run.
  */
-import type { Report } from "./report.ts";
+import { type Report, VIOLATIONS_LISTED_MAX } from "./report.ts";
 
 type Known = NonNullable<Report["known"]>;
 type Defect = Known["new"][number];
 
+/** A defect with what only the comparison needs. */
+interface Seen extends Defect {
+  /** The harm of the violation itself. */
+  readonly harm?: string | undefined;
+  /** The places of its possible causes in the report. */
+  readonly causes: readonly number[];
+}
+
 export function comparedWith(report: Report, earlier: readonly Report[]): Known {
   const known = earlier.flatMap(defectsIn);
   const found = defectsIn(report);
-  const fresh = found.filter((one) => !known.some((other) => isSame(one, other)));
+  const matched = found.filter((one) => known.some((other) => isSame(one, other)));
+  const knownCauses = new Set(matched.flatMap(({ causes }) => (causes.length === 1 ? causes : [])));
+  // A check that no earlier run made can find a known defect once more.
+  const isFoundAgain = (one: Seen): boolean =>
+    one.causes.length > 0 &&
+    one.causes.every((cause) => knownCauses.has(cause)) &&
+    !earlier.some((then) => isChecked(then, one));
+  const fresh = withoutRepetitions(found.filter((one) => !matched.includes(one) && !isFoundAgain(one)));
   return {
     result: resultOf(report, earlier, fresh),
     new: fresh,
@@ -21,31 +36,33 @@ export function comparedWith(report: Report, earlier: readonly Report[]): Known 
 }
 
 /** What fails a run: violations of a `must`. Ids, keys, and messages differ from run to run, so they do not count. */
-function defectsIn(report: Report): readonly Defect[] {
-  const causeOf = new Map(
-    (report.causes ?? []).flatMap(({ harm, violation, consequences }) => {
+function defectsIn({ causes = [], invariants, scenarios }: Report): readonly Seen[] {
+  const broken = invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
+  return broken.flatMap(({ id: invariant, violations }) => {
+    const listed = violations.slice(0, VIOLATIONS_LISTED_MAX).map(({ id, scenario, operation, harm }): Seen => {
+      const place = causes.findIndex(({ violation, consequences }) => violation === id || consequences.includes(id));
       // The lead of a cause differs from run to run. Without harm, its invariant is all there is to name it by.
-      const cause = harm ?? violation.replace(/\.\d+$/, "");
-      return [violation, ...consequences].map((id) => [id, cause] as const);
-    }),
-  );
-  const broken = report.invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
-  return withoutRepetitions(
-    broken.flatMap(({ id: invariant, violations }) => {
-      const listed = violations.map(({ id, scenario, operation }): Defect => {
-        const cause = causeOf.get(id);
-        return { invariant, scenario, ...(operation && { operation }), ...(cause && { cause }) };
-      });
-      const places = new Set(listed.map(({ scenario }) => scenario));
-      // A report lists only the first violations of an invariant, but every scenario that shows one.
-      const unlisted = report.scenarios.filter(({ id, failed }) => failed.includes(invariant) && !places.has(id));
-      return [...listed, ...unlisted.map(({ id }): Defect => ({ invariant, scenario: id }))];
-    }),
-  );
+      const cause = causes[place]?.harm ?? causes[place]?.violation.replace(/\.\d+$/, "");
+      return {
+        invariant,
+        scenario,
+        ...(operation && { operation }),
+        ...(cause && { cause }),
+        harm,
+        causes: place < 0 ? [] : [place],
+      };
+    });
+    const places = new Set(listed.map(({ scenario }) => scenario));
+    // A report lists only the first violations of an invariant, but every scenario that shows one.
+    const unlisted = scenarios.filter(({ id, failed }) => failed.includes(invariant) && !places.has(id));
+    const causesIn = (id: string) => causes.flatMap((cause, place) => (cause.scenarios?.includes(id) ? [place] : []));
+    return [...listed, ...unlisted.map(({ id }): Seen => ({ invariant, scenario: id, causes: causesIn(id) }))];
+  });
 }
 
-function isSame(one: Defect, other: Defect): boolean {
-  return isSameDeed(one, other) && isAlike(one.cause, other.cause);
+/** Releases group violations differently, so another cause counts only if the violation itself does another harm. */
+function isSame(now: Seen, then: Seen): boolean {
+  return isSameDeed(now, then) && (now.harm === undefined || now.harm === then.harm || isAlike(now.cause, then.cause));
 }
 
 function isSameDeed(one: Defect, other: Defect): boolean {
@@ -60,7 +77,7 @@ function isAlike(one: string | undefined, other: string | undefined): boolean {
 }
 
 function isChecked({ scenarios, invariants }: Report, { scenario, invariant }: Defect): boolean {
-  if (invariants.some(({ id, verdict }) => id === invariant && verdict === "skip")) return false;
+  if (!invariants.some(({ id, verdict }) => id === invariant && verdict !== "skip")) return false;
   return scenarios.some(({ id, verdict }) => id === scenario && (verdict === "pass" || verdict === "fail"));
 }
 
@@ -79,6 +96,7 @@ function resultOf(report: Report, earlier: readonly Report[], fresh: readonly De
   return isOpen ? "inconclusive" : "pass";
 }
 
-function withoutRepetitions(defects: readonly Defect[]): Defect[] {
+function withoutRepetitions(seen: readonly Seen[]): Defect[] {
+  const defects = seen.map(({ harm: _harm, causes: _causes, ...defect }) => defect);
   return [...new Map(defects.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -3,13 +3,15 @@
 import type { Judgement } from "../judge/judge.ts";
 import type { FaultWindow, GroundTruth, History, Recorded } from "../model/run/history.ts";
 import { describe } from "../model/target/operation.ts";
+import { hasOtherCredential } from "./advice/attempts.ts";
+import { faultsAround } from "./advice/faults.ts";
+import { subjectOf } from "./advice/incident.ts";
 import { curlOf } from "./curl.ts";
 import { keysAlike } from "./keys-alike.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import { orderOf } from "./reported-order.ts";
 import type { Story, StoryFault, StoryRequest } from "./story.ts";
 import { callsOf, chargesOf, effectsOf } from "./story-effects.ts";
-import { isSuccess, sameKey, shownRequests } from "./story-requests.ts";
 import { thingOf } from "./thing.ts";
 
 /** Further causes are listed without a story. */
@@ -33,7 +35,10 @@ function firstOfEach(invariants: Report["invariants"]): readonly string[] {
 }
 
 function storyOf(violation: ReportedViolation, history: History): Story | null {
-  const shown = shownRequests(violation, history);
+  const shown = violation.witnesses.flatMap(
+    ({ id }) => history.attempts.find(({ attempt }) => attempt.id === id) ?? [],
+  );
+  const [first, second] = shown;
   const last = shown.at(-1);
   if (last === undefined) return null;
   const { reference, key, request } = last.attempt;
@@ -45,16 +50,19 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
     violation: violation.id,
     thing,
     isMessage: history.run.isReceiver === true,
-    meeting: meetingOf(shown, history),
     requests,
-    hasOtherCredential: hasOtherCredential(shown),
+    hasOtherCredential: first !== undefined && second !== undefined && hasOtherCredential(first, second),
     likeness: keysAlike(shown[0]?.attempt.key ?? null, shown[1]?.attempt.key ?? null),
-    more: sameKey(last, history).filter((one) => !shown.includes(one)).length,
+    more: history.attempts.filter((one) => subjectOf(one) === subjectOf(last) && !shown.includes(one)).length,
     effects: effectsOf(history.effects, references, thing, requests),
+    effectCount: [...new Set(references)].reduce(
+      (sum, one) => sum + (known(history.effects)?.get(one)?.length ?? 0),
+      0,
+    ),
     charges: chargesOf(history.downstream, reference, requests),
     calls: callsOf(history.downstream, reference),
     records: key === null ? null : (known(history.records)?.get(key) ?? null),
-    faults: history.faults.filter((fault) => hasStruck(fault, shown)).map(faultOf),
+    faults: faultsAround(history, shown).map(faultOf),
     steps: (order?.steps ?? []).map(({ attemptId, at, text, result, hasWaited = false }) => ({
       request: attemptId,
       at,
@@ -65,43 +73,8 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
   };
 }
 
-/** This scenario changes the credential with every attempt of an operation. The history keeps no secrets to compare. */
-function hasOtherCredential([one, other]: readonly Recorded[]): boolean {
-  if (one?.attempt.scenario !== "other-credential" || other === undefined) return false;
-  return numberOf(other) - numberOf(one) === 1 && one.attempt.operation === other.attempt.operation;
-}
-
-/** Attempts are numbered in the order of the plan: `other-credential#2` is the second one. */
-function numberOf({ attempt: { id } }: Recorded): number {
-  return Number(/\d+$/.exec(id)?.[0]);
-}
-
 function known<Value>(truth: GroundTruth<Value>): Value | null {
   return truth.known ? truth.value : null;
-}
-
-function meetingOf(shown: readonly Recorded[], { contract: { leaseMs } }: History): Story["meeting"] {
-  const [first, ...others] = shown;
-  if (first === undefined || others.length === 0) return "alone";
-  const second = others.find((one) => one.invokedAt < first.completedAt);
-  if (second === undefined) return isSuccess(first) ? "later" : "after-failure";
-  const apart = (second.invokedAt - first.invokedAt) / 1_000;
-  return typeof leaseMs === "number" && apart >= leaseMs ? "takeover" : "at-once";
-}
-
-/** It struck one of the requests, or everything between two of them, such as a store that lost its data. */
-function hasStruck(fault: FaultWindow, shown: readonly Recorded[]): boolean {
-  return shown.some((one, index) => {
-    const next = shown[index + 1];
-    const isBetween = next !== undefined && fault.struckAt > one.completedAt && fault.struckAt < next.invokedAt;
-    return struck(fault, one) || (isBetween && fault.operation === null);
-  });
-}
-
-function struck(fault: FaultWindow, { attempt, invokedAt, completedAt }: Recorded): boolean {
-  const isThere = fault.operation === null || fault.operation === attempt.operation;
-  const isHere = fault.replica === null || fault.replica === attempt.replica;
-  return isThere && isHere && fault.struckAt <= completedAt && fault.until >= invokedAt;
 }
 
 function requestOf({ attempt, invokedAt, completedAt, outcome }: Recorded, { run }: History): StoryRequest {
@@ -116,6 +89,7 @@ function requestOf({ attempt, invokedAt, completedAt, outcome }: Recorded, { run
     path: request.path,
     headers: request.headers,
     body: request.body,
+    fingerprint: attempt.fingerprint,
     isInvalid: payload.kind === "invalid",
     curl: curlOf(attempt, run),
     invokedAt,

@@ -6,6 +6,10 @@ import { ORDER_STARTS } from "../model/run/order.ts";
 import { recipeSchema } from "../model/run/recipe.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
+import { TRIGGERS } from "./trigger.ts";
+
+/** Further violations of an invariant are only counted, unless they lead a cause. */
+export const VIOLATIONS_LISTED_MAX = 10;
 
 const result = z.enum(["pass", "fail", "inconclusive", "skip"]);
 
@@ -71,8 +75,16 @@ const violation = z.strictObject({
   permit: z.string().optional(),
   /** For a client: what to change in the program. */
   repair: z.string().optional(),
-  /** Ids of the attempts that prove it. */
+  /** For the violation that leads a cause: what set it off, and the injected faults in words. */
+  trigger: z.enum(TRIGGERS).optional(),
+  faults: z.array(z.string()).optional(),
+  /** The repair of its cause, with the facts in the history that support it. Left out if the history proves none. */
+  advice: z
+    .strictObject({ id: z.string(), title: z.string(), code: z.string(), text: z.string(), facts: z.array(z.string()) })
+    .optional(),
+  /** Ids of the attempts that the invariant names. */
   attempts: z.array(z.string()),
+  /** The few attempts that prove it. */
   witnesses: z.array(witness),
   /** Left out if no order of statements shows it. */
   order: order.optional(),
@@ -195,15 +207,19 @@ export const reportSchema = z.strictObject({
       }),
     )
     .optional(),
-  /** Violations with one cause, the worst harm first. Left out by releases that did not know causes. */
+  /** Violations with one cause, harm first, by trigger. Left out by releases that did not know causes. */
   causes: z
     .array(
       z.strictObject({
         harm: z.enum(HARM_IDS).optional(),
+        /** The id of its repair. Left out if the history proves none. */
+        repair: z.string().optional(),
         /** The id of the violation that shows it best. */
         violation: z.string(),
         /** Ids of violations that follow from it. */
         consequences: z.array(z.string()),
+        /** Every scenario that shows it. Left out by older releases. */
+        scenarios: z.array(z.string()).optional(),
       }),
     )
     .optional(),

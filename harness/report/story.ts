@@ -2,6 +2,8 @@
 import type { Headers, Micros } from "../model/target/operation.ts";
 import type { Likeness } from "./keys-alike.ts";
 
+export type { InvariantId } from "../model/run/invariant.ts";
+
 export interface Story {
   /** The id of the violation that it proves. */
   readonly violation: string;
@@ -9,8 +11,6 @@ export interface Story {
   readonly thing: string;
   /** The target receives webhooks or messages. */
   readonly isMessage: boolean;
-  /** How the requests met. `takeover`: the second one came after the lease of the first. */
-  readonly meeting: "at-once" | "takeover" | "after-failure" | "later" | "alone";
   /** The fewest requests that prove it, in order of invocation. */
   readonly requests: readonly StoryRequest[];
   /** The second request came with another credential of the same caller. */
@@ -21,6 +21,8 @@ export interface Story {
   readonly more: number;
   /** What the books hold for this operation. Null: they are not known. */
   readonly effects: readonly StoryEffect[] | null;
+  /** How many there are. The list may be cut. */
+  readonly effectCount: number;
   /** Charges in the books of the lab's processor. Null: the operation has none there. */
   readonly charges: readonly StoryEffect[] | null;
   /** Calls of the lab's processor, in the order of their arrival. Null: there were none, or they are not known. */
@@ -61,6 +63,8 @@ export interface StoryRequest {
   readonly path: string;
   readonly headers: Headers;
   readonly body: string;
+  /** Equal for requests that ask for the same thing. */
+  readonly fingerprint: string;
   /** The target must refuse its payload. */
   readonly isInvalid: boolean;
   /** The request as a command to paste. */

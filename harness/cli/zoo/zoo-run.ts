@@ -20,7 +20,7 @@ export interface ZooRunOptions extends SizeOptions, LabChoices {
 }
 
 export async function judged(
-  { id, declared, possible, path, seenIn }: ZooTarget,
+  { id, declared, possible, path, seenIn, repair }: ZooTarget,
   options: ZooRunOptions,
 ): Promise<ZooResult> {
   const named = { name: id, path: relative(process.cwd(), path), target: await readTarget(path) };
@@ -30,11 +30,16 @@ export async function judged(
     size: sizeOf(options, id === REFERENCE),
     timeoutMs: 10_000,
   });
-  await writeReports(reportOf(judgement), judgement, options.directory);
+  const report = reportOf(judgement);
+  const advised = (report.causes ?? []).flatMap((cause) => cause.repair ?? []);
+  await writeReports(report, judgement, options.directory);
   return {
     id,
     declared,
     possible,
+    repair,
+    // The scenarios of a whole run can show a more everyday consequence of the defect first.
+    advised: options.quick ? advised.slice(0, 1) : advised,
     violated: judgement.invariants.filter(({ result }) => result === "fail").map(({ invariant }) => invariant.id),
     verdict: judgement.result,
     reasons: [

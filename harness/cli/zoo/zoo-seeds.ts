@@ -16,7 +16,7 @@ import {
   type TargetCount,
   targetCount,
 } from "../../report/catch-count.ts";
-import { differenceOf } from "../../report/kill-matrix.ts";
+import { differenceOf, wrongRepairOf } from "../../report/kill-matrix.ts";
 import { exitCodes } from "../exit.ts";
 import { SEED_MAX } from "../options.ts";
 import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
@@ -67,18 +67,22 @@ async function withEach(
     if (options.signal.aborted) break;
     const directory = join(options.directory, target.id, `seed-${seed}`);
     const result = await judged(target, { ...options, seed, directory });
-    const isRight = target.id === REFERENCE ? result.verdict === "pass" : differenceOf(result).caught;
+    const isRight =
+      target.id === REFERENCE
+        ? result.verdict === "pass"
+        : differenceOf(result).caught && wrongRepairOf(result) === null;
     if (isRight) await rm(directory, { recursive: true, force: true });
     results.push({ ...result, seed });
   }
   return results;
 }
 
-function targetRows({ id, caught, runs, missed, undeclared }: TargetCount, width: number): string {
+function targetRows({ id, caught, runs, missed, undeclared, wrongRepairs = [] }: TargetCount, width: number): string {
   return [
-    `${caught === runs ? "✓" : "✗"} ${id.padEnd(width)}  caught ${caught} of ${runs}`,
+    `${caught === runs && wrongRepairs.length === 0 ? "✓" : "✗"} ${id.padEnd(width)}  caught ${caught} of ${runs}`,
     ...missed.map((one) => `${indent(width)}declared, but not violated: ${inWords(one)}`),
     ...undeclared.map((one) => `${indent(width)}violated, but not declared: ${inWords(one)}`),
+    ...wrongRepairs.map((words) => `${indent(width)}${words}`),
   ].join("\n");
 }
 

@@ -44,6 +44,10 @@ describe("the zoo", () => {
     });
   });
 
+  test("each target gets the repair that it declares", () => {
+    expect(matrix.targets.map(({ wrongRepair }) => wrongRepair)).toEqual(SOME.map(() => undefined));
+  });
+
   test("the reference is not accused", () => {
     expect(matrix.reference).toMatchObject({ accused: false, verdict: "pass", reasons: [] });
   });

@@ -144,10 +144,11 @@ async function workThrough<Item, Result>(
 function asText({ targets, reference }: KillMatrix): string {
   const width = Math.max(REFERENCE.length, ...targets.map(({ id }) => id.length));
   const more = `  ${" ".repeat(width)}  `;
-  const rows = targets.flatMap(({ id, caught, violated, missed, undeclared }) => [
-    `${caught ? "✓" : "✗"} ${id.padEnd(width)}  ${violated.join(", ") || "no violations"}`,
+  const rows = targets.flatMap(({ id, caught, violated, missed, undeclared, wrongRepair }) => [
+    `${caught && wrongRepair === undefined ? "✓" : "✗"} ${id.padEnd(width)}  ${violated.join(", ") || "no violations"}`,
     ...(missed.length > 0 ? [`${more}declared, but not violated: ${missed.join(", ")}`] : []),
     ...(undeclared.length > 0 ? [`${more}violated, but not declared: ${undeclared.join(", ")}`] : []),
+    ...(wrongRepair === undefined ? [] : [`${more}${wrongRepair}`]),
   ]);
   const count = targets.filter(({ caught }) => caught).length;
   return `${[...rows, referenceRow(reference, width), `${count} of ${targets.length} caught`].join("\n")}\n`;

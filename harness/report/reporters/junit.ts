@@ -1,8 +1,10 @@
 /**
  * The report for CI servers, with one suite of scenarios and one of invariants. An inconclusive verdict is an error.
  */
+
 import library, { type Builder, type TestSuite } from "junit-report-builder";
 import type { Report, ReportedViolation } from "../report.ts";
+import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { printable } from "./printable.ts";
 
@@ -98,14 +100,15 @@ function textOf(violations: readonly ReportedViolation[]): string {
   return violations.map(evidence).join("\n\n");
 }
 
-function evidence({ id, message, expected, actual, witnesses, repair, repeat, replay }: ReportedViolation): string {
+function evidence(violation: ReportedViolation): string {
+  const { id, message, expected, actual, witnesses, repeat, replay } = violation;
   return [
     `${id}: ${message}`,
     `expected ${expected}`,
     `actual ${actual}`,
     `picture: report.html#${id}`,
     ...witnesses.map(({ request, outcome, curl }) => curl || `${request}: ${outcome}`),
-    ...(repair === undefined ? [] : [`repair: ${repair}`]),
+    ...adviceLines(violation).map(([label, text]) => `${label}: ${text}`),
     `again: ${repeat}`,
     ...(replay === "" ? [] : [`replay: ${replay}`]),
   ].join("\n");

@@ -1,5 +1,7 @@
 /** The report for pull requests and job summaries. */
+
 import type { Report, ReportedViolation } from "../report.ts";
+import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { knownLines } from "./known-text.ts";
 import { cell } from "./markdown-cell.ts";
@@ -112,7 +114,7 @@ function failure(violation: ReportedViolation): string[] {
     `- \`${violation.id}\` **${cell(violation.message)}** (in \`${violation.scenario}\`: ${cell(violation.requirement)})`,
     `  - expected: ${cell(violation.expected)}`,
     `  - actual: ${cell(violation.actual)}`,
-    ...(violation.repair === undefined ? [] : [`  - repair: ${cell(violation.repair)}`]),
+    ...adviceLines(violation).map(([label, text]) => `  - ${label}: ${cell(text)}`),
     `  - picture: \`report.html#${violation.id}\``,
     "",
     `  ${fence}sh`,

@@ -11,7 +11,7 @@ import { headlineOf } from "./headline.ts";
 import { Lead } from "./lead.tsx";
 import { NarrowPicture } from "./narrow-picture.tsx";
 import { RacePicture } from "./race-picture.tsx";
-import { repairOf } from "./repair.ts";
+import { Repair } from "./repair.tsx";
 import { RequestTable } from "./request-table.tsx";
 
 export interface CauseProps {
@@ -20,7 +20,7 @@ export interface CauseProps {
   readonly report: Report;
   readonly isFirst: boolean;
   /** The cause that follows, for the line at the end of the first screen. */
-  readonly next: { readonly id: string; readonly headline: string; readonly hasSameRepair: boolean } | null;
+  readonly next: { readonly id: string; readonly headline: string } | null;
 }
 
 export function CauseSection({ cause, story, report, isFirst, next }: CauseProps): VNode {
@@ -50,8 +50,7 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
         </span>
         {next !== null && (
           <span>
-            <strong>{next.hasSameRepair ? "Probably the same repair:" : "Next:"}</strong>{" "}
-            <a href={`#${next.id}`}>{next.headline}</a>
+            <strong>Next:</strong> <a href={`#${next.id}`}>{next.headline}</a>
           </span>
         )}
       </p>
@@ -63,27 +62,12 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
 
 function Next({ cause: { lead }, story, isFirst }: Pick<CauseProps, "cause" | "story" | "isFirst">): VNode {
   const Heading = isFirst ? "h2" : "h3";
-  const repair = repairOf(lead, story);
   const again = lead.replay === "" ? lead.repeat : lead.replay;
   const commands = curlsOf(lead, story);
   const replayId = `${lead.id}-replay`;
   return (
     <div class="next">
-      {repair !== null && (
-        <div>
-          <Heading>{`Repair: ${repair.title}`}</Heading>
-          <pre class="code">{repair.code}</pre>
-          <p>
-            {repair.likelyCause === undefined ? "" : `Likely cause: ${repair.likelyCause}. `}
-            {repair.text}
-          </p>
-          {lead.permit !== undefined && (
-            <p>
-              Or, if your API means this, permit it in the target file: <code>{lead.permit}</code>
-            </p>
-          )}
-        </div>
-      )}
+      <Repair violation={lead} story={story} Heading={Heading} />
       <div>
         <Heading>
           {lead.replay === ""
@@ -110,10 +94,9 @@ function Next({ cause: { lead }, story, isFirst }: Pick<CauseProps, "cause" | "s
   );
 }
 
-/** How often it was seen. The list below names each promise that it breaks. */
-function extentOf({ lead, others }: ToldCause, { invariants, scenarios }: Report): string {
-  const broken = new Set([lead, ...others].map(({ invariant }) => invariant));
-  const touched = scenarios.filter(({ failed }) => failed.some((id) => broken.has(id))).length;
-  const times = invariants.find(({ id }) => id === lead.invariant)?.violationCount ?? 0;
-  return `Seen ${counted(times, "time")}, in ${counted(touched, "scenario")}.`;
+function extentOf({ lead, others }: ToldCause, { causes }: Report): string {
+  const scenarios =
+    causes?.find(({ violation }) => violation === lead.id)?.scenarios ??
+    [lead, ...others].map(({ scenario }) => scenario);
+  return `Seen in ${counted(new Set(scenarios).size, "scenario")}.`;
 }

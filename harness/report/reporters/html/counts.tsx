@@ -2,8 +2,8 @@
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
-import { pluralOf } from "./headline.ts";
 import { MarkShape } from "./marks.tsx";
+import { pluralOf } from "./nouns.ts";
 import { countedIn } from "./picture-parts.ts";
 import { promisedFound } from "./promised-found.ts";
 import { shortened } from "./text-width.ts";
@@ -28,7 +28,7 @@ export function Counts({ violation, story }: { violation: ReportedViolation; sto
         <Diamonds count={effects.length} />
       </dd>
       <dd>
-        <strong>{`${effects.length} ${pluralOf(thing)}`}</strong>
+        <strong>{`${effects === story.effects ? story.effectCount : effects.length} ${pluralOf(thing)}`}</strong>
         {namesOf(effects.map(({ name }) => name.slice(thing.length + 1)))}
       </dd>
     </dl>

@@ -32,7 +32,7 @@ test("a key that two different requests used is not told as one request that was
     .books([effect("op", { id: "1" }), effect("op", { id: "2" })]);
   const { headline, lead } = head(sketch);
   expect(headline).toBe("One key was accepted for two different orders");
-  expect(lead).toContain("but another amount");
+  expect(lead).toContain("but the amount 2 instead of 1");
 });
 
 test("a changed field that was overlooked is named with both values", () => {

@@ -1,148 +1,119 @@
-/** The first thing that a reader sees: what went wrong, in the words of the service. */
+/** The first thing that a reader sees. A headline says what was observed, and never why it happened. */
 import type { ReportedViolation } from "../../report.ts";
-import type { Story } from "../../story.ts";
-import { changedFields, wasInterrupted } from "./clues.ts";
-import { jobDefectOf } from "./job-defects.ts";
+import { changedFields } from "../../request-difference.ts";
+import type { InvariantId, Story } from "../../story.ts";
+import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
 
-const PAID = /charge|payment|refund|transfer|payout|deposit/;
+type Headline = string | ((violation: ReportedViolation, story: Story) => string);
 
-/** The verb that people use for this thing. */
-export function madeOf(thing: string): string {
-  return PAID.test(thing) ? "made" : thing === "operation" ? "carried out" : "created";
-}
-
-/** An order is charged. A charge or a refund is made. */
-function chargedOf(thing: string): string {
-  return PAID.test(thing) ? "made" : "charged";
-}
-
-function timesOf(count: number): string {
-  return count === 2 ? "twice" : `${count} times`;
-}
-
-/** `order`: the word for what one request creates. */
-const HEADLINES: Readonly<Record<string, (order: string) => string>> = {
-  "acknowledged-effect-exists": (order) => `A confirmed ${order} does not exist`,
-  "no-effect-without-acceptance": (order) => `A refused ${order} was ${madeOf(order)} all the same`,
-  "effect-matches-answer": (order) => `An answer does not match the ${order} in the database`,
-  "acknowledged-message-has-its-effect": (order) => `A confirmed ${order} does not exist`,
-  "poison-does-not-block": () => "One bad message holds up the others",
-  "one-downstream-operation": (order) => `One ${order} can be ${chargedOf(order)} twice`,
-  "no-blind-reexecution": (order) => `One ${order} can be ${chargedOf(order)} twice`,
-  "replay-is-marked": () => "Clients cannot tell a replay from a first answer",
-  "equal-requests-replay": () => "A retry was not recognised, because it was written differently",
-  "every-outcome-field-is-fingerprinted": (order) => `A changed ${order} was taken for a retry`,
-  "scopes-are-isolated": () => "One customer got the answer of another",
-  "distinct-keys-stay-distinct": () => "Two different keys were taken for one",
-  "missing-key-is-rejected": () => "A request without a key was not refused as promised",
-  "malformed-key-is-rejected": () => "A malformed key was not refused as promised",
-  "internal-markers-are-inert": () => "A client can switch the key layer with a header",
-  "conflict-only-while-in-flight": () => "Clients are told to wait for work that has ended",
-  "conflict-invites-retry": () => "Clients are not told how long to wait",
-  "duplicates-get-a-promised-answer": () => "A duplicate got an answer that was not promised",
-  "original-survives-rejection": () => "A refused request overwrote the answer to the first one",
-  "error-policy-is-kept": () => "After an error, the key is not treated as promised",
-  "once-completed-always-completed": (order) => `A retry no longer gets the answer of its ${order}`,
-  "every-key-resolves": (order) => `One ${order} can never be finished`,
-  "single-takeover": () => "Two requests took over one key",
-  "zombie-is-fenced": () => "A request finished after it had lost its key",
-  "duplicates-cause-no-server-error": () => "A repeated request got a server error",
-  "unrelated-keys-are-unaffected": (order) => `One stuck ${order} holds up the others`,
-  "retention-is-kept": () => "A key was not kept as long as promised",
+const HEADLINES: Readonly<Record<InvariantId | "refusal-is-true" | "service-recovers", Headline>> = {
+  "consumed-once": (_, { thing, effectCount }) => `One ${thing} was recorded ${timesOf(effectCount)}`,
+  "acknowledged-message-has-its-effect": lost,
+  "poison-does-not-block": "One bad message holds up the others",
+  "at-most-one-effect": duplicated,
+  "totals-count-once": ({ harm }, { thing }) =>
+    harm === "lost" ? `One ${thing} was not counted` : `One ${thing} left a wrong total`,
+  "acknowledged-effect-exists": lost,
+  "no-effect-without-acceptance": ({ message }) =>
+    message.includes("failed job") ? "A failed job took effect" : "A refused request took effect",
+  "refusal-is-true": ({ harm }) =>
+    harm === "fails-for-good"
+      ? "After a failure, the retry of a valid request was refused"
+      : "A request was refused although its operation took effect",
+  "effect-matches-answer": (_, { thing }) => `A response does not match the ${thing} in the database`,
+  "one-downstream-operation": ofProvider,
+  "no-blind-reexecution": ofProvider,
+  "atomic-record-and-effect": ({ message }, { thing }) =>
+    /completed record and no effect/.test(message)
+      ? `A key was completed while its ${thing} did not exist`
+      : `One ${thing} existed without a completed key`,
+  "replay-is-identical": otherResponse,
+  "replay-is-marked": "The replay marker is missing or misplaced",
+  "no-replay-across-mismatch": ({ harm }, story) =>
+    harm === undefined
+      ? "A used key with another payload was not refused as promised"
+      : `${changeOf(story)} was taken for a retry`,
+  "equal-requests-replay": "A retry in another spelling did not get the first response",
+  "every-outcome-field-is-fingerprinted": (_, { thing }) => `A changed ${thing} was accepted under a used key`,
+  "scopes-are-isolated": otherScope,
+  "distinct-keys-stay-distinct": ({ harm }, { requests }) => {
+    if (harm !== undefined) return "A response names the operation of another key";
+    return (requests.at(-1)?.answer.status ?? 0) >= 400
+      ? "A request with a key of its own was refused"
+      : "A new key got a response that is meant for a used one";
+  },
+  "missing-key-is-rejected": "A request without a key was not refused as promised",
+  "malformed-key-is-rejected": "A malformed key was not refused as promised",
+  "internal-markers-are-inert": "A first request with internal headers got an unexpected response",
+  "conflict-only-while-in-flight": "A client got a conflict when no duplicate should have held its key",
+  "conflict-invites-retry": "A conflict had no usable Retry-After",
+  "duplicates-get-a-promised-answer": "A duplicate got a response that was not promised",
+  "original-survives-rejection": "After a refused request, a retry no longer got the first response",
+  "error-policy-is-kept": "After an error, the key is not treated as promised",
+  "once-completed-always-completed": "A retry of a completed request got a different response",
+  "every-key-resolves": unresolved,
+  "single-takeover": "A key whose holder had stalled got more than one result",
+  "zombie-is-fenced": "A stalled request finished differently after its retry had succeeded",
+  "duplicates-cause-no-server-error": ({ actual }) =>
+    actual.startsWith("0 ") ? "A request got no response" : "A request got a server error",
+  "unrelated-keys-are-unaffected": "A request failed during a fault elsewhere",
+  "service-recovers": "New operations still fail after a fault has ended",
+  "retention-is-kept": "A key did not follow the promised retention",
 };
 
 export function headlineOf(violation: ReportedViolation, story: Story | null): string {
-  const thing = story?.thing ?? "operation";
-  return (
-    jobDefectOf(violation)?.headline ??
-    special(violation, story, thing) ??
-    HEADLINES[violation.invariant]?.(thing) ??
-    violation.message
-  );
+  const headline = HEADLINES[violation.invariant as InvariantId] ?? violation.message;
+  if (typeof headline === "string") return headline;
+  return story === null ? violation.message : headline(violation, story);
 }
 
-/** Null: the promise alone says what went wrong. */
-function special(violation: ReportedViolation, story: Story | null, thing: string): string | null {
-  const { invariant, harm, message, expected, actual } = violation;
-  const [first, second] = story?.requests ?? [];
-  const isOtherRequest = first !== undefined && second !== undefined && first.body !== second.body;
-  switch (invariant) {
-    case "at-most-one-effect":
-      if (isOtherRequest) return `One key was accepted for two different ${pluralOf(thing)}`;
-      return `One ${thing} was ${madeOf(thing)} ${timesOf(Math.max(story?.effects?.length ?? 0, 2))}`;
-    case "consumed-once":
-      return `One ${thing} was recorded ${timesOf(Math.max(story?.effects?.length ?? 0, 2))}`;
-    case "totals-count-once":
-      return harm === "lost"
-        ? `One ${thing} was not counted`
-        : `One ${thing} was counted ${countedText(expected, actual)}`;
-    case "acknowledged-effect-exists":
-      if (first?.caller !== second?.caller && second !== undefined) return `One customer got the ${thing} of another`;
-      return isOtherRequest && story?.likeness === null && (first.answer.status ?? 500) < 300
-        ? `A different ${thing} got the answer to the first one`
-        : null;
-    case "one-downstream-operation":
-    case "no-blind-reexecution":
-      return ofProcessor(story, thing);
-    case "no-replay-across-mismatch":
-      if (harm === undefined && /was a success/.test(message))
-        return `A used key was accepted for a different ${thing}`;
-      if (harm === undefined) return "A used key with another request was not refused as promised";
-      return `${changeOf(story, thing)} was taken for a retry`;
-    case "replay-is-identical":
-      return otherAnswer(violation, story);
-    case "atomic-record-and-effect":
-      if (/completed record and no effect/.test(message)) return `A key is completed, but its ${thing} does not exist`;
-      return `${withArticle(thing)} exists, but its key was not ${/no record/.test(message) ? "stored" : "completed"}`;
-    case "every-key-resolves":
-      if (story === null || (first?.answer.status ?? 500) >= 300) return null;
-      return wasInterrupted(story) ? `A stopped request blocks its ${thing}` : `A retry cannot learn of its ${thing}`;
-    case "duplicates-cause-no-server-error":
-      return first?.isInvalid ? "Equal invalid requests got a server error" : null;
-    default:
-      return null;
-  }
+function duplicated(_: ReportedViolation, { thing, effectCount, requests }: Story): string {
+  const accepted = requests.filter(({ answer }) => (answer.status ?? 500) < 300);
+  if (new Set(accepted.map(({ fingerprint }) => fingerprint)).size > 1)
+    return `One key was accepted for two different ${pluralOf(thing)}`;
+  return `One ${thing} was ${madeOf(thing)} ${effectCount > 1 ? timesOf(effectCount) : "more than once"}`;
 }
 
-/** `receipts: 5` instead of `receipts: 1` is 5 times. */
-function countedText(expected: string, actual: string): string {
-  const [wanted, found] = [expected, actual].map((text) => Number(text.split(": ")[1]));
-  return wanted === 1 && Number.isInteger(found) ? timesOf(found ?? 2) : "more than once";
+function unresolved({ message }: ReportedViolation, { thing }: Story): string {
+  if (message.includes("led to the job")) return "An accepted job did not end in time";
+  if (message.includes("outlasts the lease")) return "A frozen request blocked others for longer than the lease";
+  return `The retries of one ${thing} got no final response in time`;
 }
 
-function ofProcessor(story: Story | null, thing: string): string | null {
-  const charges = story?.charges ?? [];
-  const paid = charges.filter(({ columns }) => columns["status"] !== "declined").length;
+function lost({ actual }: ReportedViolation, { thing }: Story): string {
+  return `A confirmed ${thing} ${/processor|provider/.test(actual) ? "was never charged" : "does not exist"}`;
+}
+
+function ofProvider(_: ReportedViolation, { thing, charges, calls }: Story): string {
+  const paid = charges?.filter(({ columns }) => columns["status"] !== "declined").length ?? 0;
   if (paid > 1) return `One ${thing} was ${chargedOf(thing)} ${timesOf(paid)}`;
-  if (charges.length > paid) return `A declined ${thing} was tried again`;
-  const calls = story?.calls?.filter(({ kind }) => kind === "charge").length ?? 0;
-  return calls > 1 ? `The processor was called ${timesOf(calls)} for one ${thing}` : null;
+  const made = calls?.filter(({ kind }) => kind === "charge") ?? [];
+  if (made.length < 2) return "The provider was called without a key";
+  if (made[0]?.result === "declined") return `A declined ${thing} was tried again`;
+  return `The provider was called ${timesOf(made.length)} for one ${thing}`;
 }
 
-function changeOf(story: Story | null, thing: string): string {
-  const [first, second] = story?.requests ?? [];
-  const changed = first === undefined || second === undefined ? null : changedFields(first, second);
-  const [field] = changed ?? [];
-  return changed?.length === 1 && field !== undefined ? `Another ${field.name}` : `A different ${thing}`;
+function otherScope({ harm }: ReportedViolation, { requests }: Story): string {
+  const scope = new Set(requests.map(({ caller }) => caller)).size > 1 ? "caller" : "URL";
+  return harm === undefined
+    ? `A key that another ${scope} had used was not treated as promised`
+    : `A request got the response for another ${scope}`;
 }
 
-function otherAnswer({ message, actual }: ReportedViolation, story: Story | null): string {
+function changeOf({ requests: [first, second], thing }: Story): string {
+  const [field, ...others] = (first && second && changedFields(first, second)) ?? [];
+  return field !== undefined && others.length === 0 ? `Another ${field.name}` : `A different ${thing}`;
+}
+
+function otherResponse({ message, actual }: ReportedViolation, story: Story): string {
+  if (message.includes("differ in the job")) return "A retry was sent to a second job";
   const [, header] = /differ in the header ([\w-]+)/.exec(message) ?? [];
   if (header !== undefined) return `A retry got ${/^no such/.test(actual) ? "no" : "another"} ${header} header`;
-  return story !== null && isCut(story) ? "A retry got only a part of the answer" : "A retry got a different answer";
+  return isCut(story) ? "A retry got only a part of the response" : "A retry got a different response";
 }
 
 /** The second answer is the beginning of the first one. */
 export function isCut({ requests: [first, second] }: Story): boolean {
   if (first === undefined || second === undefined || second.answer.body === "") return false;
   return second.answer.bytes < first.answer.bytes && first.answer.body.startsWith(second.answer.body);
-}
-
-function withArticle(thing: string): string {
-  return `${/^[aeio]/.test(thing) ? "An" : "A"} ${thing}`;
-}
-
-export function pluralOf(thing: string): string {
-  if (/[^aeiou]y$/.test(thing)) return `${thing.slice(0, -1)}ies`;
-  return /(s|x|ch|sh)$/.test(thing) ? `${thing}es` : `${thing}s`;
 }

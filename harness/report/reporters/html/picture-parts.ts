@@ -28,7 +28,7 @@ export function partsOf(violation: ReportedViolation, story: Story): readonly Pa
   const effects = all.some(({ request }) => request !== null) ? all : [];
   const left = effects.filter(({ request }) => request === null);
   const owned = story.requests.map((request) => {
-    const isOpen = request.answer.status === null || request.answer.status >= 500;
+    const isOpen = (request.answer.status ?? 500) >= 500 && all.filter((one) => one.request !== null).length < 2;
     // An effect that no answer names belongs to a request that got no answer.
     return effects.find((effect) => effect.request === request.id) ?? (isOpen ? left.shift() : undefined);
   });
@@ -90,8 +90,12 @@ function verbOf({ name }: StoryEffect): string {
   return name.startsWith("charge ") ? "makes" : "creates";
 }
 
-function isLost({ harm }: ReportedViolation, { answer: { status } }: StoryRequest): boolean {
-  return harm === "lost" && status !== null && status < 300;
+function isLost(
+  { harm, attempts, invariant, actual }: ReportedViolation,
+  { id, answer: { status } }: StoryRequest,
+): boolean {
+  const isRowMissing = harm === "lost" && invariant !== "totals-count-once" && !/processor|provider/.test(actual);
+  return isRowMissing && attempts.includes(id) && status !== null && status < 300;
 }
 
 /** A broken promise without a mark of its own shows in the last answer. */
@@ -102,7 +106,7 @@ export function isWrong({ invariant, harm }: ReportedViolation, { requests }: St
   return !isMarked && (request === last || isError);
 }
 
-/** For how long two of the requests were at work together, in words. Null: they were not. */
+/** For how long two of the requests were in flight together, in words. Null: they were not. */
 export function overlapOf({ requests, faults }: Story): { from: number; to: number; words: string } | null {
   const [first, ...others] = requests;
   const second = others.find((one) => first !== undefined && one.invokedAt < (first.completedAt ?? Infinity));
@@ -111,5 +115,5 @@ export function overlapOf({ requests, faults }: Story): { from: number; to: numb
   if (faults.some(({ fault }) => fault === "pause-replica")) return null;
   const to = Math.min(first.completedAt ?? Infinity, second.completedAt ?? Infinity);
   if (!Number.isFinite(to)) return null;
-  return { from: second.invokedAt, to, words: `both at work for ${durationText(to - second.invokedAt)}` };
+  return { from: second.invokedAt, to, words: `both in flight for ${durationText(to - second.invokedAt)}` };
 }

@@ -1,7 +1,8 @@
 /** What was promised and what was found, each in a few words. The evidence below has the whole answers. */
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
-import { isCut, pluralOf } from "./headline.ts";
+import { isCut } from "./headline.ts";
+import { pluralOf } from "./nouns.ts";
 import { answerText, durationText, statusText } from "./words.ts";
 
 export interface PromisedFound {

@@ -24,8 +24,8 @@ test("a page names the harm, the requests that raced, the repair, and the comman
   const page = pageOf(twice());
   expect(page).toContain("One order was created twice</h1>");
   expect(page).toMatch(/Request A<.*order 1<.*Request B<.*order 2</s);
-  expect(page).toContain("both at work for 19 ms");
-  expect(page).toContain("Repair: claim the key before the work");
+  expect(page).toContain("both in flight for 19 ms");
+  expect(page).toContain("Repair: let only one of several concurrent duplicates do the work");
   expect(page).toContain("idemproof run --seed 1 --only tested");
   expect(page).toContain('id="at-most-one-effect.1"');
 });
@@ -34,7 +34,7 @@ test("a refused key is shown and sent beside the key that it was taken for, and 
   const page = pageOf(
     new HistorySketch()
       .attempt({ key: "order-abc", operation: "one" }, 0, 20, answer(201, { reference: "one" }))
-      .attempt({ key: "order-ABC", operation: "two" }, 30, 50, answer(422))
+      .attempt({ key: "order-ABC", operation: "two" }, 30, 50, answer(422, { code: "key-reused" }))
       .books([effect("one", { id: "1" })]),
   );
   expect(page).toMatch(/key order-abc<.*key order-ABC<.*class="b h">422 Unprocessable</s);

@@ -9,7 +9,6 @@ import { Footer } from "./footer.tsx";
 import { headlineOf } from "./headline.ts";
 import { Limits } from "./limits.tsx";
 import { readable } from "./readable.ts";
-import { repairOf } from "./repair.ts";
 import { Top } from "./top.tsx";
 import { VerdictSection } from "./verdict-section.tsx";
 
@@ -35,7 +34,7 @@ interface PageProps {
 function pageOf({ report, stories }: PageProps): string {
   const causes = toldCauses(report).map((cause) => {
     const story = stories.find(({ violation }) => violation === cause.lead.id) ?? null;
-    return { cause, story, headline: headlineOf(cause.lead, story), repair: repairOf(cause.lead, story) };
+    return { cause, story, headline: headlineOf(cause.lead, story) };
   });
   const title = causes[0]?.headline ?? report.verdict;
   return documentOf(
@@ -44,12 +43,11 @@ function pageOf({ report, stories }: PageProps): string {
       <Top report={report} />
       <main>
         {causes.length === 0 && <VerdictSection report={report} />}
-        {causes.map(({ cause, story, repair }, index) => {
+        {causes.map(({ cause, story }, index) => {
           const following = causes[index + 1];
           const next = following && {
             id: following.cause.lead.id,
             headline: following.headline,
-            hasSameRepair: repair !== null && following.repair?.code === repair.code,
           };
           return (
             <CauseSection

@@ -1,6 +1,7 @@
 /** Short words for times, statuses, requests, and faults. */
+
+import { addedHeaders, changedFields } from "../../request-difference.ts";
 import type { Story, StoryFault, StoryRequest } from "../../story.ts";
-import { addedHeaders, changedFields } from "./clues.ts";
 
 export function durationText(micros: number): string {
   const ms = micros / 1_000;
@@ -140,4 +141,13 @@ export function faultText({ fault, phase }: StoryFault): string {
 function placeOf(phase: string): string {
   const [, step] = /^before-(.+)$/.exec(phase) ?? [];
   return step === undefined ? `at the step “${phase.replaceAll("-", " ")}”` : `before the ${step.replaceAll("-", " ")}`;
+}
+
+/** `duplicates-at-once#3 (201)` becomes `request B (201)`, as in the picture. */
+export function withLetters(text: string, story: Story | null): string {
+  return (story?.requests ?? []).reduce((words, { id }, index) => {
+    // The id of another attempt may begin with this one.
+    const whole = new RegExp(`${id.replace(/[^\w]/g, "\\$&")}(?!\\d)`, "g");
+    return words.replace(whole, `request ${letterOf(index)}`);
+  }, text);
 }

@@ -1,5 +1,5 @@
-/** What the requests of a story differ in. It tells which repair fits, and is named in the picture. */
-import type { Story, StoryRequest } from "../../story.ts";
+/** What two requests differ in. */
+import type { HttpRequest } from "../model/target/operation.ts";
 
 export interface ChangedField {
   readonly name: string;
@@ -8,7 +8,7 @@ export interface ChangedField {
 }
 
 /** The fields at the top of two JSON bodies that differ. Null: the bodies are no JSON objects. */
-export function changedFields(one: StoryRequest, other: StoryRequest): readonly ChangedField[] | null {
+export function changedFields(one: HttpRequest, other: HttpRequest): readonly ChangedField[] | null {
   const [before, after] = [fieldsOf(one.body), fieldsOf(other.body)];
   if (before === null || after === null) return null;
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) => {
@@ -29,25 +29,16 @@ function fieldsOf(body: string): ReadonlyMap<string, string> | null {
 }
 
 /** Headers that only the later request has, apart from signatures, traces, and those that steer the lab. */
-export function addedHeaders(one: StoryRequest, other: StoryRequest): readonly string[] {
+export function addedHeaders(one: HttpRequest, other: HttpRequest): readonly string[] {
   const isPlain = (name: string): boolean => /^(lab-|traceparent|tracestate|baggage|x-request-id)/.test(name);
   return Object.keys(other.headers).filter((name) => !(name in one.headers) && !isPlain(name));
 }
 
-/** The first request lost its process or its connections while it was at work, or never got an answer. */
-export function wasInterrupted({ requests: [first], faults }: Story): boolean {
-  if (first === undefined) return false;
-  const hasStruck = faults.some(
-    ({ fault, replica, from, until }) =>
-      /replica|hang|crash|session|down/.test(fault) &&
-      (replica === null || replica === first.replica) &&
-      from <= (first.completedAt ?? Infinity) &&
-      (until ?? Infinity) >= first.invokedAt,
-  );
-  return hasStruck || first.answer.status === null;
-}
-
-/** Two numbers that a program with 64-bit floating-point numbers cannot tell apart. */
+/** Two numbers that are equal as 64-bit floats, or as whole numbers. */
 export function isRounded({ from, to }: ChangedField): boolean {
-  return /^-?[\d.]+$/.test(from) && /^-?[\d.]+$/.test(to) && Number(from) === Number(to);
+  return (
+    /^-?[\d.]+$/.test(from) &&
+    /^-?[\d.]+$/.test(to) &&
+    [Math.round, Math.trunc].some((round) => round(Number(from)) === round(Number(to)))
+  );
 }

@@ -1,0 +1,64 @@
+/** What worked elsewhere in the run. A repair may blame a difference between requests only if all is well without it. */
+import { isSuccess } from "../../judge/evidence/answers.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { InvariantId } from "../../model/run/invariant.ts";
+import { keysAlike } from "../keys-alike.ts";
+import { isBefore, isSameRequest, overlap } from "./attempts.ts";
+
+export interface Controls {
+  /** A retry of a completed operation that added no effect. With `isElsewhere`, it went to another replica. */
+  harmlessRetry(endpoint: string, isElsewhere: boolean): Recorded | undefined;
+  /** Was a new key that resembles no other key treated as a used one too? */
+  confusesUnlikeKeys(): boolean;
+  /** Did a request without a concurrent duplicate get an unexplained server error too? */
+  failsAlone(): boolean;
+}
+
+export function controlsOf({ history: { scenarios }, invariants }: Judgement): Controls {
+  const retries = new Map<string, Recorded | undefined>();
+  const violationsOf = (id: InvariantId) => invariants.find(({ invariant }) => invariant.id === id)?.violations ?? [];
+  const groupsIn = (id: string) => scenarios.find(({ scenario }) => scenario.id === id)?.groups ?? [];
+  let failsAlone: boolean | undefined;
+  let confusesUnlikeKeys: boolean | undefined;
+  return {
+    harmlessRetry(endpoint, isElsewhere) {
+      const id = `${isElsewhere} ${endpoint}`;
+      if (!retries.has(id)) retries.set(id, harmlessRetryIn(scenarios, endpoint, isElsewhere));
+      return retries.get(id);
+    },
+    confusesUnlikeKeys() {
+      confusesUnlikeKeys ??= violationsOf("distinct-keys-stay-distinct").some(({ scenario, violation }) =>
+        groupsIn(scenario).every(({ key }) => keysAlike(key, violation.key) === null),
+      );
+      return confusesUnlikeKeys;
+    },
+    failsAlone() {
+      failsAlone ??= violationsOf("duplicates-cause-no-server-error").some(({ scenario, violation }) => {
+        const attempts = groupsIn(scenario)
+          .filter(({ key }) => key === violation.key)
+          .flatMap((group) => group.attempts);
+        return attempts.some(
+          (one) => violation.attempts.includes(one.attempt.id) && !attempts.some((other) => overlap(one, other)),
+        );
+      });
+      return failsAlone;
+    },
+  };
+}
+
+function harmlessRetryIn(scenarios: readonly History[], endpoint: string, isElsewhere: boolean): Recorded | undefined {
+  for (const history of scenarios) {
+    if (!history.effects.known || history.faults.length > 0) continue;
+    for (const { reference, attempts } of history.operations) {
+      const [first] = attempts;
+      if (first?.attempt.endpoint !== endpoint || !isSuccess(history, first)) continue;
+      if (history.effects.value.get(reference)?.length !== 1) continue;
+      const retry = attempts
+        .filter(({ attempt }) => !isElsewhere || attempt.replica !== first.attempt.replica)
+        .find((one) => isBefore(first, one) && isSameRequest(first, one) && isSuccess(history, one));
+      if (retry !== undefined) return retry;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,203 @@
+import { describe, expect, test } from "vitest";
+import { answer, effect, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import { judge } from "../../judge/judge.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { PlainWrite } from "../../model/run/plain-write.ts";
+import { historyOf } from "../../recording/history-builder.ts";
+import { reportOf } from "../make-report.ts";
+import { storiesOf } from "../make-story.ts";
+import { reportSchema } from "../report.ts";
+import { htmlReport } from "../reporters/html/report-page.tsx";
+import { junitReport } from "../reporters/junit.ts";
+import { markdownReport } from "../reporters/markdown.ts";
+import { toldCauses } from "../reporters/told-causes.ts";
+
+interface Setting {
+  readonly writes?: readonly PlainWrite[];
+  readonly scenario?: string;
+}
+
+function judged(sketch: HistorySketch, { writes = [], scenario = SCENARIO }: Setting = {}) {
+  const events: Event[] = JSON.parse(JSON.stringify(sketch.events()).replaceAll(`"${SCENARIO}"`, `"${scenario}"`));
+  for (const event of events) if (event.type === "run") Object.assign(event.run.endpoints["create"] ?? {}, { writes });
+  const judgement = judge(historyOf(events), invariants);
+  const report = reportSchema.parse(reportOf(judgement));
+  return { report, stories: storiesOf(judgement, report), leads: toldCauses(report).map(({ lead }) => lead) };
+}
+
+/** The repair of the first cause. */
+function repairOf(sketch: HistorySketch, setting?: Setting): string {
+  const [cause] = judged(sketch, setting).report.causes ?? [];
+  return cause === undefined ? "no failure" : (cause.repair ?? "no diagnosis");
+}
+
+const created = (id: number) => answer(201, { id: String(id) });
+const rows = (count: number, of = "op") =>
+  Array.from({ length: count }, (_, index) => effect(of, { id: `${index + 1}` }));
+
+/** Requests one after the other, each with its replica and the id in its response. */
+function inTurn(replicas: readonly number[], ids: readonly number[]): HistorySketch {
+  const sketch = new HistorySketch();
+  for (const [index, replica] of replicas.entries())
+    sketch.attempt({ replica }, index * 30, index * 30 + 20, created(ids[index] ?? 0));
+  return sketch.books(rows(new Set(ids).size));
+}
+
+describe("a retry that executes again", () => {
+  test.each([
+    ["share-keys", [0, 1, 0, 1], [1, 2, 1, 2]],
+    ["recognise-retries", [0, 1, 0], [1, 2, 3]],
+    ["recognise-retries", [0, 0], [1, 2]],
+    ["keep-keys-longer", [0, 0, 0], [1, 1, 2]],
+    ["no diagnosis", [0, 1], [1, 2]],
+    ["no diagnosis", [0, 1, 0, 1], [1, 2, 2, 2]],
+  ])("gets %s if the replicas %j respond with the ids %j", (repair, replicas, ids) => {
+    expect(repairOf(inTurn(replicas, ids))).toBe(repair);
+  });
+
+  test.each(["store-evicts", "kill-replica"])("needs durable keys after %s", (fault) => {
+    expect(repairOf(inTurn([0, 0], [1, 2]).fault(fault, {}, 22, 25))).toBe("durable-keys");
+  });
+
+  test("is blamed on its credential only if another retry is replayed", () => {
+    const setting = { scenario: "other-credential" };
+    const other = { operation: "other", key: "other" };
+    const sketch = inTurn([0, 0], [1, 2]);
+    expect(repairOf(sketch, setting)).toBe("no diagnosis");
+    sketch.attempt(other, 100, 110, created(1)).attempt(other, 120, 130, created(1));
+    expect(repairOf(sketch.books([...rows(2), ...rows(1, "other")]), setting)).toBe("scope-by-account");
+  });
+});
+
+describe("one transaction", () => {
+  const claim = { text: "insert into keys values (?)", commit: 1, hasKey: true, isEffect: false };
+  const order = { text: "insert into orders values (?)", commit: 2, hasKey: false, isEffect: true };
+  const completedIn = (commit: number): Setting => ({
+    writes: [claim, order, { text: "update keys set done = ? where id = ?", commit, hasKey: false, isEffect: false }],
+  });
+  const failed = () =>
+    new HistorySketch()
+      .fault("throw", { operation: "op" }, 5, 21)
+      .attempt({}, 0, 20, answer(500))
+      .attempt({}, 30, 50, created(2));
+
+  test("is advised if key and effect commit separately", () => {
+    expect(repairOf(failed().books(rows(2)), completedIn(3))).toBe("commit-key-with-effect");
+    expect(repairOf(failed().books([]), { writes: [claim, order] })).toBe("commit-key-with-effect");
+  });
+
+  test.each([completedIn(2), {}])("is not advised to a service that has one, or may have one", (setting) => {
+    expect(repairOf(failed().books(rows(2)), setting)).toBe("find-earlier-effect");
+    expect(repairOf(failed().books([]), setting)).toBe("finish-failed-work");
+  });
+
+  test("is not advised if one request made both effects", () => {
+    const sketch = new HistorySketch().fault("sessions-ended", {}, 5, 10).attempt({}, 0, 20, created(2));
+    expect(repairOf(sketch.books(rows(2)), completedIn(3))).toBe("repeat-safe-write");
+  });
+
+  test("is not advised if only the client hung up", () => {
+    const sketch = new HistorySketch()
+      .attempt({}, 0, 20, { kind: "indeterminate", reason: "aborted" })
+      .attempt({}, 30, 50, created(2));
+    expect(repairOf(sketch.books(rows(2)), completedIn(3))).toBe("survive-disconnect");
+  });
+
+  test("is not advised if a refused batch left an item", () => {
+    const sketch = new HistorySketch()
+      .attempt({ payload: { kind: "invalid" } }, 0, 20, answer(400))
+      .attempt({}, 30, 50, created(2));
+    expect(repairOf(sketch.books(rows(2)), completedIn(3))).toBe("refusal-leaves-nothing");
+  });
+});
+
+test("a refused key is blamed on its spelling only if the refusal is about keys", () => {
+  const refused = (key: string, code: string): string | undefined => {
+    const sketch = new HistorySketch()
+      .attempt({ key: "order-abc", operation: "one" }, 0, 20, created(1))
+      .attempt({ key, operation: "two" }, 30, 50, answer(422, { code }));
+    return judged(sketch.books(rows(1, "one"), { records: [{ key: "order-abc", state: "completed" }] })).leads[0]
+      ?.advice?.id;
+  };
+  expect(refused("order-ABC", "key-reused")).toBe("case-sensitive-keys");
+  expect(refused("order-abc:response", "key-reused")).toBe("separate-key-suffixes");
+  expect(refused("order-ABC", "insufficient-funds")).toBeUndefined();
+  expect(refused("unlike", "key-reused")).toBeUndefined();
+});
+
+test("a duplicate that is refused for its funds needs the key checked first", () => {
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20, created(1))
+    .attempt({}, 1, 21, answer(422, { code: "insufficient-funds" }));
+  expect(repairOf(sketch.books(rows(1), { records: [{ key: "key", state: "completed" }] }))).toBe(
+    "key-before-business-rules",
+  );
+});
+
+test("an event that a second endpoint skips needs an inbox for each endpoint", () => {
+  const sketch = new HistorySketch()
+    .receiver()
+    .attempt({}, 0, 20)
+    .attempt({ endpoint: "refund", operation: "two" }, 30, 50);
+  expect(repairOf(sketch.books(rows(1)))).toBe("scope-by-endpoint");
+});
+
+test("a key that never resolves gets a repair only with the fault or the marker that explains it", () => {
+  const stuck = (first: typeof lost, last: typeof lost) =>
+    new HistorySketch()
+      .contract({ leaseMs: 100 })
+      .attempt({ persistent: true }, 0, 20, first)
+      .attempt({ persistent: true }, 5_000, 5_020, last)
+      .attempt({ persistent: true }, 30_000, 30_020, last)
+      .books([]);
+  expect(repairOf(stuck(answer(500), answer(500)))).toBe("no diagnosis");
+  expect(repairOf(stuck(answer(500), answer(500, {}, { "idempotency-replayed": "true" })))).toBe(
+    "do-not-replay-failures",
+  );
+  expect(repairOf(stuck(answer(409), answer(409)))).toBe("no diagnosis");
+  expect(repairOf(stuck(lost, answer(409)).fault("kill-replica", { replica: 0 }, 10, 30))).toBe("expire-claims");
+});
+
+test("defects with different repairs are different causes, the everyday one first, however rarely it was seen", () => {
+  const evicted = Array.from({ length: 12 }, (_, index) => `evicted-${index}`);
+  const sketch = new HistorySketch().fault("store-evicts", {}, 22, 25);
+  for (const key of evicted) sketch.attempt({ key, operation: key }, 0, 20, created(1));
+  for (const key of evicted) sketch.attempt({ key, operation: key }, 30, 50, created(2));
+  for (const [key, fault, at] of [
+    ["killed", "kill-replica", 100],
+    ["failed", "throw", 200],
+  ] as const) {
+    sketch.fault(fault, { operation: key, replica: 0 }, at + 5, at + 21);
+    sketch
+      .attempt({ key, operation: key }, at, at + 20, lost)
+      .attempt({ key, operation: key }, at + 30, at + 50, created(2));
+  }
+  const { leads } = judged(sketch.books([...evicted, "killed", "failed"].flatMap((key) => rows(2, key))));
+  expect(leads.map(({ advice, trigger }) => [advice?.id, trigger])).toEqual([
+    ["find-earlier-effect", "error"],
+    ["durable-keys", "store-loss"],
+  ]);
+});
+
+test("every format shows the two attempts of a burst that took effect, the repair, and its facts", () => {
+  const sketch = new HistorySketch();
+  for (let at = 0; at < 8; at += 1) sketch.attempt({}, at, 20, answer(409, {}, { "retry-after": "1" }));
+  const { report, stories, leads } = judged(
+    sketch.attempt({}, 8, 30, created(1)).attempt({}, 9, 31, created(2)).books(rows(2)),
+  );
+  expect(leads[0]?.witnesses.map(({ id }) => id)).toEqual(["a9", "a10"]);
+  expect(stories[0]?.requests.map(({ id }) => id)).toEqual(["a9", "a10"]);
+  for (const text of [htmlReport(report, stories), markdownReport(report), junitReport(report)]) {
+    expect(text).toContain("let only one of several concurrent duplicates do the work");
+    expect(text).toContain("were in flight together, on replica 0.");
+  }
+});
+
+test("without a diagnosis, the page tells what happened and advises nothing", () => {
+  const { report, stories } = judged(inTurn([0, 1], [1, 2]));
+  const page = htmlReport(report, stories);
+  expect(page).toContain("After 2 requests, there are 2 orders in the database");
+  expect(page).toContain("No diagnosis");
+  expect(page).not.toContain("Repair:");
+});

@@ -1,0 +1,83 @@
+/** Which attempts made the effects of a duplicated operation, as far as the responses and the counts prove it. */
+import { grouped } from "../../core/grouped.ts";
+import { endpointOf, isAnswered, isMarkedReplay } from "../../judge/evidence/answers.ts";
+import type { Recorded } from "../../model/run/history.ts";
+import { bodyOf, isBefore, isInDoubt, overlap, statusOf } from "./attempts.ts";
+import { isDuring, triggerOfFault } from "./faults.ts";
+import { type Incident, inOrder } from "./incident.ts";
+
+export type Pair = readonly [Recorded, Recorded];
+
+/** Successes that are not marked as replays. */
+export function freshSuccesses({ successes, history }: Incident): readonly Recorded[] {
+  return successes.filter((one) => isAnswered(one) && isMarkedReplay(history.contract, one) !== true);
+}
+
+/** Words that can be ids: they have a digit, or a capital letter inside. */
+const ID = /\d|.[A-Z]/;
+
+/**
+ * One success for each different response. Empty unless the responses differ only in ids, and are no more than the
+ * effects: `{"duplicate":true}` and a timestamp in every response show no execution.
+ */
+export function executions(incident: Incident): readonly Recorded[] {
+  const found = [...grouped(freshSuccesses(incident), bodyOf).values()].map(([first]) => first);
+  const shapeOf = (one: Recorded): string => bodyOf(one).replace(/[\w-]+/g, (word) => (ID.test(word) ? "" : word));
+  const byRequest = [...grouped(found, ({ attempt }) => attempt.fingerprint).values()];
+  const isAlike = byRequest.every((same) => new Set(same.map(shapeOf)).size === 1);
+  return isAlike && found.length > 1 && found.length <= (incident.effects?.length ?? 0) ? found : [];
+}
+
+/** The effect may be written after the response, so that a worker can duplicate it without any retry. */
+export function mayFinishLater({ history, first, successes }: Incident): boolean {
+  const { pending, writes = [] } = endpointOf(history, first);
+  if (writes.some(({ isEffect }) => isEffect)) return false;
+  return writes.length > 0 || pending !== undefined || successes.some((one) => statusOf(one) === 202);
+}
+
+/** The attempts that began before any success had arrived, and that can have taken effect. */
+function firstWave(incident: Incident): readonly Recorded[] {
+  const doneAt = incident.successes.reduce((at, one) => Math.min(at, one.completedAt), Infinity);
+  const able = inOrder([...freshSuccesses(incident), ...incident.attempts.filter(isInDoubt)]);
+  return able.filter(({ invokedAt }) => invokedAt < doneAt);
+}
+
+/** A success and a retry after it, if such a retry added an effect. Where all responses are equal, it may be a later one. */
+export function repeatedAfterSuccess(incident: Incident): Pair | null {
+  const wave = firstWave(incident);
+  const [original] = wave;
+  if (original === undefined || wave.length > 1 || isInDoubt(original)) return null;
+  const [, named] = executions(incident);
+  if (named !== undefined) return isBefore(original, named) ? [original, named] : null;
+  const isDisturbed = incident.faults.some((one) => isDuring(one, original) && triggerOfFault(one) !== "store-loss");
+  if (isDisturbed || incident.first !== original || mayFinishLater(incident)) return null;
+  const later = freshSuccesses(incident).filter((one) => isBefore(original, one));
+  const retry = later.find((one) => incident.faults.every(({ from }) => from <= one.invokedAt));
+  return retry === undefined ? null : [original, retry];
+}
+
+/** Two successes that were in flight together, if concurrent attempts account for the effects. */
+export function raced(incident: Incident): Pair | null {
+  const named = executions(incident);
+  const wave = firstWave(incident).filter((one) => !isInDoubt(one));
+  const [first, ...others] = named.length > 0 ? named : wave;
+  if (first === undefined) return null;
+  if (named.length === 0 && (mayFinishLater(incident) || wave.length < (incident.effects?.length ?? 0))) return null;
+  const second = others.find((one) => overlap(first, one));
+  return second === undefined ? null : [first, second];
+}
+
+/** An attempt in doubt, and the only retry that can have made the other effect. */
+export function repeatedAfterFailure(incident: Incident): Pair | null {
+  const wave = firstWave(incident);
+  const failed = wave.find(isInDoubt);
+  const [retry, ...rivals] = wave.filter((one) => !isInDoubt(one));
+  if (failed === undefined || retry === undefined || !isBefore(failed, retry)) return null;
+  const isAccountedFor = executions(incident).length === incident.effects?.length;
+  return rivals.length > 0 || isAccountedFor ? null : [failed, retry];
+}
+
+export function effectsFact({ effects }: Incident): string {
+  const count = effects?.length;
+  return `The database has ${count === 1 ? "1 effect" : `${count || "no"} effects`} of the operation.`;
+}

@@ -1,0 +1,71 @@
+/** A violation with everything that the history recorded about its key. Repairs are chosen from this alone. */
+import { grouped } from "../../core/grouped.ts";
+import { isSuccess } from "../../judge/evidence/answers.ts";
+import type { Call } from "../../model/run/account.ts";
+import type { Effect } from "../../model/run/event.ts";
+import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import type { Controls } from "./controls.ts";
+import { faultsAround } from "./faults.ts";
+
+export interface Incident {
+  readonly invariant: string;
+  readonly violation: Violation;
+  readonly history: History;
+  readonly controls: Controls;
+  /** The attempts that the violation names. All lists of attempts are in order of invocation. */
+  readonly witnesses: readonly Recorded[];
+  /** The last witness. */
+  readonly last: Recorded;
+  /** Every attempt with the key of the last witness. */
+  readonly attempts: readonly Recorded[];
+  readonly first: Recorded;
+  readonly successes: readonly Recorded[];
+  /** Injected faults that can have reached these attempts. */
+  readonly faults: readonly FaultWindow[];
+  /** The effects of the witnesses. Null: unknown. */
+  readonly effects: readonly Effect[] | null;
+  /** Calls that asked the provider to charge. */
+  readonly calls: readonly Call[];
+}
+
+/** Null: the violation names no attempt of its scenario. */
+export type IncidentReader = (invariant: string, violation: Violation) => Incident | null;
+
+/** Indexes a scenario once, for all of its violations. */
+export function incidentReader(history: History, controls: Controls): IncidentReader {
+  const byId = new Map(history.attempts.map((one) => [one.attempt.id, one]));
+  const byKey = grouped(history.attempts, subjectOf);
+  const { effects, downstream } = history;
+  return (invariant, violation) => {
+    const witnesses = inOrder(violation.attempts.map((id) => byId.get(id)));
+    const last = witnesses.at(-1);
+    if (last === undefined) return null;
+    const attempts = byKey.get(subjectOf(last)) ?? ([last] as const);
+    const references = [...new Set(witnesses.map(({ attempt }) => attempt.reference))];
+    const calls = downstream.known ? references.flatMap((one) => downstream.value.get(one)?.calls ?? []) : [];
+    return {
+      invariant,
+      violation,
+      history,
+      controls,
+      witnesses,
+      last,
+      attempts,
+      first: attempts[0],
+      successes: attempts.filter((one) => isSuccess(history, one)),
+      faults: faultsAround(history, attempts),
+      effects: effects.known ? references.flatMap((one) => effects.value.get(one) ?? []) : null,
+      calls: calls.filter(({ kind }) => kind === "charge"),
+    };
+  };
+}
+
+export function subjectOf({ attempt: { key, operation } }: Recorded): string {
+  return key === null ? `operation ${operation}` : `key ${key}`;
+}
+
+/** Each attempt once, in order of invocation. */
+export function inOrder(attempts: readonly (Recorded | undefined)[]): readonly Recorded[] {
+  return [...new Set(attempts)].filter((one) => one !== undefined).sort((one, two) => one.invokedAt - two.invokedAt);
+}

@@ -1,0 +1,50 @@
+/** Chooses the few attempts that prove a violation which has no repair, and names the trigger of any violation. */
+import { isRejected } from "../../judge/evidence/answers.ts";
+import type { FaultWindow, Recorded } from "../../model/run/history.ts";
+import { TRIGGERS, type Trigger } from "../trigger.ts";
+import { hasOtherCredential, isInDoubt, isInvalid, isSameRequest, overlap } from "./attempts.ts";
+import { executions, freshSuccesses } from "./executions.ts";
+import { triggerOfFault } from "./faults.ts";
+import { type Incident, inOrder } from "./incident.ts";
+
+/** More attempts prove nothing more, and take longer to read. */
+const ATTEMPTS_MAX = 3;
+
+export function provingAttempts(incident: Incident): readonly Recorded[] {
+  const { violation, witnesses, first, last, successes, invariant } = incident;
+  if (violation.harm === "twice" || /downstream|reexecution/.test(invariant)) return possibleExecutions(incident);
+  // The first attempt with the key explains the state that the others met.
+  if (violation.harm === "lost") return inOrder([first, witnesses.find((one) => successes.includes(one)) ?? last]);
+  if (violation.harm === "stuck" || violation.harm === "fails-for-good") return inOrder([first, witnesses[0], last]);
+  if (witnesses.length > 1) return inOrder([...witnesses.slice(0, ATTEMPTS_MAX - 1), last]);
+  return inOrder([successes.find((one) => one.invokedAt <= last.completedAt) ?? first, last]);
+}
+
+export function possibleExecutions(incident: Incident): readonly Recorded[] {
+  const { history, attempts, first, witnesses } = incident;
+  const named = executions(incident);
+  const failed = attempts.find((one) => isInDoubt(one) || (isInvalid(one) && isRejected(history, one)));
+  if (named.length > 0) return inOrder([failed === first ? first : undefined, ...named.slice(0, 2)]);
+  const able = inOrder([failed, ...freshSuccesses(incident)]).slice(0, ATTEMPTS_MAX);
+  return able.length > 1 ? able : inOrder([...able, ...witnesses.slice(0, 2)]);
+}
+
+/** The rarest thing that happened, since the violation may need all of them. */
+export function triggerOf(incident: Incident, shown: readonly Recorded[], faults: readonly FaultWindow[]): Trigger {
+  const ofFault = TRIGGERS.findLast((trigger) => faults.some((fault) => triggerOfFault(fault) === trigger));
+  if (ofFault !== undefined) return ofFault;
+  const [first = incident.first] = shown;
+  const { attempt, outcome } = incident.first;
+  if (attempt.condition === "fails" || (outcome.kind === "indeterminate" && outcome.reason === "aborted"))
+    return "error";
+  // A fault that reached none of these attempts may have left something behind.
+  const earlier = incident.history.faults.findLast(({ from }) => from <= incident.last.completedAt);
+  if (earlier !== undefined && incident.history.orders.length === 0) return triggerOfFault(earlier);
+  if (shown.some((one) => !isSameRequest(first, one) || hasOtherCredential(first, one))) return "other-request";
+  const others = shown.length === 1 ? incident.history.attempts : incident.attempts;
+  return others.some((other) => overlap(first, other)) || overlapsAny(shown) ? "concurrent" : "plain";
+}
+
+function overlapsAny(shown: readonly Recorded[]): boolean {
+  return shown.some((one) => shown.some((other) => overlap(one, other)));
+}

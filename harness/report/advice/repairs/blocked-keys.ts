@@ -1,0 +1,132 @@
+/** Repairs for a key whose retries never get through. */
+import {
+  isConflict,
+  isMarkedReplay,
+  isMismatch,
+  isRejected,
+  isServerError,
+  name,
+} from "../../../judge/evidence/answers.ts";
+import { excerpt } from "../../../model/target/operation.ts";
+import { apart, bodyOf, isBefore, isInDoubt, isInvalid, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
+import { effectsFact } from "../executions.ts";
+import { faultWords, isDuring } from "../faults.ts";
+import type { Incident } from "../incident.ts";
+import type { Repair } from "../repair.ts";
+import { sendRetryAfter } from "./promises.ts";
+
+export const expireClaims: Repair = {
+  id: "expire-claims",
+  title: "let a retry take over an abandoned key within the lease",
+  code: "update idempotency_keys set token = … where key = $1 and leased_until < now()",
+  text: "A request that died cannot free its key. Set the expiry in the same command as the claim, and measure it by the clock of the store.",
+  requires: "a fault interrupted the first request, and a retry was still told to wait after the lease",
+  explains: [sendRetryAfter],
+  evidence(incident) {
+    const {
+      first,
+      last,
+      faults,
+      history: { contract },
+      violation,
+      successes,
+    } = incident;
+    const fault = faults.find((one) => isDuring(one, first) && one.fault !== "processor");
+    if (
+      fault === undefined ||
+      first === last ||
+      !isConflict(contract, last) ||
+      successes.some((one) => isBefore(one, last))
+    )
+      return null;
+    const isOverdue = contract.leaseMs !== "undocumented" && last.invokedAt - fault.struckAt > contract.leaseMs * 1_000;
+    if (!isOverdue && violation.harm === undefined) return null;
+    return { facts: [`${name(first)} met ${faultWords(fault)}.`, waitFact(incident)], attempts: [first, last] };
+  },
+};
+
+export const endClaimOnError: Repair = {
+  id: "end-claim-on-error",
+  title: "end the claim when a request is refused or fails",
+  code: "finally: complete the key, or free it if nothing was done",
+  text: "A request that has responded is no longer in flight. Its retry must get the stored response, or run.",
+  requires: "a request was refused or failed before its effect, and a later retry was told that it is in flight",
+  evidence(incident) {
+    const { first, last, faults, history, attempts } = incident;
+    const hasEnded = isInvalid(first)
+      ? isRejected(history, first)
+      : first.attempt.condition === "fails" && isServerError(first);
+    if (!hasEnded || faults.length > 0 || !isBefore(first, last) || isSameResponse(first, last)) return null;
+    if (!isSameRequest(first, last) && isMismatch(history.contract, last)) return null;
+    const others = attempts.filter((one) => one !== first && one.invokedAt <= last.invokedAt);
+    if (!others.every((one) => isConflict(history.contract, one))) return null;
+    return { facts: [`${name(first)} had ended.`, waitFact(incident)], attempts: [first, last] };
+  },
+};
+
+export const retryAfterThrottling: Repair = {
+  id: "retry-after-throttling",
+  title: "let a throttled request run when the limit is over",
+  code: "429: free the key, or refuse before you claim it",
+  text: "The request never executed, so its retry is a first request.",
+  requires: "a key still got 429 after its client had waited as told, while new keys were served",
+  evidence(incident) {
+    const { first, last, violation } = incident;
+    if (statusOf(last) !== 429 || violation.harm !== "fails-for-good") return null;
+    return {
+      facts: [
+        `${name(last)} was still throttled ${apart(first, last)} after the first request, while new keys were served.`,
+      ],
+      attempts: [first, last],
+    };
+  },
+};
+
+export const doNotReplayFailures: Repair = {
+  id: "do-not-replay-failures",
+  title: "do not replay a server error that left no effect",
+  code: "failed before any effect: free the key",
+  text: "A stored 5xx makes every retry fail, although the request is valid.",
+  requires: "there is no effect, and a retry got the first 5xx again, marked as a replay",
+  evidence(incident) {
+    const { first, last, effects, history, calls } = incident;
+    if (effects?.length !== 0 || calls.length > 0 || !isServerError(last) || !isBefore(first, last)) return null;
+    if (!isSameResponse(first, last) || isMarkedReplay(history.contract, last) !== true) return null;
+    return {
+      facts: [`${name(last)} got the error of ${name(first)}, marked as a replay.`, effectsFact(incident)],
+      attempts: [first, last],
+    };
+  },
+};
+
+export const resumeAfterFailure: Repair = {
+  id: "resume-after-failure",
+  title: "let a retry finish what the failed request began",
+  code: "retry: find what exists for this key, do the rest, and respond with the result",
+  text: "What a failed request leaves behind must not turn its own retry away. Resume from it, or undo it when the request fails.",
+  requires: "a valid request failed under a fault, and its retry got a final refusal",
+  evidence(incident) {
+    const { witnesses, last, history, faults, successes } = incident;
+    const failed = witnesses.find((one) => isInDoubt(one) && isBefore(one, last));
+    if (failed === undefined || successes.length > 0 || isInvalid(failed) || !isRejected(history, last)) return null;
+    if (faults.length === 0 && failed.attempt.condition !== "fails") return null;
+    return {
+      facts: [
+        `${name(failed)} was valid and failed under a fault.`,
+        `Its retry ${name(last)} was refused: ${excerpt(bodyOf(last))}`,
+      ],
+      attempts: [failed, last],
+    };
+  },
+};
+
+function waitFact({
+  first,
+  last,
+  history: {
+    contract: { leaseMs },
+  },
+}: Incident): string {
+  const lease = leaseMs === "undocumented" ? "" : ` The lease is ${leaseMs} ms.`;
+  return `${name(last)} was told to wait, ${apart(first, last)} after the first request.${lease}`;
+}

@@ -1,0 +1,210 @@
+/** Repairs for a retry that executes again after the first request has succeeded. */
+
+import { counted } from "../../../core/counted.ts";
+import { isSuccess, name } from "../../../judge/evidence/answers.ts";
+import type { FaultWindow, Recorded } from "../../../model/run/history.ts";
+import { addedHeaders } from "../../request-difference.ts";
+import { CREDENTIAL_SCENARIO, hasOtherCredential, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";
+import { effectsFact, executions, type Pair, repeatedAfterSuccess } from "../executions.ts";
+import { destroysState, faultWords } from "../faults.ts";
+import type { Incident } from "../incident.ts";
+import type { Evidence, Repair } from "../repair.ts";
+import { canonicalPayloads, comparePayloads } from "./identity.ts";
+import { commitKeyWithEffect } from "./interruptions.ts";
+import { countOnce, markReplays } from "./promises.ts";
+import { stableProviderKey, storeTheDecline } from "./provider.ts";
+import { atomicClaim, releaseOwnClaim } from "./races.ts";
+
+export const stripInternalHeaders: Repair = {
+  id: "strip-internal-headers",
+  title: "remove internal headers from the requests of clients",
+  code: "delete each header of contract.internalHeaders at the edge",
+  text: "A client must not be able to switch the key check off.",
+  requires: "a retry with an internal header executed again, although other retries are replayed",
+  evidence(incident) {
+    const pair = faultFreeRepeat(incident);
+    if (pair === null || !pair[1].attempt.forged || executions(incident).length === 0) return null;
+    const { request } = pair[1].attempt;
+    const headers = addedHeaders(pair[0].attempt.request, request).map((one) => `${one}: ${request.headers[one]}`);
+    return headers.length === 0 ? null : withControl(incident, pair, `The retry added ${headers.join(", ")}.`);
+  },
+};
+
+export const scopeByAccount: Repair = {
+  id: "scope-by-account",
+  title: "tie keys to the account, not to its token",
+  code: "unique (account, endpoint, key)",
+  text: "A client may renew its token between two attempts. Look the key up with the account that the token proves.",
+  requires: "a retry with another credential executed again, although retries with the same one are replayed",
+  evidence(incident) {
+    const pair = faultFreeRepeat(incident);
+    if (pair === null || !hasOtherCredential(...pair)) return null;
+    return withControl(incident, pair, "The retry had another credential of the same account.");
+  },
+};
+
+export const keysSurviveDeployment: Repair = {
+  id: "keys-survive-deployment",
+  title: "let a new version find the keys of the old one",
+  code: "select … from idempotency_keys where key = $1",
+  text: "Clients retry across a deployment. Both versions must look a key up in the same place and under the same name.",
+  requires: "a retry executed again after another version was deployed",
+  evidence: (incident) => afterFault(incident, ({ fault }) => fault === "redeploy"),
+};
+
+export const durableKeys: Repair = {
+  id: "durable-keys",
+  title: "let a record that is as durable as the effect decide about retries",
+  code: "a unique key in a logged table of the database that holds the effects",
+  text: "Memory, a cache, an unlogged table, or an asynchronous replica can lose a key while its effect stays. A miss there must not start the work.",
+  requires: "a retry of a success executed again after an eviction, a failover, or a restart",
+  explains: [keysSurviveDeployment],
+  evidence: (incident) => afterFault(incident, (fault) => destroysState(fault) && fault.fault !== "skewed-clock"),
+};
+
+export const keepKeysLonger: Repair = {
+  id: "keep-keys-longer",
+  title: "keep a key for as long as a retry can come",
+  code: "delete from idempotency_keys where expires_at < now()",
+  text: "Let only the retention end a key: not the end of its job, and not the number of newer keys.",
+  requires: "without a fault, an early retry was replayed, and a later identical one executed again",
+  evidence(incident) {
+    const pair = plainRepeat(incident);
+    if (pair === null) return null;
+    const [original, retry] = pair;
+    const early = replayBetween(incident, pair);
+    if (early !== undefined) {
+      const fact = `An earlier retry to the same replica, ${name(early)}, still got the first response.`;
+      return { facts: [...repeatFacts(incident, pair), fact], attempts: [original, early, retry] };
+    }
+    const newer = keysBetween(incident, original, retry);
+    const { effects, operations } = incident.history;
+    const [, control] =
+      operations.find(({ reference, attempts: [one, other] }) => {
+        if (!one || !other || !effects.known || effects.value.get(reference)?.length !== 1) return false;
+        const isAlike =
+          one.attempt.endpoint === original.attempt.endpoint && isElsewhere([one, other]) === isElsewhere(pair);
+        return (
+          isAlike &&
+          isBefore(original, one) &&
+          isBefore(one, other) &&
+          isBefore(other, retry) &&
+          isSuccess(incident.history, other)
+        );
+      })?.attempts ?? [];
+    if (control === undefined) return null;
+    const fact = `${counted(newer, "newer key")} came in between. A sooner retry of one of them, ${name(control)}, added no effect.`;
+    return { facts: [...repeatFacts(incident, pair), fact], attempts: pair };
+  },
+};
+
+/** A service that misses plain retries fails in all of these situations too. */
+const SYMPTOMS = [
+  atomicClaim,
+  releaseOwnClaim,
+  durableKeys,
+  keepKeysLonger,
+  scopeByAccount,
+  stripInternalHeaders,
+  commitKeyWithEffect,
+  comparePayloads,
+  canonicalPayloads,
+  stableProviderKey,
+  storeTheDecline,
+  countOnce,
+  markReplays,
+];
+
+export const shareKeys: Repair = {
+  id: "share-keys",
+  title: "keep the keys where every replica sees them",
+  code: "insert into idempotency_keys … on conflict do nothing",
+  text: "A retry can reach any replica or region. One store must decide about a key for all of them.",
+  requires: "sequential retries made exactly one effect for each replica, and no retry to another replica was replayed",
+  explains: [...SYMPTOMS],
+  evidence(incident) {
+    const { successes, effects, controls, first } = incident;
+    const pair = plainRepeat(incident);
+    const replicas = new Set(successes.map(({ attempt }) => attempt.replica)).size;
+    if (pair === null || !isElsewhere(pair) || effects?.length !== replicas || successes.length <= replicas)
+      return null;
+    const local = successes.filter(({ attempt }) => attempt.replica === first.attempt.replica);
+    const isReplayedLocally =
+      local.length > 1 && (executions(incident).length === 0 || local.every((one) => isSameResponse(first, one)));
+    const isReplayedElsewhere =
+      executions(incident).length > 0 && successes.some((one) => !local.includes(one) && isSameResponse(first, one));
+    if (!isReplayedLocally || isReplayedElsewhere || controls.harmlessRetry(first.attempt.endpoint, true)) return null;
+    const fact = `${successes.length} requests to ${replicas} replicas made as many effects as there are replicas.`;
+    return { facts: [...repeatFacts(incident, pair), fact], attempts: pair };
+  },
+};
+
+export const recogniseRetries: Repair = {
+  id: "recognise-retries",
+  title: "replay a completed key instead of doing the work again",
+  code: "insert into idempotency_keys … on conflict do nothing",
+  text: "Check that the service reads the key where the client sends it, and that nothing in its lookup changes between attempts. A key that is completed gets the first response, and no work.",
+  requires:
+    "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed",
+  explains: [...SYMPTOMS],
+  evidence(incident) {
+    const { successes, effects, controls, first } = incident;
+    if (plainRepeat(incident) === null || effects?.length !== successes.length) return null;
+    const retry = successes.find((one) => isBefore(first, one) && !isElsewhere([first, one]));
+    if (retry === undefined || controls.harmlessRetry(first.attempt.endpoint, false)) return null;
+    const fact = `Each of the ${successes.length} successful requests made an effect.`;
+    return { facts: [...repeatFacts(incident, [first, retry]), fact], attempts: [first, retry] };
+  },
+};
+
+function faultFreeRepeat(incident: Incident): Pair | null {
+  return incident.history.faults.length + incident.faults.length === 0 ? repeatedAfterSuccess(incident) : null;
+}
+
+function plainRepeat(incident: Incident): Pair | null {
+  const { attempts, first } = incident;
+  const isPlain = first.attempt.scenario !== CREDENTIAL_SCENARIO && attempts.every((one) => isSameRequest(first, one));
+  return isPlain ? faultFreeRepeat(incident) : null;
+}
+
+function afterFault(incident: Incident, isMeant: (fault: FaultWindow) => boolean): Evidence | null {
+  const pair = repeatedAfterSuccess(incident);
+  const fault =
+    pair &&
+    incident.faults.find((one) => isMeant(one) && one.from <= pair[1].invokedAt && one.until >= pair[0].completedAt);
+  if (!pair || !fault) return null;
+  return { facts: [...repeatFacts(incident, pair), `The retry came after ${faultWords(fault)}.`], attempts: pair };
+}
+
+function withControl(incident: Incident, pair: Pair, difference: string): Evidence | null {
+  const control =
+    replayBetween(incident, pair) ?? incident.controls.harmlessRetry(pair[0].attempt.endpoint, isElsewhere(pair));
+  if (control === undefined) return null;
+  return {
+    facts: [...repeatFacts(incident, pair), difference, `Another retry, ${name(control)}, added no effect.`],
+    attempts: pair,
+  };
+}
+
+function replayBetween(incident: Incident, [original, retry]: Pair): Recorded | undefined {
+  if (executions(incident).length === 0) return undefined;
+  return incident.successes.find(
+    (one) =>
+      isBefore(original, one) && isBefore(one, retry) && isSameResponse(original, one) && !isElsewhere([one, retry]),
+  );
+}
+
+function keysBetween({ history }: Incident, original: Recorded, retry: Recorded): number {
+  return history.groups.filter(({ attempts: [one] }) => one && isBefore(original, one) && isBefore(one, retry)).length;
+}
+
+function isElsewhere([one, other]: Pair): boolean {
+  return one.attempt.replica !== other.attempt.replica;
+}
+
+function repeatFacts(incident: Incident, [original, retry]: Pair): readonly string[] {
+  return [
+    `${name(original)} had succeeded on replica ${original.attempt.replica} before ${name(retry)} went to replica ${retry.attempt.replica}.`,
+    effectsFact(incident),
+  ];
+}

@@ -1,0 +1,132 @@
+/** Repairs for a service that takes different requests for one, or one request for different ones. */
+import { isMismatch, isRejected, name } from "../../../judge/evidence/answers.ts";
+import type { Recorded } from "../../../model/run/history.ts";
+import { excerpt } from "../../../model/target/operation.ts";
+import { changedFields, isRounded } from "../../request-difference.ts";
+import { isBefore, isSameResponse, overlap } from "../attempts.ts";
+import { executions, type Pair } from "../executions.ts";
+import type { Incident } from "../incident.ts";
+import type { Evidence, Repair } from "../repair.ts";
+
+export const compareExactNumbers: Repair = {
+  id: "compare-exact-numbers",
+  title: "compare numbers as they were sent",
+  code: "fingerprint = sha256(method, path, canonical body)",
+  text: "Compare the digits of a number, or a decimal. A float or a rounded value loses the difference.",
+  requires: "a used key was accepted with numbers that differ only before rounding",
+  evidence(incident) {
+    const pair = changedPayload(incident);
+    const fields = pair && changedFields(pair[0].attempt.request, pair[1].attempt.request);
+    return pair !== null && fields?.length && fields.every(isRounded) ? changeEvidence(pair) : null;
+  },
+};
+
+export const comparePayloads: Repair = {
+  id: "compare-payloads",
+  title: "refuse a used key when the payload differs",
+  code: "fingerprint = sha256(method, path, canonical body)",
+  text: "Compare every field that affects the outcome with the first request of the key. Refuse a difference, and change nothing.",
+  requires: "after a success, the same key with another payload got a success",
+  explains: [compareExactNumbers],
+  evidence(incident) {
+    const pair = changedPayload(incident);
+    return pair === null ? null : changeEvidence(pair);
+  },
+};
+
+export const canonicalPayloads: Repair = {
+  id: "canonical-payloads",
+  title: "compare the meaning of payloads, not their spelling",
+  code: "fingerprint = sha256(canonical JSON)",
+  text: "Parse the body, fill in defaults, sort the fields, and write each number in one way before you compare.",
+  requires: "an equal payload in another spelling was refused or executed, although identical retries are replayed",
+  evidence(incident) {
+    const { first, last, history, controls, violation } = incident;
+    const retry = violation.harm === "twice" ? executions(incident)[1] : isRejected(history, last) ? last : undefined;
+    if (retry?.attempt.payload.kind !== "spelling" || !isBefore(first, retry)) return null;
+    const control = controls.harmlessRetry(first.attempt.endpoint, first.attempt.replica !== retry.attempt.replica);
+    if (control === undefined) return null;
+    return {
+      facts: [
+        `${name(retry)} sent the payload of ${name(first)} in another spelling (${retry.attempt.payload.name}).`,
+        `An identical retry, ${name(control)}, succeeded and added no effect.`,
+      ],
+      attempts: [first, retry],
+    };
+  },
+};
+
+export const scopeByCaller: Repair = {
+  id: "scope-by-caller",
+  title: "make the caller part of the key",
+  code: "unique (caller, endpoint, key)",
+  text: "Two customers may choose the same key. Look it up together with the account that the credentials prove.",
+  requires:
+    "a request with the key of another caller got that caller’s response or a mismatch, or a success without an effect",
+  evidence: (incident) => sharedScope(incident, ({ attempt }) => `from ${attempt.caller}`),
+};
+
+export const scopeByEndpoint: Repair = {
+  id: "scope-by-endpoint",
+  title: "keep the keys of each endpoint apart",
+  code: "unique (endpoint, key)",
+  text: "One key or event id can reach several endpoints. That one of them has seen it says nothing about the others.",
+  requires:
+    "a request with a key from another endpoint or query got that response or a mismatch, or a success without an effect",
+  evidence: (incident) =>
+    sharedScope(incident, ({ attempt }) => `to ${attempt.endpoint}${attempt.query && ` with ${attempt.query}`}`),
+};
+
+function sharedScope(incident: Incident, scopeOf: (one: Recorded) => string): Evidence | null {
+  const { successes, witnesses, last, violation, history, faults } = incident;
+  const isLost = violation.harm === "lost";
+  const ownerFor = (other: Recorded) =>
+    successes.find((one) => scopeOf(one) !== scopeOf(other) && !isBefore(other, one));
+  const victim = (isLost ? witnesses.find(ownerFor) : undefined) ?? last;
+  const owner = ownerFor(victim);
+  if (owner === undefined || faults.length > 0) return null;
+  const isRefused: boolean = isMismatch(history.contract, victim) && !incident.controls.confusesUnlikeKeys();
+  if (violation.harm === undefined && !isRefused) return null;
+  const result = isLost
+    ? "is confirmed, but has no effect of its own"
+    : isRefused
+      ? "was refused as a mismatch"
+      : "got the response to the other";
+  return {
+    facts: [
+      `${name(owner)} ${scopeOf(owner)} and ${name(victim)} ${scopeOf(victim)} had the same key.`,
+      `One of them ${result}.`,
+    ],
+    attempts: [owner, victim],
+  };
+}
+
+/** A success, and a later one that differs from it in its payload alone. */
+function changedPayload({ successes, witnesses, faults, attempts }: Incident): Pair | null {
+  const [owner] = successes;
+  if (owner === undefined || faults.length > 0) return null;
+  const { caller, endpoint, query, fingerprint } = owner.attempt;
+  if (
+    attempts.some(
+      ({ attempt }) => attempt.caller !== caller || attempt.endpoint !== endpoint || attempt.query !== query,
+    )
+  )
+    return null;
+  const other = successes.find((one) => witnesses.includes(one) && one.attempt.fingerprint !== fingerprint);
+  if (other === undefined) return null;
+  // Concurrent successes with different responses show a race, whatever the service compares.
+  const hasRaced = successes.some((one) => overlap(owner, one) && !isSameResponse(owner, one));
+  return hasRaced || !isBefore(owner, other) ? null : [owner, other];
+}
+
+function changeEvidence([owner, other]: Pair): Evidence {
+  const fields = changedFields(owner.attempt.request, other.attempt.request) ?? [];
+  const change = excerpt(fields.map((field) => `${field.name} ${field.to} instead of ${field.from}`).join(", "));
+  return {
+    facts: [
+      `${name(other)} used the key of ${name(owner)} with ${change || "another payload"}.`,
+      isSameResponse(owner, other) ? "Both got the same response." : "Both got a success.",
+    ],
+    attempts: [owner, other],
+  };
+}

@@ -1,0 +1,169 @@
+/** Repairs for an effect that is duplicated or lost when a request fails halfway. */
+
+import { counted } from "../../../core/counted.ts";
+import { isAnswered, isMarkedReplay, isRejected, name } from "../../../judge/evidence/answers.ts";
+import { isInDoubt, isInvalid, isSameResponse } from "../attempts.ts";
+import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
+import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
+import type { Incident } from "../incident.ts";
+import type { Evidence, Repair } from "../repair.ts";
+import { keyCommitOf } from "../transactions.ts";
+
+export const repeatSafeWrite: Repair = {
+  id: "repeat-safe-write",
+  title: "make the write itself safe to repeat",
+  code: "insert into … (operation_id, …) values ($1, …) on conflict (operation_id) do nothing",
+  text: "A commit can succeed although its caller sees an error or dies. Anything that then repeats the write, such as a retry loop or a worker, must find the first one. Give the effect a unique id that is derived from the key.",
+  requires: "under a fault, there are more effects than requests that can have executed",
+  evidence(incident) {
+    const { attempts, successes, effects, faults, history, first } = incident;
+    const fresh = freshSuccesses(incident);
+    // Retries that are sent to the job of the first request start no work.
+    const hasOneJob = history.jobs.some((job) => fresh.every(({ attempt }) => job.attempts.includes(attempt.id)));
+    const idle = hasOneJob ? fresh.slice(1) : [];
+    const able = attempts.filter((one) =>
+      successes.includes(one) ? fresh.includes(one) && !idle.includes(one) : one.outcome.kind !== "refused",
+    );
+    if (faults.length === 0 || able.length !== 1 || (effects?.length ?? 0) < 2) return null;
+    const others =
+      attempts.length === 1
+        ? "No other request had its key."
+        : "Every other request with its key was a replay, or never connected.";
+    return {
+      facts: [`Only ${name(able[0] ?? first)} can have executed. ${others}`, effectsFact(incident)],
+      attempts: able,
+    };
+  },
+};
+
+export const findEarlierEffect: Repair = {
+  id: "find-earlier-effect",
+  title: "let a repeated execution find the effect of the first one",
+  code: "insert into … (operation_id, …) values ($1, …) on conflict (operation_id) do nothing",
+  text: "An error or a lost connection does not prove a rollback. Give the effect a unique id that is derived from the key, and respond with the effect that exists. Never treat a key as unused only because its request failed.",
+  requires:
+    "a request got a 5xx or no response, one retry succeeded, and there are more effects than successful executions",
+  evidence: (incident) => failedAndRepeated(incident),
+};
+
+export const finishFailedWork: Repair = {
+  id: "finish-failed-work",
+  title: "confirm a retry only if the work was done",
+  code: "retry of an unfinished key: do the work, then respond",
+  text: "That a key or message id was seen does not mean that its work was committed.",
+  requires: "a request got a 5xx or no response, its retry got a success, and there is no effect",
+  evidence: (incident) => failedAndSkipped(incident),
+};
+
+export const commitKeyWithEffect: Repair = {
+  id: "commit-key-with-effect",
+  title: "commit the key and the effect in one transaction",
+  code: "begin; insert the effect; complete the key; commit",
+  text: "Then a failure leaves both or neither. After an error, free only a key that is not completed. If the keys are in another store, also write the key into a unique column of the effect, and let that decide.",
+  requires: "key and effect got out of step, and the statements or the key’s record show that they commit separately",
+  explains: [findEarlierEffect, finishFailedWork],
+  evidence(incident) {
+    const {
+      violation,
+      history: { records, run },
+      last,
+    } = incident;
+    const commit = keyCommitOf(incident);
+    if (violation.harm === undefined)
+      return "fact" in commit ? { facts: [`${violation.message}.`, commit.fact], attempts: [last] } : null;
+    const isLost = violation.harm === "lost";
+    const found = isLost ? failedAndSkipped(incident) : failedAndRepeated(incident);
+    if (found === null) return null;
+    if ("fact" in commit)
+      return isLost && commit.when === "after" ? null : { ...found, facts: [...found.facts, commit.fact] };
+    const states = records.known ? (records.value.get(last.attempt.key ?? "") ?? []) : [];
+    const isCompleted = states.some((state) => run.completedStates.includes(state));
+    // The retry got a replay, so the failed request had stored its response.
+    const isStored = found.attempts.some((one) => isAnswered(one) && isMarkedReplay(run.contract, one));
+    if (!isLost || commit.when !== "unknown" || !isCompleted || !isStored) return null;
+    return {
+      ...found,
+      facts: [...found.facts, "The key’s completed record and its response were committed without the effect."],
+    };
+  },
+};
+
+export const confirmAfterCommit: Repair = {
+  id: "confirm-after-commit",
+  title: "confirm only work that can no longer be lost",
+  code: "await commit; then respond",
+  text: "Respond with an error if a write or the commit fails. If a worker does the work later, keep its task stored until the effect is committed.",
+  requires: "the first request got a success while a write or its process failed, and there is no effect",
+  evidence(incident) {
+    const { first, successes, effects, faults } = incident;
+    const fault = faults.find(
+      (one) => ["error", "crash"].includes(triggerOfFault(one)) && one.fault !== "processor" && one.link !== "client",
+    );
+    if (fault === undefined || !successes.includes(first) || effects?.length !== 0 || hasLostStore(incident))
+      return null;
+    return {
+      facts: [`${name(first)} reported success under ${faultWords(fault)}.`, effectsFact(incident)],
+      attempts: [first],
+    };
+  },
+};
+
+export const refusalLeavesNothing: Repair = {
+  id: "refusal-leaves-nothing",
+  title: "leave no effect behind when you refuse a request",
+  code: "validate every item; only then write",
+  text: "The client corrects a refused request and sends all of it again. Check the whole request first, or roll back on a refusal.",
+  requires:
+    "an invalid request was refused without a fault, and there are more effects than the valid requests can have made",
+  evidence(incident) {
+    const { attempts, history, effects, faults } = incident;
+    const refused = attempts.find((one) => isInvalid(one) && isRejected(history, one));
+    const fresh = freshSuccesses(incident);
+    if (refused === undefined || faults.length > 0 || attempts.some(isInDoubt)) return null;
+    const isReplayed =
+      fresh.every((one) => isSameResponse(one, fresh[0] ?? one)) &&
+      incident.controls.harmlessRetry(refused.attempt.endpoint, false);
+    const valid = isReplayed ? fresh.slice(0, 1) : fresh;
+    if ((effects?.length ?? 0) <= valid.length) return null;
+    return {
+      facts: [
+        `${name(refused)} was invalid and was refused.`,
+        `The key had ${counted(valid.length, "successful execution")}.`,
+        effectsFact(incident),
+      ],
+      attempts: [refused, ...valid.slice(0, 1)],
+    };
+  },
+};
+
+function failedAndRepeated(incident: Incident): Evidence | null {
+  const pair = repeatedAfterFailure(incident);
+  if (pair === null || (incident.effects?.length ?? 0) < 2) return null;
+  // A store that lost a completed key gives the same picture.
+  if (hasLostStore(incident) && !("fact" in keyCommitOf(incident))) return null;
+  return { facts: [retryFact(pair), effectsFact(incident)], attempts: pair };
+}
+
+function failedAndSkipped(incident: Incident): Evidence | null {
+  const {
+    first,
+    successes: [retry],
+    effects,
+    faults,
+  } = incident;
+  if (retry === undefined || !isInDoubt(first) || effects?.length !== 0 || mayFinishLater(incident)) return null;
+  // The retry may have done the work and lost it to a fault of its own.
+  const hasOwnFault = faults.some(
+    (one) =>
+      isDuring(one, retry) && (one.struckAt > retry.invokedAt || (one.operation === null && !destroysState(one))),
+  );
+  return hasOwnFault ? null : { facts: [retryFact([first, retry]), effectsFact(incident)], attempts: [first, retry] };
+}
+
+function hasLostStore({ faults }: Incident): boolean {
+  return faults.some((fault) => triggerOfFault(fault) === "store-loss");
+}
+
+function retryFact([failed, retry]: Pair): string {
+  return `${name(failed)} failed, and its retry ${name(retry)} reported success.`;
+}

@@ -1,0 +1,39 @@
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { packageRoot } from "../../../api/package.ts";
+import { zooTargets } from "../../../api/targets.ts";
+import { killMatrix, type ZooResult, zooVerdict } from "../../kill-matrix.ts";
+import { allRepairs } from "./list.ts";
+
+const ids = allRepairs.map(({ id }) => id);
+
+test("every target of the zoo declares a repair that exists", async () => {
+  expect((await zooTargets()).filter(({ repair = "" }) => !ids.includes(repair))).toEqual([]);
+});
+
+test("the zoo fails if a caught target gets another repair than it declares, or none", () => {
+  const reference: ZooResult = {
+    id: "reference",
+    declared: [],
+    possible: [],
+    violated: [],
+    verdict: "pass",
+    reasons: [],
+  };
+  const caught = { ...reference, declared: ["consumed-once"], violated: ["consumed-once"], repair: "atomic-claim" };
+  const passes = (advised: string[]): boolean => zooVerdict(killMatrix([{ ...caught, advised }], reference));
+  expect([["atomic-claim"], ["share-keys"], []].map(passes)).toEqual([true, false, false]);
+});
+
+test("the manual lists each repair once, with the facts that it requires", async () => {
+  const page = await readFile(join(packageRoot, "docs", "repairs.md"), "utf8");
+  const rows = allRepairs.map(({ id, title, requires }) => `| \`${id}\` | ${title} | ${requires} |`);
+  expect(
+    page
+      .replace(/ +/g, " ")
+      .split("\n")
+      .filter((line) => line.startsWith("| `")),
+  ).toEqual(rows.sort());
+  expect(new Set(ids).size).toBe(ids.length);
+});

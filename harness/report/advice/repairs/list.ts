@@ -1,0 +1,122 @@
+/** The repairs that a violation of each invariant can have. The first one whose facts hold is shown. */
+
+import type { InvariantId } from "../../../model/run/invariant.ts";
+import type { Repair } from "../repair.ts";
+import { endIdleSessions, recoverFromLostConnections } from "./availability.ts";
+import {
+  doNotReplayFailures,
+  endClaimOnError,
+  expireClaims,
+  resumeAfterFailure,
+  retryAfterThrottling,
+} from "./blocked-keys.ts";
+import { surviveDisconnect } from "./disconnect.ts";
+import {
+  durableKeys,
+  keepKeysLonger,
+  keysSurviveDeployment,
+  recogniseRetries,
+  scopeByAccount,
+  shareKeys,
+  stripInternalHeaders,
+} from "./forgotten-keys.ts";
+import { canonicalPayloads, compareExactNumbers, comparePayloads, scopeByCaller, scopeByEndpoint } from "./identity.ts";
+import {
+  commitKeyWithEffect,
+  confirmAfterCommit,
+  findEarlierEffect,
+  finishFailedWork,
+  refusalLeavesNothing,
+  repeatSafeWrite,
+} from "./interruptions.ts";
+import { countOnce, markReplays, parkPoisonMessages, requireAKey, sendRetryAfter, validateKeys } from "./promises.ts";
+import { askTheProvider, confirmOnlyCharges, stableProviderKey, storeTheDecline } from "./provider.ts";
+import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
+import {
+  keyBeforeBusinessRules,
+  refusalKeepsRecord,
+  replayFirstResponse,
+  replayHeaders,
+  replayWholeBody,
+} from "./responses.ts";
+import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
+
+const DUPLICATED = [
+  refusalLeavesNothing,
+  repeatSafeWrite,
+  stripInternalHeaders,
+  scopeByAccount,
+  canonicalPayloads,
+  comparePayloads,
+  keysSurviveDeployment,
+  durableKeys,
+  shareKeys,
+  recogniseRetries,
+  keepKeysLonger,
+  releaseOwnClaim,
+  fenceStalledWork,
+  atomicTakeover,
+  atomicClaim,
+  surviveDisconnect,
+  commitKeyWithEffect,
+  findEarlierEffect,
+];
+const SCOPES = [scopeByCaller, scopeByEndpoint];
+const PAYLOADS = [compareExactNumbers, comparePayloads];
+const KEYS = [caseSensitiveKeys, storeWholeKeys, separateKeySuffixes];
+const LOST = [
+  ...SCOPES,
+  ...PAYLOADS,
+  ...KEYS,
+  confirmOnlyCharges,
+  commitKeyWithEffect,
+  finishFailedWork,
+  confirmAfterCommit,
+];
+const PROVIDER = [storeTheDecline, stableProviderKey, surviveDisconnect, askTheProvider];
+const REFUSED = [refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
+const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];
+
+const REPAIRS: Readonly<Record<InvariantId | "refusal-is-true" | "service-recovers", readonly Repair[]>> = {
+  "consumed-once": DUPLICATED,
+  "acknowledged-message-has-its-effect": LOST,
+  "poison-does-not-block": [parkPoisonMessages],
+  "at-most-one-effect": DUPLICATED,
+  "totals-count-once": [countOnce],
+  "acknowledged-effect-exists": LOST,
+  "no-effect-without-acceptance": [refusalLeavesNothing],
+  "refusal-is-true": [...REFUSED, resumeAfterFailure],
+  "effect-matches-answer": [],
+  "one-downstream-operation": PROVIDER,
+  "no-blind-reexecution": PROVIDER,
+  "atomic-record-and-effect": [storeWholeKeys, commitKeyWithEffect],
+  "replay-is-identical": [replayHeaders, replayWholeBody, replayFirstResponse],
+  "replay-is-marked": [markReplays],
+  "no-replay-across-mismatch": PAYLOADS,
+  "equal-requests-replay": [canonicalPayloads],
+  "every-outcome-field-is-fingerprinted": PAYLOADS,
+  "scopes-are-isolated": SCOPES,
+  "distinct-keys-stay-distinct": KEYS,
+  "missing-key-is-rejected": [requireAKey],
+  "malformed-key-is-rejected": [validateKeys],
+  "internal-markers-are-inert": [],
+  "conflict-only-while-in-flight": BLOCKED,
+  "conflict-invites-retry": [sendRetryAfter],
+  "duplicates-get-a-promised-answer": REFUSED,
+  "original-survives-rejection": [refusalKeepsRecord],
+  "error-policy-is-kept": [endClaimOnError, doNotReplayFailures],
+  "once-completed-always-completed": REFUSED,
+  "every-key-resolves": [endIdleSessions, retryAfterThrottling, doNotReplayFailures, ...BLOCKED],
+  "single-takeover": [],
+  "zombie-is-fenced": [],
+  "duplicates-cause-no-server-error": [doNotReplayFailures, handleDuplicateCollision],
+  "unrelated-keys-are-unaffected": [],
+  "service-recovers": [recoverFromLostConnections],
+  "retention-is-kept": [],
+};
+
+export const allRepairs: readonly Repair[] = [...new Set(Object.values(REPAIRS).flat())];
+
+export function repairsFor(invariant: string): readonly Repair[] {
+  return REPAIRS[invariant as InvariantId] ?? [];
+}

@@ -1,0 +1,65 @@
+/** Repairs that ask for exactly what the violation found missing. The violation is their only fact. */
+import type { Incident } from "../incident.ts";
+import { possibleExecutions } from "../proof.ts";
+import type { Evidence, Repair } from "../repair.ts";
+
+export const countOnce: Repair = {
+  id: "count-once",
+  title: "change the total only once for each key",
+  code: "update the total only where the key is completed for the first time",
+  text: "A duplicate must skip every write of the operation, not only the main one.",
+  requires: "a total differs after retries from that of one request",
+  evidence: (incident) =>
+    incident.violation.harm === "twice" && incident.attempts.length > 1
+      ? { ...stated(incident), attempts: possibleExecutions(incident) }
+      : null,
+};
+
+export const parkPoisonMessages: Repair = {
+  id: "park-poison-messages",
+  title: "move a message aside when it fails again and again",
+  code: "x-dead-letter-exchange, x-delivery-limit: 5",
+  text: "The messages behind it must go on.",
+  requires: "a valid message was never acknowledged while a failing one was redelivered",
+  evidence: stated,
+};
+
+export const markReplays: Repair = {
+  id: "mark-replays",
+  title: "mark every replay, and only replays",
+  code: "the header in contract.replay.marker",
+  text: "Add the header exactly when the response is a stored one.",
+  requires: "one effect, and a replay without the marker or a first response with it",
+  evidence: (incident) => (incident.effects?.length === 1 ? stated(incident) : null),
+};
+
+export const requireAKey: Repair = {
+  id: "require-a-key",
+  title: "refuse a request without a key, as the contract says",
+  code: "the response in contract.key.missing",
+  text: "Check for the key before any work.",
+  requires: "a request without a key did not get the promised refusal",
+  evidence: stated,
+};
+
+export const validateKeys: Repair = {
+  id: "validate-keys",
+  title: "refuse a malformed key, as the contract says",
+  code: "the response in contract.key.malformed",
+  text: "Check the length and the characters of the key before any work.",
+  requires: "a malformed key did not get the promised refusal",
+  evidence: stated,
+};
+
+export const sendRetryAfter: Repair = {
+  id: "send-retry-after",
+  title: "tell a waiting client when to come back",
+  code: "retry-after: 1",
+  text: "Name a time after which the client can expect a final response, no longer than the lease.",
+  requires: "a conflict had no Retry-After, or one that the contract does not allow",
+  evidence: stated,
+};
+
+function stated({ violation, witnesses, last }: Incident): Evidence {
+  return { facts: [`${violation.message}.`], attempts: [...witnesses.slice(0, 1), last] };
+}

@@ -1,0 +1,95 @@
+/** Repairs for calls to a payment provider. */
+
+import { counted } from "../../../core/counted.ts";
+import { isRejected, name } from "../../../judge/evidence/answers.ts";
+import { excerpt } from "../../../model/target/operation.ts";
+import { isBefore } from "../attempts.ts";
+import type { Incident } from "../incident.ts";
+import { possibleExecutions } from "../proof.ts";
+import type { Repair } from "../repair.ts";
+import { surviveDisconnect } from "./disconnect.ts";
+
+export const askTheProvider: Repair = {
+  id: "ask-the-provider",
+  title: "ask the provider about the first call before you call again",
+  code: "GET /charges?key=…",
+  text: "A call without a clear response may have charged. Record the call before you make it. A retry that finds this record asks the provider, and charges only if nothing was charged.",
+  requires:
+    "after a fault, the provider was called again with the same key, and this charged twice or came without a status query",
+  explains: [surviveDisconnect],
+  evidence(incident) {
+    const { calls, faults } = incident;
+    if (calls.length < 2 || !hasOneKey(incident) || faults.length === 0) return null;
+    return {
+      facts: [callsFact(incident), "All calls had the same provider key."],
+      attempts: possibleExecutions(incident),
+    };
+  },
+};
+
+export const stableProviderKey: Repair = {
+  id: "stable-provider-key",
+  title: "send every provider call of one operation with the same key",
+  code: "POST /charges   idempotency-key: sha256(caller, endpoint, client’s key)",
+  text: "A provider recognises a repeated call only by its key. Derive that key from values that survive an error, a crash, and a cleanup. If your provider ignores keys, ask it about the first call instead.",
+  requires: "the provider got several calls for one operation, with different keys or without a key",
+  explains: [askTheProvider],
+  evidence(incident) {
+    const { calls } = incident;
+    if (calls.length < 2 || hasOneKey(incident)) return null;
+    const keys = excerpt(calls.map(({ key }) => key ?? "none").join(", "));
+    return {
+      facts: [callsFact(incident), `The calls had these provider keys: ${keys}.`],
+      attempts: possibleExecutions(incident),
+    };
+  },
+};
+
+export const storeTheDecline: Repair = {
+  id: "store-the-decline",
+  title: "replay a decline as the final response",
+  code: "update idempotency_keys set state = 'completed', status = 402 …",
+  text: "The provider has decided. Send every retry the decline. A customer who tries another card sends a new key.",
+  requires: "the provider declined, the client got a refusal, and a retry led to another call",
+  evidence(incident) {
+    const { calls, history, first, attempts, violation } = incident;
+    const retry = attempts.find((one) => isBefore(first, one));
+    if (violation.harm === "twice" || calls.length < 2 || calls[0]?.result !== "declined") return null;
+    if (retry === undefined || !isRejected(history, first)) return null;
+    return {
+      facts: [`${name(first)} was refused, and ${name(retry)} repeated it.`, callsFact(incident)],
+      attempts: [first, retry],
+    };
+  },
+};
+
+export const confirmOnlyCharges: Repair = {
+  id: "confirm-only-charges",
+  title: "report success only for a charge that the provider has confirmed",
+  code: "GET /charges?key=…",
+  text: "An error, a timeout, or an unknown charge is no success. Keep the operation open until the provider names the charge.",
+  requires: "a client got a success, and every call to the provider failed or was declined",
+  evidence(incident) {
+    const {
+      calls,
+      first,
+      successes: [success],
+      history: { downstream },
+    } = incident;
+    if (success === undefined || calls.length === 0 || !downstream.known) return null;
+    const charges = downstream.value.get(success.attempt.reference)?.charges ?? [];
+    if (charges.some(({ status }) => status === "succeeded")) return null;
+    return {
+      facts: [callsFact(incident), `${name(success)} reported success, and the provider has charged nothing.`],
+      attempts: [first, success],
+    };
+  },
+};
+
+function hasOneKey({ calls }: Incident): boolean {
+  return calls.every(({ key }) => key !== null && key === calls[0]?.key);
+}
+
+function callsFact({ calls }: Incident): string {
+  return `The provider got ${counted(calls.length, "call")} for the operation: ${excerpt(calls.map(({ result }) => result).join(", "))}.`;
+}

@@ -1,0 +1,118 @@
+/** Repairs for a retry that gets a wrong response, although the operation took effect once. */
+import { isConflict, isMismatch, isRejected, name } from "../../../judge/evidence/answers.ts";
+import { excerpt } from "../../../model/target/operation.ts";
+import { bodyOf, isBefore, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
+import { effectsFact, type Pair } from "../executions.ts";
+import type { Incident } from "../incident.ts";
+import type { Evidence, Repair } from "../repair.ts";
+
+export const replayHeaders: Repair = {
+  id: "replay-headers",
+  title: "replay the headers of the first response too",
+  code: "status, headers, body",
+  text: "Store the promised headers with the response, and send them to every retry.",
+  requires: "one effect, and a retry with the same status and body, but another promised header",
+  evidence(incident) {
+    const pair = replayed(incident);
+    return pair !== null && isSameResponse(...pair) ? difference(incident, pair) : null;
+  },
+};
+
+export const replayWholeBody: Repair = {
+  id: "replay-whole-body",
+  title: "store and replay the whole body",
+  code: "body text not null",
+  text: "Check every limit on its length. If a response does not fit, fail before the effect commits.",
+  requires: "one effect, and a retry whose body is the beginning of the first body",
+  evidence(incident) {
+    const pair = replayed(incident);
+    if (pair === null) return null;
+    const [whole, part] = [bodyOf(pair[0]), bodyOf(pair[1])];
+    if (part === "" || part === whole || !whole.startsWith(part)) return null;
+    return {
+      facts: [`${name(pair[1])} got only the first ${part.length} characters of the body of ${name(pair[0])}.`],
+      attempts: pair,
+    };
+  },
+};
+
+export const replayFirstResponse: Repair = {
+  id: "replay-first-response",
+  title: "send every retry the first response, unchanged",
+  code: "status, headers, body",
+  text: "Keep the bytes that the first request got, and replay those. Store a body before compression, or together with its Content-Encoding.",
+  requires: "one effect, no fault, and two successes of one request that differ",
+  evidence(incident) {
+    const pair = replayed(incident);
+    return pair === null ? null : difference(incident, pair);
+  },
+};
+
+/** Many services use one status for a mismatch or a conflict and for a business rule. Only the body tells them apart. */
+const BUSINESS_RULE = /funds|balance|quota|limit|stock|credit|already.exists/i;
+const KEY_RULE = /idempoten|key|progress|flight|duplicate/i;
+
+export const keyBeforeBusinessRules: Repair = {
+  id: "key-before-business-rules",
+  title: "decide about a duplicate by its key, before any business rule",
+  code: "claim or look up the key; only then check funds, quota, and uniqueness",
+  text: "A business rule cannot tell a duplicate from a second operation. A duplicate gets the first response, or is told to wait while the first request runs.",
+  requires:
+    "a request succeeded, its duplicate got a final refusal that is not about the key, and no other request used the key",
+  evidence(incident) {
+    const {
+      history,
+      witnesses,
+      attempts,
+      successes: [success],
+      first,
+      faults,
+    } = incident;
+    const refused = witnesses.find((one) => isRejected(history, one));
+    if (success === undefined || refused === undefined || faults.length > 0) return null;
+    if (isBefore(refused, success) || !attempts.every((one) => isSameRequest(first, one))) return null;
+    const facts = [
+      `${name(success)} succeeded.`,
+      `${name(refused)} had the same key and payload, and was refused: ${excerpt(bodyOf(refused))}`,
+    ];
+    const hasKeyStatus = [isMismatch, isConflict].some((is) => is(history.contract, refused));
+    const isAboutKey = KEY_RULE.test(bodyOf(refused)) || (hasKeyStatus && !BUSINESS_RULE.test(bodyOf(refused)));
+    return isAboutKey || [401, 429].includes(statusOf(refused) ?? 0) ? null : { facts, attempts: [success, refused] };
+  },
+};
+
+export const refusalKeepsRecord: Repair = {
+  id: "refusal-keeps-record",
+  title: "keep the stored response when you refuse another request",
+  code: "update idempotency_keys … where key = $1 and token = $2 and state <> 'completed'",
+  text: "Only the request that holds the claim may change the record of a key.",
+  requires:
+    "after another payload was refused, a retry of the original got that refusal, although other retries are replayed",
+  evidence(incident) {
+    const { history, attempts, first, last, successes, controls } = incident;
+    if (!successes.includes(first) || !isSameRequest(first, last) || !isRejected(history, last)) return null;
+    if (successes.some((one) => !isSameResponse(first, one))) return null;
+    const refused = attempts.find((one) => isBefore(one, last) && isSameResponse(one, last));
+    const isElsewhere = attempts.some(({ attempt }) => attempt.replica !== first.attempt.replica);
+    const control = controls.harmlessRetry(first.attempt.endpoint, isElsewhere);
+    if (refused === undefined || control === undefined || isSameRequest(first, refused)) return null;
+    return {
+      facts: [
+        `${name(refused)} sent another request with the key of ${name(first)}.`,
+        `Then ${name(last)} repeated the original, and got the same refusal.`,
+        `Another retry, ${name(control)}, succeeded.`,
+      ],
+      attempts: [first, refused, last],
+    };
+  },
+};
+
+/** Two successes of one request that took effect once. */
+function replayed({ witnesses: [first], last, successes, effects, faults }: Incident): Pair | null {
+  if (first === undefined || first === last || effects?.length !== 1 || faults.length > 0) return null;
+  return successes.includes(first) && successes.includes(last) && isSameRequest(first, last) ? [first, last] : null;
+}
+
+function difference(incident: Incident, attempts: Pair): Evidence {
+  return { facts: [`${incident.violation.message}.`, effectsFact(incident)], attempts };
+}

@@ -1,0 +1,83 @@
+/** One violation as the report lists it, with the attempts that prove it. */
+import type { History, Recorded } from "../model/run/history.ts";
+import { BENCH_SCENARIO } from "../model/run/scenario.ts";
+import { describe } from "../model/target/operation.ts";
+import { faultWords } from "./advice/faults.ts";
+import type { Finding } from "./advice/grouping.ts";
+import { curlOf } from "./curl.ts";
+import type { ReportedViolation } from "./report.ts";
+import { reportedOrder } from "./reported-order.ts";
+
+/** The history has the others. */
+const FAULTS_LISTED_MAX = 4;
+
+/** `isLead`: it stands for a cause. The others are symptoms, and get no advice of their own. */
+export function reportedViolation(
+  id: string,
+  finding: Finding,
+  history: History | undefined,
+  isLead: boolean,
+): ReportedViolation {
+  const { invariant, violation: found, attempts: witnesses } = finding;
+  const recipe = history?.run.recipe;
+  const named = history?.attempts.find(({ attempt }) => attempt.id === found.attempts[0]);
+  const order = history === undefined ? null : reportedOrder(history, found);
+  return {
+    id,
+    invariant,
+    message: found.message,
+    scenario: history?.scenario.id ?? "",
+    ...(named && { operation: named.attempt.endpoint }),
+    requirement: history?.scenario.requirement ?? "",
+    expected: found.expected,
+    actual: found.actual,
+    key: found.key,
+    ...(found.harm !== undefined && { harm: found.harm }),
+    ...(found.permit !== undefined && { permit: found.permit }),
+    ...(isLead && adviceOf(finding)),
+    attempts: [...found.attempts],
+    witnesses: history === undefined ? [] : witnesses.map((recorded) => witnessOf(recorded, history)),
+    ...(order !== null && { order }),
+    repeat: history === undefined ? "" : repeatOf(history),
+    replay: recipe === undefined ? "" : `${recipe.command} ${id}`,
+  };
+}
+
+function adviceOf({
+  trigger,
+  faults,
+  repair,
+  facts,
+}: Finding): Pick<ReportedViolation, "trigger" | "faults" | "advice"> {
+  return {
+    trigger,
+    faults: [...new Set(faults.map(faultWords))].slice(0, FAULTS_LISTED_MAX),
+    ...(repair && {
+      advice: { id: repair.id, title: repair.title, code: repair.code, text: repair.text, facts: [...facts] },
+    }),
+  };
+}
+
+/** A bench has only one scenario, and its command already contains the seed. */
+function repeatOf({ run: { command, seed }, scenario }: History): string {
+  return scenario.id === BENCH_SCENARIO ? command : `${command} --seed ${seed} --only ${scenario.id}`;
+}
+
+/** Points out spaces around a key, which the reader cannot see. */
+function spacesIn(key: string | null): string {
+  return key === null || key === key.trim()
+    ? ""
+    : `, key ${JSON.stringify(key)}: spaces around a header's value are not part of it (RFC 9110 section 5.5)`;
+}
+
+function witnessOf(recorded: Recorded, { run }: History): ReportedViolation["witnesses"][number] {
+  const { attempt, invokedAt, completedAt, outcome } = recorded;
+  return {
+    id: attempt.id,
+    request: `${attempt.request.method} ${attempt.request.path} by ${attempt.caller} on replica ${attempt.replica}${spacesIn(attempt.key)}`,
+    invokedAt,
+    completedAt: Number.isFinite(completedAt) ? completedAt : null,
+    outcome: describe(outcome),
+    curl: curlOf(attempt, run),
+  };
+}

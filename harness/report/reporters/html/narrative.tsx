@@ -1,0 +1,96 @@
+/** Tells what the clients sent, what they got, and what the ground truth shows. It never says why. */
+import type { ComponentChildren } from "preact";
+import type { ReportedViolation } from "../../report.ts";
+import { changedFields } from "../../request-difference.ts";
+import type { InvariantId, Story, StoryRequest } from "../../story.ts";
+import { counted } from "../counted.ts";
+import { pluralOf } from "./nouns.ts";
+import { nameOf, senderOf } from "./sender.tsx";
+import { answerText, capitalized, durationText, letterOf } from "./words.ts";
+
+/** The sentence after the requests. Null: the violation's own sentence says it best. */
+type Ending = ((violation: ReportedViolation, story: Story) => string | null) | null;
+
+const ENDINGS: Readonly<Record<InvariantId | "refusal-is-true" | "service-recovers", Ending>> = {
+  "consumed-once": duplicated,
+  "acknowledged-message-has-its-effect": lost,
+  "poison-does-not-block": null,
+  "at-most-one-effect": duplicated,
+  "totals-count-once": ({ expected, actual }) => `The total is “${actual}”. Expected: “${expected}”`,
+  "acknowledged-effect-exists": lost,
+  "no-effect-without-acceptance": null,
+  "refusal-is-true": null,
+  "effect-matches-answer": null,
+  "one-downstream-operation": called,
+  "no-blind-reexecution": called,
+  "atomic-record-and-effect": null,
+  "replay-is-identical": null,
+  "replay-is-marked": null,
+  "no-replay-across-mismatch": ({ harm }) => (harm === undefined ? null : "One payload got the response to the other"),
+  "equal-requests-replay": null,
+  "every-outcome-field-is-fingerprinted": null,
+  "scopes-are-isolated": null,
+  "distinct-keys-stay-distinct": null,
+  "missing-key-is-rejected": null,
+  "malformed-key-is-rejected": null,
+  "internal-markers-are-inert": null,
+  "conflict-only-while-in-flight": null,
+  "conflict-invites-retry": null,
+  "duplicates-get-a-promised-answer": null,
+  "original-survives-rejection": null,
+  "error-policy-is-kept": null,
+  "once-completed-always-completed": null,
+  "every-key-resolves": ({ message }) =>
+    /led to the job|outlasts the lease/.test(message) ? null : "The retrying client still had no final response",
+  "single-takeover": null,
+  "zombie-is-fenced": null,
+  "duplicates-cause-no-server-error": null,
+  "unrelated-keys-are-unaffected": null,
+  "service-recovers": null,
+  "retention-is-kept": null,
+};
+
+export function narrativeOf(violation: ReportedViolation, story: Story): ComponentChildren | null {
+  const ending = ENDINGS[violation.invariant as InvariantId]?.(violation, story);
+  const [first, ...others] = story.requests;
+  if (!ending || first === undefined) return null;
+  const later = others.map((one, index) => {
+    const when = durationText(one.invokedAt - first.invokedAt);
+    return `${letterOf(index + 1)} came ${when} after A with ${differenceOf(first, one, story)}, and got ${answerText(one)}. `;
+  });
+  return (
+    <>
+      {senderOf(first, story)} {first.isInvalid && "invalid "}
+      {nameOf(first)} (A) got {answerText(first)}. {later.join("")}
+      <strong>{ending}</strong>.
+    </>
+  );
+}
+
+function differenceOf(first: StoryRequest, other: StoryRequest, { isMessage, hasOtherCredential }: Story): string {
+  const key = isMessage ? "message id" : "key";
+  if (other.key !== first.key) return `another ${key}`;
+  const same = `the same ${key}`;
+  if (other.caller !== first.caller) return `${same}, from ${capitalized(other.caller)}`;
+  if (other.path !== first.path) return `${same}, to ${other.path}`;
+  if (other.fingerprint === first.fingerprint) return hasOtherCredential ? `${same} but another access token` : same;
+  const [field, ...more] = changedFields(first, other) ?? [];
+  const isShort = field !== undefined && more.length === 0 && !/^[[{]/.test(field.to);
+  return isShort ? `${same} but the ${field.name} ${field.to} instead of ${field.from}` : `${same} but another payload`;
+}
+
+function duplicated(_: ReportedViolation, { effectCount, thing, requests, more }: Story): string | null {
+  if (effectCount < 2) return null;
+  return `After ${counted(requests.length + more, "request")}, there are ${effectCount} ${pluralOf(thing)} in the database`;
+}
+
+function lost({ actual }: ReportedViolation, { thing, effectCount }: Story): string {
+  if (/processor|provider/.test(actual)) return "The provider has no charge for it";
+  return `The database has ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
+}
+
+function called(_: ReportedViolation, { calls, charges }: Story): string {
+  const made = calls?.filter(({ kind }) => kind === "charge").length ?? 0;
+  const paid = charges?.filter(({ columns }) => columns["status"] !== "declined").length ?? 0;
+  return `The provider got ${counted(made, "call")} and made ${counted(paid, "charge")}`;
+}

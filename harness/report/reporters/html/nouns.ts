@@ -1,0 +1,22 @@
+/** Grammar for the thing that a request creates, such as `order`. */
+
+const PAID = /charge|payment|refund|transfer|payout|deposit/;
+
+/** The verb that people use for this thing. */
+export function madeOf(thing: string): string {
+  return PAID.test(thing) ? "made" : thing === "operation" ? "carried out" : "created";
+}
+
+/** An order is charged. A charge or a refund is made. */
+export function chargedOf(thing: string): string {
+  return PAID.test(thing) ? "made" : "charged";
+}
+
+export function timesOf(count: number): string {
+  return count === 2 ? "twice" : `${count} times`;
+}
+
+export function pluralOf(thing: string): string {
+  if (/[^aeiou]y$/.test(thing)) return `${thing.slice(0, -1)}ies`;
+  return /(s|x|ch|sh)$/.test(thing) ? `${thing}es` : `${thing}s`;
+}

@@ -1,0 +1,16 @@
+/** What it takes to make a defect show. */
+
+/** The most everyday one first. */
+export const TRIGGERS = ["plain", "concurrent", "error", "other-request", "crash", "stall", "store-loss"] as const;
+
+export type Trigger = (typeof TRIGGERS)[number];
+
+export const TRIGGER_WORDS: Readonly<Record<Trigger, string>> = {
+  plain: "one request at a time, no injected fault",
+  concurrent: "concurrent requests, no injected fault",
+  error: "an error, a network fault, or a lost response",
+  "other-request": "requests that differ, no injected fault",
+  crash: "a process that crashes or restarts",
+  stall: "a request that stalls",
+  "store-loss": "a store that evicts, restarts, or fails over",
+};
