@@ -3,6 +3,9 @@
  * which neither feels the other need not be tried in both orders. When in doubt, a statement touches everything.
  */
 
+import { isPlainFunction, readsNoData } from "./sql-builtins.ts";
+import { sqlNames } from "./sql-names.ts";
+
 export type StatementKind = "read" | "write" | "begin" | "commit" | "rollback" | "none";
 
 export interface Statement {
@@ -21,30 +24,17 @@ export interface Statement {
 export const NOTHING: Statement = { text: "", kind: "none", reads: [], writes: [], touchesAll: false, locks: false };
 export const COMMIT: Statement = { ...NOTHING, text: "commit", kind: "commit" };
 
-/** Words that change a session or look at the catalogue. */
-const SETTINGS = /^(set|show|reset|discard|deallocate|listen|unlisten|prepare|close)\b/;
-const BEGIN = /^(begin|start transaction)\b/;
+/** Words that change a session or show its settings. `set @name = …` and `set statement … for` can run a query. */
+const SETTINGS = /^(set(?! @\w| statement )|show|reset|discard|deallocate|listen|unlisten|prepare|close)\b/;
+const BEGIN = /^(begin(?! not atomic)|start transaction)\b/;
 const COMMITS = /^(commit|end)\b/;
 const ROLLBACK = /^(rollback|abort)\b(?!.*\bto\b)/;
 /** Marks inside a transaction. They publish nothing. */
 const SAVEPOINT = /^(savepoint|release|rollback\b.*\bto)\b/;
 
-/** Functions that use nothing but their arguments, their session, and the clock. Any other may do anything. */
-const PLAIN_FUNCTIONS = new Set(
-  (
-    "abs array_agg avg bool_and bool_or cardinality cast ceil clock_timestamp coalesce concat count current_setting date date_trunc " +
-    "encode exists extract floor gen_random_uuid greatest interval json_agg json_build_object jsonb_build_object jsonb_agg least length " +
-    "lower ltrim make_interval max md5 min now nullif numeric octet_length random replace round row row_number row_to_json rtrim set_config sha256 " +
-    "string_agg substr substring sum timestamptz timezone to_char to_json to_jsonb to_timestamp trim trunc unnest upper uuid_generate_v4 values varchar char"
-  ).split(" "),
-);
-/** Words that stand before a parenthesis and are no functions. */
-const KEYWORDS = new Set(
-  (
-    "all and any as between by case check conflict distinct else end except filter from group having in insert intersect into is join " +
-    "key lateral limit materialized not on only or order over partition returning select set some table then union using when where with"
-  ).split(" "),
-);
+const QUERY = /^[( ]*(select|with|values|table)\b|^set @/;
+const CHANGE = /^(insert|update|delete|merge)\b/;
+const ROW_LOCK = /\bfor (no key |key )?(update|share)\b|\block in share mode\b/;
 
 /** Statements are few and sent often. */
 const known = new Map<string, Statement>();
@@ -62,48 +52,22 @@ export function readStatement(sql: string): Statement {
 function read(sql: string): Statement {
   const text = plainText(sql);
   const nothing = { ...NOTHING, text };
-  if (text === "" || SETTINGS.test(text) || SAVEPOINT.test(text) || isCheck(text)) return { ...nothing, kind: "none" };
+  if (text === "" || SETTINGS.test(text) || SAVEPOINT.test(text)) return { ...nothing, kind: "none" };
   if (BEGIN.test(text)) return { ...nothing, kind: "begin" };
   if (COMMITS.test(text)) return { ...nothing, kind: "commit" };
   if (ROLLBACK.test(text)) return { ...nothing, kind: "rollback" };
-  const writes = namesAfter(
-    text,
-    /\b(?:insert into|update(?! of)(?: only)?|delete from(?: only)?|merge into|truncate(?: table)?)\s+/g,
-  ).filter((name) => !["nowait", "skip", "set"].includes(name));
-  const reads = namesAfter(text, /\b(?:from|join|using)\s+(?:only\s+)?(?:lateral\s+)?/g);
-  const isQuery = /^(select|with|insert|update|delete|merge|values|table)\b/.test(text);
-  const touchesAll = !isQuery || callsUnknownFunction(text);
-  const locks = writes.length > 0 || touchesAll || /\bfor (no key )?(update|share)\b|\bfor key share\b/.test(text);
-  return { text, kind: writes.length > 0 || touchesAll || locks ? "write" : "read", reads, writes, touchesAll, locks };
+  const names = sqlNames(text);
+  const [reads, writes] = [withoutSchemas(names.reads), withoutSchemas(names.writes)];
+  const isUnderstood = QUERY.test(text) || (CHANGE.test(text) && writes.length > 0);
+  const touchesAll = !isUnderstood || !names.calls.every(isPlainFunction);
+  const locks = writes.length > 0 || touchesAll || ROW_LOCK.test(text);
+  if (!locks && readsNoData(names)) return nothing;
+  return { text, kind: locks ? "write" : "read", reads, writes, touchesAll, locks };
 }
 
-/** A pool's check of its connection, or a look at the catalogue. `select 1 … from keys` is a real question. */
-function isCheck(text: string): boolean {
-  if (/^select\b/.test(text) && !/\bfrom\b/.test(text)) return !callsUnknownFunction(text);
-  return /\b(pg_catalog|information_schema)\b/.test(text) && !/\b(insert|update|delete)\b/.test(text);
-}
-
-function callsUnknownFunction(text: string): boolean {
-  for (const [, name = ""] of text.matchAll(/\b([a-z_][a-z0-9_.]*)\s*\(/g)) {
-    if (PLAIN_FUNCTIONS.has(name.replace(/^pg_catalog\./, "")) || KEYWORDS.has(name)) continue;
-    if (!isTableOrColumnList(text, name)) return true;
-  }
-  return false;
-}
-
-/** `insert into keys (key, …)`, and `with claimed (key) as (…)`. */
-function isTableOrColumnList(text: string, name: string): boolean {
-  const escaped = name.replaceAll(".", "\\.");
-  return new RegExp(`\\b(into|with|,|as)\\s+(only\\s+)?${escaped}\\s*\\(`).test(text);
-}
-
-function namesAfter(text: string, before: RegExp): readonly string[] {
-  const names = new Set<string>();
-  for (const match of text.matchAll(before)) {
-    const name = /^[a-z0-9_.$]+/.exec(text.slice(match.index + match[0].length))?.[0];
-    if (name !== undefined) names.add(name.replace(/^public\./, ""));
-  }
-  return [...names];
+/** The session's search path can make `keys` and `app.keys` one table. */
+function withoutSchemas(names: readonly string[]): readonly string[] {
+  return [...new Set(names.map((name) => name.slice(name.lastIndexOf(".") + 1)))];
 }
 
 /** Names in quotes, texts of three kinds, and comments. Each may contain what looks like another one. */

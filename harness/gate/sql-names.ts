@@ -1,0 +1,105 @@
+/** Finds the tables and functions that a statement names. Its text is in lower case, without quotes and literals. */
+
+/** Names keep their schema. */
+export interface SqlNames {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  readonly calls: readonly string[];
+  /** What `with` defines. These are among `reads` too, because one can have the name of the table that it reads. */
+  readonly subqueries: readonly string[];
+}
+
+type Use = "reads" | "writes";
+
+/** The state within one pair of parentheses. */
+interface Level {
+  /** False in `extract(epoch from at)`, where `from` names no table. */
+  isQuery: boolean;
+  /** Set within a list of tables, which a comma continues. */
+  list: Use | null;
+  /** Set if the next name is a table. */
+  next: Use | null;
+}
+
+const TOKEN = /(?:group|order) by\b|(?:[\p{L}\d_$][\p{L}\d_$-]*\.)*[\p{L}\d_$]+|::|\S/gu;
+const NAME = /^[\p{L}\d_]/u;
+const QUERY = /^(select|with|values|update|delete|merge)$/;
+const MODIFIER = /^(only|lateral|ignore|low_priority|table)$/;
+const LIST_END = /^(select|with|values|set|where|group by|order by|having|window|limit|for|returning|update|into)$/;
+/** Words that stand before a parenthesis and are no functions. */
+const KEYWORDS = new Set(
+  (
+    "all,and,any,array,as,between,by,case,check,conflict,distinct,else,end,except,filter,from,group,group by,having,ilike,in,index,insert," +
+    "intersect,into,is,join,key,lateral,like,limit,materialized,not,offset,on,only,operator,or,order by,over,partition,returning,select," +
+    "set,some,table,then,union,using,value,values,when,where,with"
+  ).split(","),
+);
+
+export function sqlNames(text: string): SqlNames {
+  const tokens = text.match(TOKEN) ?? [];
+  const names: Record<keyof SqlNames, string[]> = { reads: [], writes: [], calls: [], subqueries: [] };
+  const outer: Level[] = [];
+  let level: Level = { isQuery: false, list: null, next: null };
+  for (const [at, token] of tokens.entries()) {
+    const { next } = level;
+    if (next !== null && MODIFIER.test(token)) continue;
+    level.next = null;
+    if (token === "(") {
+      outer.push(level);
+      level = { isQuery: false, list: next, next };
+    } else if (token === ")") level = outer.pop() ?? level;
+    else if (next !== null && NAME.test(token) && !QUERY.test(token)) {
+      names[next === "reads" && tokens[at + 1] === "(" ? "calls" : next].push(token);
+    } else if (definesSubquery(tokens, at)) names.subqueries.push(token);
+    else if (isCall(tokens, at, level)) names.calls.push(token);
+    else followClause(tokens, at, level);
+  }
+  return names;
+}
+
+/** `claimed as (…)` and `claimed (key) as (…)`. */
+function definesSubquery(tokens: readonly string[], at: number): boolean {
+  if (!/^(with|recursive|,)$/.test(tokens[at - 1] ?? "")) return false;
+  const end = tokens[at + 1] === "(" ? tokens.indexOf(")", at) : at;
+  return tokens[end + 1] === "as" && /^(\(|not|materialized)$/.test(tokens[end + 2] ?? "");
+}
+
+function isCall(tokens: readonly string[], at: number, { list }: Level): boolean {
+  const [before = "", token = ""] = [tokens[at - 1], tokens[at]];
+  if (tokens[at + 1] !== "(" || !NAME.test(token) || KEYWORDS.has(token)) return false;
+  // A type with its size, or an alias with its columns.
+  return !/^(::|as|ordinality)$/.test(before) && !(list !== null && before === ")");
+}
+
+function followClause(tokens: readonly string[], at: number, level: Level): void {
+  const token = tokens[at] ?? "";
+  if (QUERY.test(token)) level.isQuery = true;
+  if (LIST_END.test(token)) level.list = null;
+  const opened = listOpenedBy(tokens, at, level);
+  level.list = opened ?? level.list;
+  if (token === "into") level.next = "writes";
+  else if (opened !== null || token === ",") level.next = level.list;
+}
+
+function listOpenedBy(tokens: readonly string[], at: number, { isQuery, list }: Level): Use | null {
+  const before = tokens[at - 1] ?? "";
+  switch (tokens[at]) {
+    case "from":
+      if (before === "delete") return "writes";
+      return isQuery && before !== "distinct" ? "reads" : null;
+    case "join":
+    case "straight_join":
+      // `update a join b` can change both.
+      return list ?? "reads";
+    case "using":
+      // After a join it names columns.
+      return isQuery && list !== "reads" ? "reads" : null;
+    case "table":
+      return "reads";
+    case "update":
+    case "truncate":
+      return /^(for|key|do|then)$/.test(before) ? null : "writes";
+    default:
+      return null;
+  }
+}
