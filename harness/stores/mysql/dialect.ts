@@ -1,13 +1,16 @@
 /**
- * The protocol of MySQL and MariaDB. Each statement is one step. Outside of a
- * transaction a write is two steps, executed and committed: the gate puts `begin` and `commit` around it.
+ * The protocol of MySQL and MariaDB. Each query is one step. Outside of a transaction a write is two steps, executed and
+ * committed: the proxy puts `begin` and `commit` around it. Where that would change its meaning, the write stays whole.
  */
+
+import { together } from "../../gate/batch.ts";
 import type { Command, Dialect } from "../../gate/dialect.ts";
 import type { StepResult } from "../../gate/held-session.ts";
-import { NOTHING, readStatement, type Statement } from "../../gate/statement.ts";
+import { lockedBy, type Statement } from "../../gate/statement.ts";
 import type { Wire } from "../../gate/wire.ts";
 import { errorPacket, type Packet, PacketReader, plainGreeting, queryPacket } from "./packets.ts";
 import { type AnswerKind, AnswerReader } from "./response.ts";
+import { hasTableLocksAfter, isSplittable, mysqlStatements, readsRowCount, restoringRowCount } from "./statements.ts";
 
 const COMMAND = { quit: 0x01, query: 0x03, prepare: 0x16, execute: 0x17, longData: 0x18, close: 0x19, fetch: 0x1c };
 const UNANSWERED: readonly number[] = [COMMAND.quit, COMMAND.longData, COMMAND.close];
@@ -16,7 +19,7 @@ const TABLE_FULL = { code: 1114, message: "The table is full" };
 
 interface Request {
   readonly bytes: Buffer;
-  readonly statement: Statement;
+  readonly statements: readonly Statement[];
   readonly identity: string;
   /** Null: the server does not answer it. */
   readonly kind: AnswerKind | null;
@@ -46,6 +49,9 @@ export class MysqlDialect implements Dialect {
   #isInTransaction = false;
   /** False: each statement begins a transaction, which the client ends. JDBC and Python's clients work like that. */
   #isAutocommit = true;
+  #hasTableLocks = false;
+  /** The response to the client's last statement, if the proxy's `commit` or `rollback` came after it. */
+  #splitResponse: AnswerReader | null = null;
 
   constructor(wire: Wire) {
     this.#wire = wire;
@@ -71,11 +77,14 @@ export class MysqlDialect implements Dialect {
   }
 
   #commandOf(request: Request): Command {
-    const { statement, identity } = request;
+    const { statements, identity } = request;
+    const statement = together(statements);
+    // These open a transaction or handle locks, and show others no rows.
+    const mayPublish = !/^(begin|start|lock|unlock|do)\b/.test(statement.text);
     return {
       statement,
       identity,
-      publishes: () => [],
+      publishes: () => (mayPublish && this.#commitsAtOnce && !this.#canSplit(request) ? lockedBy(statement) : []),
       pass: () => this.#send(request, null),
       execute: () => this.#execute(request),
       refuse: () => this.#refuse(statement.kind === "commit"),
@@ -84,7 +93,7 @@ export class MysqlDialect implements Dialect {
 
   #requestOf({ bytes, payload }: Packet): Request {
     const code = payload[0] ?? 0;
-    const plain = { bytes, statement: NOTHING, identity: "" };
+    const plain = { bytes, statements: [], identity: "" };
     if (code === COMMAND.quit) this.hasSaidGoodbye = true;
     if (UNANSWERED.includes(code)) return { ...plain, kind: null };
     if (code === COMMAND.prepare) return { ...plain, kind: "prepared", prepares: payload.subarray(1).toString() };
@@ -93,11 +102,19 @@ export class MysqlDialect implements Dialect {
     const isQuery = code === COMMAND.query;
     const sql = isQuery ? payload.subarray(1).toString() : (this.#prepared.get(payload.readUInt32LE(1)) ?? "");
     const identity = isQuery ? sql : `${sql} ${payload.subarray(5).toString("latin1")}`;
-    return { bytes, statement: mysqlStatement(sql), identity, kind: "results" };
+    return { bytes, statements: mysqlStatements(sql), identity, kind: "results" };
+  }
+
+  get #commitsAtOnce(): boolean {
+    return this.#isAutocommit && !this.#isInTransaction;
+  }
+
+  #canSplit({ statements }: Request): boolean {
+    return this.#commitsAtOnce && !this.#hasTableLocks && isSplittable(statements);
   }
 
   async #execute(request: Request): Promise<StepResult> {
-    const isAlone = this.#isAutocommit && !this.#isInTransaction && request.statement.kind === "write";
+    const isAlone = this.#canSplit(request);
     if (isAlone) {
       this.splitCommit = { execute: () => this.#end("commit"), refuse: () => this.#refuse(true) };
       this.#sendOwn("begin", null);
@@ -110,6 +127,7 @@ export class MysqlDialect implements Dialect {
 
   async #refuse(isCommit: boolean): Promise<StepResult> {
     if (isCommit) await this.#end("rollback");
+    this.#splitResponse = null;
     this.#wire.takeKept();
     this.#wire.toClient(errorPacket(TABLE_FULL.code, TABLE_FULL.message));
     return { result: `error ${TABLE_FULL.code} ${TABLE_FULL.message}`, hasFailed: true };
@@ -120,8 +138,17 @@ export class MysqlDialect implements Dialect {
     return new Promise((resolve) => this.#sendOwn(how, resolve));
   }
 
-  #send({ bytes, kind, prepares }: Request, resolve: Expected["resolve"]): void {
-    if (kind !== null) this.#expected.push({ answer: new AnswerReader(kind), isOwn: false, prepares, resolve });
+  #send({ bytes, kind, prepares, statements }: Request, resolve: Expected["resolve"]): void {
+    this.#hasTableLocks = hasTableLocksAfter(statements, this.#hasTableLocks);
+    if (this.#splitResponse !== null && readsRowCount(prepares ?? statements[0]?.text ?? "")) {
+      for (const sql of restoringRowCount(this.#splitResponse.rowCount)) this.#sendOwn(sql, null);
+    }
+    if (kind !== null) {
+      const isSplit = this.splitCommit !== null;
+      const answer = new AnswerReader(kind, isSplit);
+      this.#splitResponse = isSplit ? answer : null;
+      this.#expected.push({ answer, isOwn: false, prepares, resolve });
+    }
     this.#wire.toStore(bytes);
   }
 
@@ -138,8 +165,9 @@ export class MysqlDialect implements Dialect {
       return;
     }
     const [expected] = this.#expected;
+    const isComplete = expected?.answer.add(one);
     if (expected?.isOwn !== true) this.#wire.toClient(one.bytes);
-    if (expected === undefined || !expected.answer.add(one)) return;
+    if (expected === undefined || !isComplete) return;
     this.#expected.shift();
     const { answer, prepares, resolve } = expected;
     if (answer.preparedId !== null) this.#prepared.set(answer.preparedId, prepares ?? "");
@@ -147,17 +175,4 @@ export class MysqlDialect implements Dialect {
     this.#isAutocommit = answer.isAutocommit ?? this.#isAutocommit;
     resolve?.(answer.result);
   }
-}
-
-/** Functions that read nothing but the clock. They get a name that the reader of statements knows. */
-const CLOCK =
-  /\b(utc_timestamp|current_timestamp|sysdate|timestampdiff|timestampadd|date_add|date_sub|unix_timestamp)\s*\(/gi;
-
-function mysqlStatement(sql: string): Statement {
-  return readStatement(
-    sql
-      .replaceAll("`", "")
-      .replace(CLOCK, "now(")
-      .replace(/\binsert\s+ignore\s+into\b/i, "insert into"),
-  );
 }

@@ -98,3 +98,37 @@ test("the gate commits nothing for a client that has switched autocommit off", a
   await session.query("rollback");
   expect((await session.query("select id from undone")).rows).toEqual([]);
 });
+
+/** What the client sees of each statement, in a new database. */
+async function resultsOf(at: string, statements: readonly string[]): Promise<readonly unknown[]> {
+  await using session = await MysqlSession.open(at);
+  for (const sql of ["drop database if exists same", "create database same", "use same"]) await session.query(sql);
+  for (const table of ["a", "b"]) await session.query(`create table ${table} (id int primary key)`);
+  const results: unknown[] = [];
+  for (const sql of statements) results.push(await session.query(sql).catch(String));
+  return results;
+}
+
+test.each(
+  Object.entries({
+    "the status of a write": ["insert into a values (1)"],
+    "table locks": ["lock tables a write", "insert into a values (1)", "select * from b", "unlock tables"],
+    "the commits of a procedure": [
+      "create procedure twice() begin insert into a values (1); insert into a values (1); end",
+      "call twice()",
+      "select * from a",
+    ],
+    "row_count()": [
+      "insert ignore into a values (1)",
+      "insert ignore into a values (1)",
+      "insert into a values (1)",
+      "insert into a values (2), (3), (4)",
+    ].flatMap((sql) => [sql, "select row_count()"]),
+    "row_count() in a write": ["insert into a values (1), (2)", "insert into b select row_count()", "select * from b"],
+  }),
+)("the proxy does not change %s", async (_, statements) => {
+  await using gate = new Gate();
+  const { href } = await urlThrough(gate);
+  gate.watch((step) => void step.session.release().then(() => step.session.deliver()));
+  expect(await resultsOf(href, statements)).toEqual(await resultsOf(url, statements));
+});

@@ -24,11 +24,16 @@ export class AnswerReader {
   #rows = 0;
   #status: number | null = null;
   readonly #kind: AnswerKind;
+  readonly #hidesTransaction: boolean;
+  /** What `row_count()` gives after this response. */
+  rowCount = -1;
   result: StepResult = { result: "ok", hasFailed: false };
   /** The statement id of a prepared statement. */
   preparedId: number | null = null;
 
-  constructor(kind: AnswerKind) {
+  /** `hidesTransaction`: the transaction is the proxy's, so `add` clears its flag in the packets. Drivers act on that flag. */
+  constructor(kind: AnswerKind, hidesTransaction = false) {
+    this.#hidesTransaction = hidesTransaction;
     this.#kind = kind;
     this.#stage = kind === "rows" ? "rows" : "first";
   }
@@ -64,8 +69,7 @@ export class AnswerReader {
       this.#groups -= 1;
       return this.#groups === 0;
     }
-    const status = payload.readUInt16LE(3);
-    this.#status = status;
+    const status = this.#readStatus(payload, 3);
     if (this.#stage === "columns" && (status & STATUS.cursor) === 0) {
       this.#stage = "rows";
       return false;
@@ -96,8 +100,15 @@ export class AnswerReader {
 
   #readOk(payload: Buffer): void {
     const affected = lengthAt(payload, 1);
-    this.#status = payload.readUInt16LE(lengthAt(payload, affected.next).next);
+    this.rowCount = affected.value;
+    this.#readStatus(payload, lengthAt(payload, affected.next).next);
     this.result = { result: `${affected.value} rows affected`, hasFailed: false };
+  }
+
+  #readStatus(payload: Buffer, at: number): number {
+    this.#status = payload.readUInt16LE(at);
+    if (this.#hidesTransaction) payload.writeUInt16LE(this.#status & ~STATUS.inTransaction, at);
+    return this.#status;
   }
 
   #isLast(): boolean {

@@ -3,7 +3,8 @@
  * Flush. It is the unit that the gate holds.
  */
 
-import { readStatement, type Statement, withoutTexts } from "../../gate/statement.ts";
+import { statementsIn, together } from "../../gate/batch.ts";
+import { readStatement, type Statement } from "../../gate/statement.ts";
 import { BodyReader, type Message, message } from "./messages.ts";
 
 export interface Group {
@@ -75,33 +76,6 @@ export class GroupReader {
       parameters: end === "Q" ? texts.join() : parameters,
     };
   }
-}
-
-function statementsIn(sql: string): readonly string[] {
-  const parts = withoutTexts(sql)
-    .split(";")
-    .filter((part) => part.trim() !== "");
-  return parts.length === 0 ? [""] : parts;
-}
-
-function together(statements: readonly Statement[]): Statement {
-  const [first, ...others] = statements.filter(({ kind }) => kind !== "none");
-  if (first === undefined) return statements[0] ?? readStatement("");
-  if (others.length === 0) return first;
-  const all = [first, ...others];
-  const decisive =
-    all.find(({ kind }) => kind === "commit") ??
-    all.find(({ kind }) => kind === "write") ??
-    all.find(({ kind }) => kind !== "begin") ??
-    first;
-  return {
-    text: all.map(({ text }) => text).join("; "),
-    kind: decisive.kind,
-    reads: all.flatMap(({ reads }) => reads),
-    writes: all.flatMap(({ writes }) => writes),
-    touchesAll: all.some(({ touchesAll }) => touchesAll),
-    locks: all.some(({ locks }) => locks),
-  };
 }
 
 export function bytesOf({ messages }: Group): Buffer {
