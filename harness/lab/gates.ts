@@ -1,7 +1,7 @@
 /** Puts a gate between each replica and its stores, so that statements can be held there. */
 import { Gate } from "../gate/gate.ts";
 import { atAddress } from "../probes/address.ts";
-import { type Database, isMain } from "./store.ts";
+import type { Database } from "./store.ts";
 import type { Names } from "./target-command.ts";
 
 export interface GatedRoutes {
@@ -32,7 +32,7 @@ async function gatedRoute(
 ): Promise<{ readonly gate: Gate | null; readonly names: Names }> {
   const gate = new Gate();
   const names: Record<string, string> = {};
-  for (const { name, store, url: direct } of databases.filter(isMain)) {
+  for (const { name, store, url: direct } of databases) {
     const url = route[name] ?? direct;
     const { address, isReadable } = store.endpointOf(url);
     if (!isReadable) continue;

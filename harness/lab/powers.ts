@@ -4,7 +4,7 @@ import type { Powers, Variables } from "../model/run/powers.ts";
 import type { Replica } from "./replica.ts";
 import type { Servers } from "./servers.ts";
 import { isSkewed, skewedClock } from "./skewed-clock.ts";
-import { isMain } from "./store.ts";
+import { powersOverStores } from "./store-powers.ts";
 
 export function powersOver(
   replicas: readonly Replica[],
@@ -17,8 +17,6 @@ export function powersOver(
     return found;
   };
   const skewed = skewedClock();
-  const database = databases.find(({ server }) => server.powers)?.server.powers;
-  const store = databases.filter(isMain).findLast(({ store }) => store.faults.store)?.server.store;
   return {
     pause: (replica) => at(replica).process.signal("SIGSTOP"),
     resume: (replica) => at(replica).process.signal("SIGCONT"),
@@ -38,7 +36,6 @@ export function powersOver(
           },
         }),
     ...(processor === null ? {} : { instruct: (reference, behaviours) => processor.instruct(reference, behaviours) }),
-    ...(database === undefined ? {} : { database }),
-    ...(store === undefined ? {} : { store }),
+    ...powersOverStores(databases.map(({ server }) => server)),
   };
 }

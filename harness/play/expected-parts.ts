@@ -4,7 +4,7 @@ import { linkedDatabase } from "../lab/routes.ts";
 import { alreadyRunning } from "../lab/running-target.ts";
 import { databasesOf, namesInStart } from "../lab/servers.ts";
 import { skewedClock } from "../lab/skewed-clock.ts";
-import { type Database, databasesIn, isMain } from "../lab/store.ts";
+import { type Database, databasesIn } from "../lab/store.ts";
 import type { Powers } from "../model/run/powers.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { STORES } from "../stores/list.ts";
@@ -45,7 +45,7 @@ export function expectedParts(file: TargetFile): LabParts {
 
 function expectedPowers(file: TargetFile, databases: readonly Database[]): Powers {
   const database = databases.flatMap(({ store }) => store.faults.database ?? []);
-  const store = databases.filter(isMain).flatMap(({ store }) => store.faults.store ?? []);
+  const store = databases.flatMap(({ store }) => store.faults.store ?? []);
   const skewed = skewedClock();
   return {
     ...{ pause: never, resume: never, kill: never, stop: never, restart: never },

@@ -1,0 +1,75 @@
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
+import { Lab } from "../lab/lab.ts";
+import { expectedParts } from "../play/expected-parts.ts";
+import { readTarget } from "../target-file/target-file.ts";
+import { STORES } from "./list.ts";
+import { PostgresSession } from "./postgres/session.ts";
+import { ask } from "./redis/faults.ts";
+
+const { signal } = new AbortController();
+
+/** `proxied`: the URL of the second server, as the replica got it. */
+async function labWithTwo(store: string) {
+  const folder = await mkdtemp(join(tmpdir(), "idemproof-several-"));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const env = { PORT: "${port}", A: `\${${store}.a}`, B: `\${${store}.b}` };
+  const command = `printf %s "$B" > url; ${misbehaving("none")}`;
+  const target = await readTarget(await writeTargetFolder(folder, { start: { env, command } }));
+  const options = { stores: STORES, usesLinks: false, usesGate: true, logs: folder, secrets: [], signal };
+  const lab = await Lab.open(target, { ...options, stage: "calm", onStep: () => undefined });
+  onTestFinished(() => lab[Symbol.asyncDispose]());
+  return { ...lab.target, file: target.file, proxied: await readFile(join(folder, "url"), "utf8") };
+}
+
+test("each Redis of a target evicts and restarts, as a dry run expects", { tags: "redis" }, async () => {
+  const { databases, powers, file } = await labWithTwo("redis");
+  const askBoth = (...commands: string[]) => Promise.all(Object.values(databases).map((url) => ask(url, commands)));
+  const sizes = async () => (await askBoth("DBSIZE")).map((text) => Number.parseInt(text.slice(1), 10));
+  await askBoth("SET kept 1", "SET expiring 1 EX 600");
+  await powers.store?.evict?.();
+  expect(await sizes()).toEqual([1, 1]);
+  await powers.store?.restart();
+  expect(await sizes()).toEqual([0, 0]);
+  expect(expectedParts(file).powers.store).toHaveProperty("evict");
+});
+
+test("each PostgreSQL of a target crashes, and is ready after the recovery", async () => {
+  const { databases, powers } = await labWithTwo("postgres");
+  const countBoth = (sql: string) =>
+    Promise.all(
+      Object.values(databases).map(async (url) => {
+        await using session = await PostgresSession.open(url);
+        return (await session.query(sql)).rowCount;
+      }),
+    );
+  expect(await countBoth("create unlogged table lost as select 1 as one")).toEqual([1, 1]);
+  const recovered = await powers.database?.crash?.();
+  await recovered?.();
+  expect(await countBoth("select from lost")).toEqual([0, 0]);
+});
+
+test("statements to a second database are held, and that database says what blocks them", async () => {
+  const {
+    gates: [gate],
+    proxied,
+    lockWaits,
+  } = await labWithTwo("postgres");
+  if (gate === undefined) throw new Error("the replica has no store proxy");
+  gate.stopLearning();
+  await using waits = await lockWaits(signal);
+  await using holder = await PostgresSession.open(proxied);
+  await using waiter = await PostgresSession.open(proxied);
+  await holder.query("select pg_advisory_lock(1)");
+  gate.close();
+  const locked = waiter.query("select pg_advisory_lock(1)");
+  await expect.poll(() => gate.held[0]?.session.database, { timeout: 30_000 }).toBe("postgres.b");
+  gate.reopen();
+  const [holding, waiting] = [...gate.sessions].map(({ pid }) => pid);
+  await expect.poll(() => waits.blockersOf(waiting ?? 0, "postgres.b"), { timeout: 30_000 }).toEqual([holding]);
+  await holder.query("select pg_advisory_unlock(1)");
+  await locked;
+});
