@@ -3,7 +3,7 @@
 import type { Judgement } from "../judge/judge.ts";
 import type { FaultWindow, GroundTruth, History, Recorded } from "../model/run/history.ts";
 import { describe } from "../model/target/operation.ts";
-import { hasOtherCredential } from "./advice/attempts.ts";
+import { hasOtherCredential, isInvalid } from "./advice/attempts.ts";
 import { faultsAround } from "./advice/faults.ts";
 import { subjectOf } from "./advice/incident.ts";
 import { curlOf } from "./curl.ts";
@@ -77,8 +77,9 @@ function known<Value>(truth: GroundTruth<Value>): Value | null {
   return truth.known ? truth.value : null;
 }
 
-function requestOf({ attempt, invokedAt, completedAt, outcome }: Recorded, { run }: History): StoryRequest {
-  const { id, caller, replica, request, key, payload } = attempt;
+function requestOf(recorded: Recorded, { run }: History): StoryRequest {
+  const { attempt, invokedAt, completedAt, outcome } = recorded;
+  const { id, caller, replica, request, key } = attempt;
   const isAnswered = outcome.kind === "responded";
   return {
     id,
@@ -90,7 +91,7 @@ function requestOf({ attempt, invokedAt, completedAt, outcome }: Recorded, { run
     headers: request.headers,
     body: request.body,
     fingerprint: attempt.fingerprint,
-    isInvalid: payload.kind === "invalid",
+    isInvalid: isInvalid(recorded),
     curl: curlOf(attempt, run),
     invokedAt,
     completedAt: Number.isFinite(completedAt) ? completedAt : null,

@@ -1,5 +1,6 @@
 /** What the history says about one attempt, or about two. */
 import type { Recorded } from "../../model/run/history.ts";
+import { isForOtherEndpoint } from "../../model/target/delivery.ts";
 
 export function statusOf({ outcome }: Recorded): number | null {
   return outcome.kind === "responded" ? outcome.status : null;
@@ -15,7 +16,7 @@ export function isInDoubt(one: Recorded): boolean {
 }
 
 export function isInvalid({ attempt }: Recorded): boolean {
-  return attempt.payload.kind === "invalid";
+  return attempt.payload.kind === "invalid" && !isForOtherEndpoint(attempt);
 }
 
 export function isBefore(one: Recorded, other: Recorded): boolean {
