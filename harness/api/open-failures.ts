@@ -25,6 +25,8 @@ const openFailure = z.strictObject({
   violation: z.string(),
   invariant: z.string(),
   message: z.string(),
+  /** Its repair, or else its invariant and trigger. Left out by older releases. */
+  cause: z.string().optional(),
   /** The copy's folder, beside the list. */
   run: z.string(),
 });
@@ -55,14 +57,24 @@ async function keep(report: Report, reports: string): Promise<void> {
   await Promise.all(
     FILES.map((name) => copyFile(join(reports, name), join(directory, run, name), constants.COPYFILE_FICLONE)),
   );
-  const found = causes.map(({ lead: { id, invariant, message } }) => ({ violation: id, invariant, message, run }));
+  const found = causes.map(({ lead: { id, invariant, message, advice, trigger } }) => ({
+    violation: id,
+    invariant,
+    message,
+    cause: advice?.id ?? `${invariant} ${trigger}`,
+    run,
+  }));
   await using _ = await lock(directory);
   const before = await listIn(directory);
-  const failures = [...found, ...before.filter(({ invariant }) => !found.some((one) => one.invariant === invariant))];
+  const failures = [...found, ...before.filter((old) => !found.some((one) => replaces(one, old)))];
   await writeList(directory, failures);
   // Newer evidence of the same failures replaces the older one, or the folder would grow with every run.
   const replaced = before.filter((one) => failures.every((other) => other.run !== one.run));
   await Promise.all(replaced.map((one) => rm(join(directory, one.run), { recursive: true, force: true })));
+}
+
+function replaces(one: OpenFailure, old: OpenFailure): boolean {
+  return old.cause === undefined ? one.invariant === old.invariant : one.cause === old.cause;
 }
 
 /** Of all targets that have any. */

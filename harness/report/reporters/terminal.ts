@@ -5,6 +5,7 @@
 import pc from "picocolors";
 import { variableOf } from "../curl.ts";
 import type { Report, ReportedViolation } from "../report.ts";
+import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { foldedSkips } from "./folded-skips.ts";
 import { knownLines } from "./known-text.ts";
@@ -173,7 +174,7 @@ function failure(violation: ReportedViolation, colors: Colors): string[] {
         `    ${colors.dim(`${seconds(invokedAt)} to ${completedAt === null ? "?" : seconds(completedAt)}`)}  ${id}  ${request}  ${outcome}`,
     ),
     ...curlsOf(violation).map((curl) => `    ${curl}`),
-    ...(violation.repair === undefined ? [] : [`    repair    ${violation.repair}`]),
+    ...adviceLines(violation).map(([label, text]) => `    ${label.padEnd(10)}${text}`),
     `    again     ${violation.repeat}`,
     ...(violation.replay === "" ? [] : [`    replay    ${violation.replay}`]),
   ];
