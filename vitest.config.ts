@@ -14,15 +14,23 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-const SLOW_SUITES = ["integration", "long"];
-const filesOf = (suite: string): string => `dist/**/*.${suite}.test.js`;
+const SUITES = {
+  fast: { include: ["dist/**/*.test.js"], exclude: ["dist/**/*.{integration,long}.test.js"] },
+  // The invariants run again here, on all of their random histories.
+  integration: {
+    include: ["dist/**/*.integration.test.js", "dist/harness/judge/invariants/*.test.js"],
+    exclude: ["dist/**/*.long.test.js"],
+  },
+  long: { include: ["dist/**/*.long.test.js"], exclude: [] },
+};
+const suiteOf = (mode: string): keyof typeof SUITES => (mode === "integration" || mode === "long" ? mode : "fast");
 const missing = missingNeeds();
 
 /** Tests run as built: what is tested is what ships, and processes that tests start are the real ones. */
 export default defineConfig(({ mode }) => ({
   test: {
-    include: [SLOW_SUITES.includes(mode) ? filesOf(mode) : "dist/**/*.test.js"],
-    exclude: SLOW_SUITES.includes(mode) ? [] : SLOW_SUITES.map(filesOf),
+    ...SUITES[suiteOf(mode)],
+    env: { IDEMPROOF_TEST_SUITE: suiteOf(mode) },
     tags: Object.keys(NEEDS).map((name) => (missing.has(name) ? { name, skip: true } : { name })),
     setupFiles: [join(import.meta.dirname, "dist/harness/dev/ci/retry-guard.js")],
     reporters: ["default", closingReporter(missing)],

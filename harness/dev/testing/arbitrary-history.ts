@@ -204,6 +204,9 @@ export const oneKeyHistory: fc.Arbitrary<History> = fc
     return sketch.build();
   });
 
+/** `npm test` tries only the first histories. `npm run test:integration` tries all. */
+const SAMPLE_RUNS = 100;
+
 /**
  * Asserts that an invariant and a brute-force checker agree on thousands of small histories. The checker returns
  * "fail", "pass", "skip", or "inconclusive", and is as simple as the invariant's sentence allows.
@@ -214,6 +217,7 @@ export function agreesWith(
   runs = 2_000,
   histories: fc.Arbitrary<History> = anyHistory,
 ): void {
+  const isSample = process.env["IDEMPROOF_TEST_SUITE"] === "fast";
   const seen = new Set<string>();
   fc.assert(
     fc.property(histories, (history) => {
@@ -223,8 +227,9 @@ export function agreesWith(
       if (result !== expected)
         throw new Error(`${invariant.id} returned ${result}, and the brute-force checker ${expected}`);
     }),
-    { numRuns: runs, seed: 20261201 },
+    { numRuns: isSample ? SAMPLE_RUNS : runs, seed: 20261201 },
   );
+  if (isSample) return;
   // Agreement means little if only one result occurred.
   for (const needed of ["pass", "fail"]) {
     if (!seen.has(needed)) throw new Error(`the result of ${invariant.id} was never ${needed} on these histories`);
