@@ -62,3 +62,10 @@ test.each([
     expect(outputs.flatMap(rowsOf)).toMatchObject([{ outcome }, { outcome }]);
   },
 );
+
+test("a broken target is right only if it was caught and got its repair", () => {
+  const caught = { id: "race", caught: true, declared: ["a"], violated: ["a"], missed: [], undeclared: [] };
+  const targets = [caught, { ...caught, caught: false }, { ...caught, wrongRepair: "found none" }];
+  const rows = rowsOf({ targets, reference: { verdict: "pass", violated: [], accused: false, reasons: [] } });
+  expect(rows.slice(1).map(({ outcome }) => outcome)).toEqual(["right", "wrong", "wrong"]);
+});

@@ -17,7 +17,7 @@ export function rowsOf(output: ZooOutput): readonly ZooRow[] {
   const { reference, targets } = output;
   return [
     rowOf({ id: "reference", declared: [], ...reference }, reference.verdict === "pass"),
-    ...targets.map((target) => rowOf(target, target.caught)),
+    ...targets.map((target) => rowOf(target, target.caught && target.wrongRepair === undefined)),
   ];
 }
 
