@@ -142,8 +142,8 @@ test("without books nothing is compared, and the reason is given", () => {
 /** Every class that says that a promise was broken, and an invariant that then must have failed. */
 const broken: Partial<Record<KeyClass, readonly InvariantId[]>> = {
   duplicated: ["at-most-one-effect", "one-downstream-operation"],
-  lost: ["acknowledged-effect-exists", "atomic-record-and-effect"],
-  ghost: ["no-effect-without-acceptance"],
+  lost: ["refusal-is-true", "acknowledged-effect-exists", "atomic-record-and-effect"],
+  ghost: ["refusal-is-true", "no-effect-without-acceptance"],
 };
 
 const ABOUT_EFFECTS: readonly string[] = [
