@@ -1,5 +1,6 @@
 /** A service that checks and stores the items of a list in one loop may keep the items before the invalid one. */
 
+import { endpointNeed } from "../harness/plan/need.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 
 const scenario: Scenario = {
@@ -7,11 +8,10 @@ const scenario: Scenario = {
   title: "A list with an invalid last item, then the corrected retry",
   requirement: "When a list is refused for its last item, the corrected retry does not store the first items again",
   exercises: ["at-most-one-effect"],
+  needs: [endpointNeed("a list of objects in `request.body`", ({ hasList }) => hasList === true, "no request has a list of items in its body")],
 
   plan({ endpoints, callers }) {
-    const withList = endpoints.filter(({ hasList }) => hasList);
-    if (withList.length === 0) return { skip: "no request has a list of items in its body" };
-    return withList.map(({ name }): Step => {
+    return endpoints.filter(({ hasList }) => hasList).map(({ name }): Step => {
       const corrected: AttemptPlan = { operation: name, endpoint: name, caller: callers[0] };
       return { do: "send", attempts: [{ ...corrected, payload: { kind: "invalid", item: "last" } }, corrected] };
     });

@@ -133,7 +133,6 @@ export const variedContract: fc.Arbitrary<Partial<Contract>> = fc.record(
       endpoint: fc.constantFrom<Treatment>(["separate"], ["mismatch"]),
       query: fc.constantFrom<Treatment>(["separate"], ["shared"]),
     }),
-    levels: fc.constant<Contract["levels"]>({ "no-blind-reexecution": "must" }),
     key: fc.constantFrom<Contract["key"]>(strict.key, { ...strict.key, caseSensitive: "undocumented" }),
   },
   { requiredKeys: [] },

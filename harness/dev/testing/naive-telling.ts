@@ -1,15 +1,30 @@
 /** For brute-force checkers: whether equal bodies prove one answer. It shares no code with the judge. */
 import type { History, Recorded } from "../../model/run/history.ts";
-import { groupOf, idOf, ownerOfAll, scopes } from "./naive.ts";
+import { groupOf, idOf, ownerOfAll, saidIn, scopes, succeeded } from "./naive.ts";
 
 /** Did all keys with the same request get different answers? */
 export function areTelling(history: History, a: Recorded): boolean {
+  const said = (one: Recorded): string => (idOf(one) === one.attempt.reference ? "" : idOf(one));
   const alike = new Map<string, string>();
   for (const one of history.attempts) {
     if (ownerOfAll(history, groupOf(history, one)) !== one) continue;
     if (scopes.some((dimension) => one.attempt[dimension] !== a.attempt[dimension])) continue;
     if (JSON.stringify(one.attempt.payload) !== JSON.stringify(a.attempt.payload)) continue;
-    alike.set(one.attempt.key ?? "", idOf(one) === one.attempt.reference ? "" : idOf(one));
+    if (one !== a && groupOf(history, one).some((other) => succeeded(other) && said(other) === said(a))) return false;
+    alike.set(one.attempt.key ?? "", said(one));
   }
   return alike.size >= 2 && new Set(alike.values()).size === alike.size;
+}
+
+/** Does every acknowledged operation with this reference have an effect? */
+export function tookEffect({ effects, attempts }: History, { attempt: { reference } }: Recorded): boolean {
+  const acknowledged = attempts.filter((one) => succeeded(one) && one.attempt.reference === reference);
+  const needed = new Set(acknowledged.map(({ attempt }) => attempt.operation)).size;
+  return effects.known && (effects.value.get(reference)?.length ?? 0) >= needed;
+}
+
+/** For a body that names another operation: did the request leave no effect, or did that operation get this body? */
+export function isBorrowed(history: History, b: Recorded): boolean {
+  const isSame = (one: Recorded): boolean => one.attempt.reference === idOf(b) && succeeded(one) && saidIn(one) === saidIn(b);
+  return !tookEffect(history, b) || history.attempts.some(isSame);
 }

@@ -1,3 +1,4 @@
+import { isBorrowed } from "../../dev/testing/naive-telling.ts";
 import { expect, test } from "vitest";
 import { strict } from "../../contracts/strict.ts";
 import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
@@ -193,7 +194,7 @@ test("agrees with a brute-force checker", () => {
         );
         if (mismatched(history, one) && inTime(history, first, one) && kind !== "invalid" && !isDeclined) violated += 1;
         else if (isLone && marked(one) && !one.attempt.forged) violated += 1;
-        else if (succeeded(one) && isForeign) violated += 1;
+        else if (succeeded(one) && isForeign && isBorrowed(history, one)) violated += 1;
       }
       return judgedKeys.size < 2 ? "skip" : resultOf(violated, checked);
     },

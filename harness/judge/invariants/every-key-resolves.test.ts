@@ -215,7 +215,7 @@ test("without a documented lease only patienceMs makes a key that stays in progr
   expect(everyKeyResolves.check(patient(5_100))).toMatchObject({ result: "fail", violations: [{ harm: "stuck" }] });
 });
 
-test("a holder that was frozen inside an open transaction is told apart from one whose claim does not end", () => {
+test("a key whose holder is frozen is stuck whether its retries hang or are told to wait, and the fault is named", () => {
   const hung = { kind: "indeterminate", reason: "timeout" } as const;
   const frozen = (others: Outcome) =>
     sketch()
@@ -224,10 +224,10 @@ test("a holder that was frozen inside an open transaction is told apart from one
       .attempt({ ...client, replica: 1 }, 200, 210, others)
       .attempt({ ...client, replica: 1 }, LIMIT_MS + 300, LIMIT_MS + 310, others);
   expect(check(frozen(hung))).toMatchObject({
-    violations: [{ harm: "stuck", message: expect.stringContaining("`idle_in_transaction_session_timeout`") }],
+    violations: [{ harm: "stuck", message: expect.stringContaining("after pause-replica on replica 0") }],
   });
   expect(check(frozen(conflict))).toMatchObject({
-    violations: [{ harm: "stuck", message: expect.stringContaining("give the claim a lease") }],
+    violations: [{ harm: "stuck", message: expect.stringContaining("after pause-replica on replica 0") }],
   });
 });
 

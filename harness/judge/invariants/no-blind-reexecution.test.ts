@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { contracts } from "../../contracts/list.ts";
 import { strict } from "../../contracts/strict.ts";
-import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
+import { agreesWith, historiesWith, variedContract } from "../../dev/testing/arbitrary-history.ts";
 import { answer, type CallSketch, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { isForgotten, requestsOf, resultOf } from "../../dev/testing/naive.ts";
 import type { Call } from "../../model/run/account.ts";
@@ -80,7 +80,6 @@ test("what became of a declined call is known", () => {
 test("agrees with a brute-force checker", () => {
   agreesWith(noBlindReexecution, (history) => {
     if (!history.downstream.known) return history.downstream.absent ? "skip" : "inconclusive";
-    if (history.contract.levels["no-blind-reexecution"] === undefined) return "skip";
     let checked = 0;
     let violated = 0;
     for (const { reference } of history.operations) {
@@ -100,5 +99,5 @@ test("agrees with a brute-force checker", () => {
       if (parts.some((part) => needed(part) > asked(part))) violated += 1;
     }
     return resultOf(violated, checked);
-  });
+  }, 2_000, historiesWith({ contract: variedContract.map((contract) => ({ ...contract, ...asked })) }));
 });

@@ -16,7 +16,7 @@ import {
   succeeded,
 } from "../../dev/testing/naive.ts";
 import { toldToWait, wasUndisturbed } from "../../dev/testing/naive-answers.ts";
-import { areTelling } from "../../dev/testing/naive-telling.ts";
+import { areTelling, isBorrowed, tookEffect } from "../../dev/testing/naive-telling.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Treatment } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -335,7 +335,7 @@ function judged(history: History, b: Recorded): "right" | "wrong" | null {
     const { reference } = owner.attempt;
     const isShown =
       bodyOf(b).includes(reference) && b.attempt.reference !== reference && !b.attempt.request.body.includes(reference);
-    return isShown || (isLone && marked(b)) || (saidIn(b) === saidIn(owner) && areTelling(history, owner))
+    return (isShown && isBorrowed(history, b)) || (isLone && marked(b)) || (saidIn(b) === saidIn(owner) && areTelling(history, owner) && !tookEffect(history, b))
       ? "wrong"
       : "right";
   }

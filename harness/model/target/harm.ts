@@ -7,8 +7,8 @@
 export const HARMS = {
   twice: "the operation took effect more than once",
   lost: "the operation was acknowledged and is not in the books",
-  "wrong-answer": "the answer belongs to another caller, operation, or payload",
-  stuck: "the key never resolves",
+  "wrong-answer": "the response is untrue, or belongs to another caller, operation, or payload",
+  stuck: "a retrying client gets no final response in time",
   "fails-for-good": "every retry fails, although nothing is wrong with the request",
 } as const;
 
