@@ -23,6 +23,7 @@ import { type End, endingOf, watchLosses } from "../play/ending.ts";
 import { keyFormOf, withContract } from "../play/key-quotes.ts";
 import { readBooks } from "../play/last-reading.ts";
 import { learnStatements } from "../play/learn-statements.ts";
+import { watchMachine } from "../play/machine-watch.ts";
 import { checkPlainRequests } from "../play/readiness.ts";
 import { runFactsOf } from "../play/run-facts.ts";
 import { playAll, type Stages } from "../play/running-order.ts";
@@ -108,8 +109,9 @@ async function record(path: string, { target, scenarios, labs, secrets }: Settin
   }
   const size = { ...options.size, ...learned, repeatsReference };
   const lostSince = watchLosses(stages);
+  const endMachineWatch = watchMachine(first);
   const played = await playToTheEnd(stages, scenarios, { ...options, size });
-  await endBackground(stages, options);
+  await endBackground(stages, options).finally(endMachineWatch);
   options.progress.step("waiting until the system is quiet");
   await Promise.all(stages.map(readBooks));
   const end = await endingOf(stages, played);

@@ -18,6 +18,8 @@ import type { Limit } from "../model/target/harm.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { abandonedNotes } from "./evidence/abandoned-keys.ts";
 import { endedNotes } from "./evidence/ended-replicas.ts";
+import { type Excuse, excusedCounts } from "./evidence/excuses.ts";
+import { lockAdvice } from "./evidence/outlasted-lease.ts";
 import { refusalNotes } from "./evidence/refusals.ts";
 import { situationOf } from "./evidence/situation.ts";
 import { tellsReplays } from "./evidence/telling.ts";
@@ -54,6 +56,8 @@ export interface ScenarioVerdict {
   readonly notes: readonly string[];
   /** The notes about keys that were still in progress when their clients stopped. */
   readonly abandoned: readonly string[];
+  /** How many server errors and timeouts each explanation excused. */
+  readonly excused: ReadonlyMap<Excuse, number>;
   readonly findings: readonly Finding[];
   /** Null: it was skipped. */
   readonly reconciliation: Reconciliation | null;
@@ -138,6 +142,7 @@ function judgeScenario(
       excuse: null,
       notes: [],
       abandoned: [],
+      excused: new Map(),
       findings: [],
       reconciliation: null,
       tellsReplays: null,
@@ -167,9 +172,16 @@ function judgeScenario(
     history,
     result,
     reasons,
-    excuse: excuseOf(history, findings),
-    notes: [...refusalNotes(history), ...abandoned, ...forestalledNotes(history), ...endedNotes(history)],
+    excuse: excuseOf(history, findings) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
+    notes: [
+      ...refusalNotes(history),
+      ...abandoned,
+      ...forestalledNotes(history),
+      ...endedNotes(history),
+      ...lockAdvice(history),
+    ],
     abandoned,
+    excused: excusedCounts(history),
     findings,
     reconciliation,
     tellsReplays: tellsReplays(history),

@@ -1,6 +1,7 @@
 /** Asks the databases of a lab which session waits for the locks of which other one. */
 import type { Gate } from "../gate/gate.ts";
 import type { HeldSession } from "../gate/held-session.ts";
+import type { LockWait } from "../model/run/lock-wait.ts";
 import type { Database, LockMonitor } from "./store.ts";
 
 export class LockWaits implements AsyncDisposable {
@@ -22,7 +23,12 @@ export class LockWaits implements AsyncDisposable {
 
   /** The sessions of the same database that block this one. Empty if the store does not report them. */
   readonly blockersOf = async (pid: number, database: string): Promise<readonly number[]> =>
-    (await this.#monitors.get(database)?.blockersOf(pid)) ?? [];
+    (await this.#monitors.get(database)?.blockersOf?.(pid)) ?? [];
+
+  /** Every wait, by database. */
+  all(): Promise<readonly (readonly [string, readonly LockWait[]])[]> {
+    return Promise.all([...this.#monitors].map(async ([name, monitor]) => [name, await monitor.waits()] as const));
+  }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.#monitors.values()].map((monitor) => monitor[Symbol.asyncDispose]()));

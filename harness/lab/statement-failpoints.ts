@@ -12,6 +12,7 @@ import type { PlainWrite } from "../model/run/plain-write.ts";
 import type { Attempt, Condition } from "../model/target/operation.ts";
 import type { Placed, Strike } from "./failpoints.ts";
 import { namesOfKey } from "./key-names.ts";
+import { RefusalLimit } from "./refusal-limit.ts";
 
 /** References of a run, UUIDs, and hashes. */
 const NAMES = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,128}/gi;
@@ -46,6 +47,8 @@ interface Sent {
 export class StatementFailpoints {
   /** What a plain request was seen to write, by endpoint. */
   readonly writes = new Map<string, readonly PlainWrite[]>();
+  /** Keys whose connection a fault has cut. The player takes each one out when it records that. */
+  readonly cutKeys = new Set<string>();
   readonly #watch: StatementWatch;
   readonly #moments = new Map<string, Moments>();
   /** Endpoints that have no failpoints of their own. */
@@ -56,7 +59,10 @@ export class StatementFailpoints {
   /** How long a slow request takes. Null: it would not be seen at work. */
   #slowMs: number | null = null;
   /** Requests that are to be slow or to fail, by their owners. */
-  readonly #conditions = new Map<string, { readonly condition: Condition; readonly requests: number }>();
+  readonly #conditions = new Map<
+    string,
+    { readonly condition: Condition; readonly requests: number; readonly refusals: RefusalLimit }
+  >();
   /** Keys whose first request was held. Its duplicates may make the same statement, and need no time of their own. */
   readonly #slowed = new Set<string>();
   /** How many slow requests each replica holds. */
@@ -137,7 +143,7 @@ export class StatementFailpoints {
   #count(owner: string, condition: Condition, change: 1 | -1): void {
     const requests = (this.#conditions.get(owner)?.requests ?? 0) + change;
     if (requests === 0) this.#conditions.delete(owner);
-    else this.#conditions.set(owner, { condition, requests });
+    else this.#conditions.set(owner, { condition, requests, refusals: new RefusalLimit(requests) });
   }
 
   /** The statements that one request makes while `send` runs. */
@@ -212,6 +218,7 @@ export class StatementFailpoints {
 
   async #bringAbout(condition: Condition, owner: string, replica: number, position: Position): Promise<Decision> {
     if (condition === "fails") {
+      if (!this.#conditions.get(owner)?.refusals.take(performance.now())) return "go";
       if (position === "before") return "refuse";
       this.#failing.set(owner, { until: performance.now() + NEXT_MS, isOnce: true });
       return "go";
@@ -255,7 +262,10 @@ export class StatementFailpoints {
       case "throw":
         if (isBefore) return "refuse";
         // What was executed can no longer be refused. The next statement can, or the answer can be lost.
-        if (moment.isLast) return "cut";
+        if (moment.isLast) {
+          this.cutKeys.add(key);
+          return "cut";
+        }
         this.#failing.set(key, { until: performance.now() + NEXT_MS, isOnce: true });
         return "go";
       case "hang":

@@ -1,6 +1,7 @@
 /** What the lab needs from a kind of store. It gets the list of stores as an option, and names none of them. */
 import { kindOf } from "../core/placeholder.ts";
 import type { DialectClass } from "../gate/dialect.ts";
+import type { LockWait } from "../model/run/lock-wait.ts";
 import type { DatabasePowers, StorePowers } from "../model/run/powers.ts";
 import type { Address } from "../probes/address.ts";
 import type { LabOptions } from "./lab-options.ts";
@@ -41,8 +42,10 @@ export interface StoreEndpoint {
 }
 
 export interface LockMonitor extends AsyncDisposable {
-  /** The sessions whose locks this session waits for. */
-  blockersOf(pid: number): Promise<readonly number[]>;
+  /** The sessions whose locks this session waits for. Only for stores whose dialect knows the `pid`. */
+  blockersOf?(pid: number): Promise<readonly number[]>;
+  /** Every wait in the database. */
+  waits(): Promise<readonly LockWait[]>;
 }
 
 export interface CountingRelay extends AsyncDisposable {

@@ -1,9 +1,8 @@
 /** The faults that are at work in a scenario, and when the last one was healed. */
+
+import { AFTERMATH_MS } from "../model/run/tolerances.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Disturbance } from "./placed-fault.ts";
-
-/** What a fault did to a replica can end it so much later. */
-const AFTERMATH_MICROS = 2_000_000;
 
 export class Disturbances {
   readonly #now: () => Micros;
@@ -22,10 +21,14 @@ export class Disturbances {
     return this.#begun.length > 0;
   }
 
+  get hasAnyEnded(): boolean {
+    return this.#healedAt > -Infinity;
+  }
+
   /** A replica may end a moment after the fault that made it end. */
   get areFelt(): boolean {
     const isAtWork = this.#begun.length + this.#struckRequests > 0;
-    return isAtWork || this.#now() - this.#healedAt < AFTERMATH_MICROS;
+    return isAtWork || this.#now() - this.#healedAt < AFTERMATH_MS * 1000;
   }
 
   /** Could one of them have lost an attempt that was sent then? */

@@ -4,7 +4,9 @@ import type { Step } from "../model/run/scenario.ts";
 import type { Attempt, Micros } from "../model/target/operation.ts";
 import type { AttemptBuilder } from "./attempt-builder.ts";
 import type { Disturbances } from "./disturbances.ts";
+import { LockWatch } from "./lock-watch.ts";
 import { Disturbance, type DisturbanceOptions } from "./placed-fault.ts";
+import { checkRecovery } from "./recovery-check.ts";
 import type { Sender } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 
@@ -25,10 +27,20 @@ interface Parts {
 
 export class FaultPlayer {
   readonly #parts: Parts;
+  readonly #locks: LockWatch;
   #count = 0;
+  /** For each replica, the most connections that one fault has cut. */
+  #cut: readonly number[] = [];
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#locks = new LockWatch(parts.stage, parts.scenario);
+  }
+
+  /** For the end of the scenario. */
+  async checkRecovery(): Promise<void> {
+    const { stage, disturbances } = this.#parts;
+    if (stage.name !== "calm" && disturbances.hasAnyEnded) await checkRecovery(this.#parts, this.#cut);
   }
 
   async whileStruck({ strikes, inTime = [] }: Extract<Step, { do: "while-struck" }>): Promise<void> {
@@ -78,6 +90,10 @@ export class FaultPlayer {
       scenario: this.#parts.scenario,
       id: `${this.#parts.scenario}/f${this.#count}`,
       step,
+      locks: this.#locks,
+      onCut: (connections) => {
+        this.#cut = connections.map((count, replica) => Math.max(count, this.#cut[replica] ?? 0));
+      },
       namesOf: (operation) => this.#parts.builder.namesOf(operation),
     };
   }

@@ -10,6 +10,8 @@ import { type FaultStep, LOSSY_FAULTS } from "../model/run/fault.ts";
 import type { Directive, Injected, Surroundings } from "../model/run/injection.ts";
 import type { Cure } from "../model/run/powers.ts";
 import type { Outcome } from "../model/target/operation.ts";
+import { watchFault } from "./fault-watch.ts";
+import type { LockWatch } from "./lock-watch.ts";
 import type { OperationNames } from "./operation-names.ts";
 import type { Stage } from "./stage.ts";
 
@@ -20,6 +22,9 @@ export interface DisturbanceOptions {
   readonly id: string;
   readonly step: FaultStep;
   readonly namesOf: (operation: string) => OperationNames;
+  readonly locks: LockWatch;
+  /** Gets, for each replica, how many connections it has cut. */
+  readonly onCut: (connections: readonly number[]) => void;
   /** There may be nothing left for it to strike, and that is no gap in what was looked at. */
   readonly mayMiss?: boolean;
   /** What it needs to be there is there. */
@@ -34,6 +39,8 @@ const STRIKE_MS = 5_000;
 export class Disturbance {
   readonly #options: DisturbanceOptions;
   #injected: Promise<Injected> | null = null;
+  #healing: Promise<boolean> | null = null;
+  #endWatch: ReturnType<typeof watchFault> = () => undefined;
   #takeBack: Cure = async () => undefined;
   #replica: number | null;
   /** The statement at which it struck, in words. */
@@ -61,6 +68,7 @@ export class Disturbance {
       if (options.step.at === undefined) await disturbance.#strike();
       else disturbance.#arm(options.step.at);
     } catch (error) {
+      disturbance.#endWatch();
       await disturbance.#takeBack();
       throw error;
     }
@@ -85,10 +93,18 @@ export class Disturbance {
     const tooLong = sleep(STRIKE_MS, undefined, { ref: false, signal: timer.signal }).catch(() => undefined);
     await Promise.race([this.#struck, tooLong]);
     timer.abort();
+    // An injection that has begun may take longer, as the recovery of a database does. `heal` throws its error.
+    await this.#injected?.catch(() => undefined);
   }
 
   /** `outcomes`: of the attempts that went through the client's link meanwhile. Resolves to whether it struck. */
-  async heal(outcomes: readonly Outcome[]): Promise<boolean> {
+  heal(outcomes: readonly Outcome[]): Promise<boolean> {
+    // A freeze that reached its limit is healed already.
+    this.#healing ??= this.#heal(outcomes);
+    return this.#healing;
+  }
+
+  async #heal(outcomes: readonly Outcome[]): Promise<boolean> {
     await this.struck();
     this.#disarm();
     try {
@@ -96,6 +112,7 @@ export class Disturbance {
       if (this.#wasForestalled()) this.#record("forestalled");
       return false;
     } finally {
+      this.#endWatch();
       await this.#takeBack();
     }
   }
@@ -110,10 +127,19 @@ export class Disturbance {
     if (isOver) this.#record("injected");
     const strike = await heal();
     const struck = strike.place ?? this.#place;
-    this.#record("healed", struck === undefined ? {} : { struck });
+    const connections = this.#endWatch() ?? this.#cutByProxy();
+    if (connections) this.#options.onCut(connections);
+    this.#record("healed", { ...(struck !== undefined && { struck }), ...(connections && { connections }) });
     const hasStruck = strike.hasStruck && this.#isFelt(outcomes);
     if (!hasStruck && !this.#options.mayMiss) this.#record("missed");
     return hasStruck;
+  }
+
+  /** The store proxy makes a request fail after its last statement by cutting its connection. */
+  #cutByProxy(): readonly number[] | undefined {
+    const { stage, step, namesOf } = this.#options;
+    if (step.at === undefined || !stage.running.statements?.cutKeys.delete(namesOf(step.at.operation).uuid)) return;
+    return stage.running.urls.map((_, replica) => Number(replica === this.#replica));
   }
 
   /** A fault of the client's link is felt by what goes through it, and one that loses something loses an answer. */
@@ -145,6 +171,8 @@ export class Disturbance {
     const { stage, step } = this.#options;
     // From here on it may be felt; an attempt that it ends may end before the injection has returned.
     const from = stage.now();
+    // The player heals it again after its steps, and gets the error then.
+    this.#endWatch = watchFault(this.#options, this.#replica, () => void this.heal([]).catch(() => undefined));
     this.#injected = inject(step, this.#surroundings());
     // Whoever waits for it under an armed fault is the one who heals it.
     this.#injected.catch(() => undefined);
@@ -164,7 +192,7 @@ export class Disturbance {
     };
   }
 
-  #record(state: FaultEvent["state"], facts: Pick<FaultEvent, "from" | "struck"> = {}): void {
+  #record(state: FaultEvent["state"], facts: Pick<FaultEvent, "from" | "struck" | "connections"> = {}): void {
     const { stage, scenario, id, step, namesOf } = this.#options;
     const operation = step.fault === "processor" ? step.operation : step.at?.operation;
     stage.journal.record({

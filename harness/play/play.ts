@@ -93,6 +93,8 @@ class Player {
     this.#stage.running.supervision?.follow(this.#watch);
     try {
       await this.play(steps);
+      await this.join();
+      await this.#faults.checkRecovery();
     } finally {
       await this.join();
       this.#plays += 1;

@@ -29,6 +29,8 @@ export class Sender {
   readonly answered = new Set<string>();
   /** When each operation was attempted first. */
   readonly begunAt = new Map<string, Micros>();
+  /** The endpoints that were used, each with one of its callers. */
+  readonly callers = new Map<string, string>();
   #lostWeight = 0;
 
   constructor(stage: Stage, disturbances: Disturbances, nextId: () => string) {
@@ -48,6 +50,7 @@ export class Sender {
     );
     for (const [index, { attempt }] of built.entries()) {
       if (messages[index] === null) journal.record({ type: "invoked", at: now(), attempt });
+      this.callers.set(attempt.endpoint, attempt.caller);
       if (!this.begunAt.has(attempt.operation)) this.begunAt.set(attempt.operation, from);
     }
     const over = built.map(({ attempt, isMessage }) => {
@@ -99,12 +102,17 @@ export class Sender {
     );
   }
 
-  /** Throws if the target or the lab is gone. */
-  checkTarget(): void {
+  /** Throws if a process of the target or of the lab has ended. */
+  checkProcesses(): void {
     const labEnded = this.#stage.running.labEnded();
     if (labEnded !== null) throw new Failure("unavailable", labEnded);
     const ended = this.#stage.running.ended();
     if (ended !== null) throw new Failure("target-lost", ended);
+  }
+
+  /** Also throws if the target no longer responds. */
+  checkTarget(): void {
+    this.checkProcesses();
     if (this.#lostWeight >= LOST_WEIGHT) {
       throw new Failure("target-lost", "the target no longer answers: the last attempts in a row got no answer at all");
     }
@@ -134,7 +142,7 @@ function lacksToken(built: BuiltAttempt | undefined, outcome: Outcome): boolean 
 }
 
 /** A changed payload may have changed the reference, by which the books name the effect. */
-function isAcknowledged({ file }: Stage["target"], { endpoint, payload }: Attempt, outcome: Outcome): boolean {
+export function isAcknowledged({ file }: Stage["target"], { endpoint, payload }: Attempt, outcome: Outcome): boolean {
   const success = file.operations[endpoint]?.success ?? [];
   return outcome.kind === "responded" && success.includes(outcome.status) && payload.kind !== "changed";
 }

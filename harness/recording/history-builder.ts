@@ -24,6 +24,7 @@ export class HistoryBuilder {
   /** Statements whose order is not over. */
   #steps: OrderStep[] = [];
   #end: Extract<Event, { type: "ended" }> | null = null;
+  #busy: History["busy"] = [];
   #lastAt: Micros = 0;
   /** Outcomes whose attempt is missing. */
   #orphans = 0;
@@ -81,6 +82,15 @@ export class HistoryBuilder {
       case "fault":
         this.#draft(event.scenario).faults.add(event);
         return;
+      case "blocked":
+        this.#draft(event.scenario).faults.addBlock(event);
+        return;
+      case "recovery":
+        this.#draft(event.scenario).recoveries.push(event.check);
+        return;
+      case "busy":
+        this.#busy = event.spans;
+        return;
       case "observed":
         if (event.scenario === null) this.#lastReadings.set(event.stage ?? "calm", event);
         else this.#draft(event.scenario).addObservation(event);
@@ -119,15 +129,17 @@ export class HistoryBuilder {
   #histories(run: RunFacts): readonly History[] {
     const drafts = [...this.#drafts.values()];
     const truths = new Map<StageName, Truths>();
+    const environments = new Map<StageName, History[]>();
     return drafts.map((draft) => {
       const known = truths.get(draft.stage) ?? truthsIn(run, this.#lastReadings.get(draft.stage) ?? null);
       truths.set(draft.stage, known);
       const neighbours = drafts.filter((other) => other !== draft && other.stage === draft.stage);
-      return draft.history(
-        run,
-        known,
-        neighbours.flatMap(({ faults }) => faults.windows),
-      );
+      const otherFaults = neighbours.flatMap(({ faults }) => faults.windows);
+      const environment = environments.get(draft.stage) ?? [];
+      environments.set(draft.stage, environment);
+      const history = draft.history(run, known, { otherFaults, environment, busy: this.#busy });
+      environment.push(history);
+      return history;
     });
   }
 

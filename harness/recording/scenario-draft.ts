@@ -1,7 +1,8 @@
 /** One scenario while its events are read, and the history that is made of them. */
 
 import type { Books, Event, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
-import type { Explored, FaultWindow, History, OrderStep, PlayedOrder, ScenarioFacts } from "../model/run/history.ts";
+import type { Explored, History, OrderStep, PlayedOrder, ScenarioFacts } from "../model/run/history.ts";
+import type { RecoveryCheck } from "../model/run/recovery.ts";
 import type { Job } from "../model/target/job.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { ScenarioAttempts } from "./attempts/attempt-store.ts";
@@ -14,6 +15,7 @@ export class ScenarioDraft {
   readonly faults = new ScenarioFaults();
   readonly receipts: RaceReceipt[] = [];
   readonly jobs: Job[] = [];
+  readonly recoveries: RecoveryCheck[] = [];
   readonly #orders: PlayedOrder[] = [];
   readonly #explored: Explored[] = [];
   readonly #observations: { readonly from: Micros; readonly at: Micros; readonly books: Books }[] = [];
@@ -90,7 +92,7 @@ export class ScenarioDraft {
   }
 
   /** `truths`: from the last reading of the stage. */
-  history(run: RunFacts, truths: Truths, otherFaults: readonly FaultWindow[]): History {
+  history(run: RunFacts, truths: Truths, around: Pick<History, "otherFaults" | "environment" | "busy">): History {
     const attempts = this.#attempts;
     attempts.close();
     let grouped: ReturnType<ScenarioAttempts["grouped"]> | null = null;
@@ -120,7 +122,8 @@ export class ScenarioDraft {
       orders: this.#orders,
       explored: this.#explored,
       faults: this.faults.windows,
-      otherFaults,
+      ...around,
+      recoveries: this.recoveries,
       missedFaults: this.faults.missed,
       forestalledFaults: this.faults.forestalled,
       observations: this.#observations.map(({ from, at, books }) => ({

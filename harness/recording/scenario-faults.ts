@@ -33,6 +33,16 @@ export class ScenarioFaults {
     }
   }
 
+  addBlock({ faultId, block }: Extract<Event, { type: "blocked" }>): void {
+    const index = this.windows.findLastIndex(({ id }) => id === faultId);
+    const window = this.windows[index];
+    if (window === undefined) return;
+    const { blocks = [] } = window;
+    const known = blocks.find(({ holder, from }) => holder === block.holder && from === block.from);
+    const waiters = [...new Set([...(known?.waiters ?? []), ...block.waiters])];
+    this.windows[index] = { ...window, blocks: [...blocks.filter((one) => one !== known), { ...block, waiters }] };
+  }
+
   /** The scenario is played again, so that every fault gets another chance to strike. */
   beginAgain(): void {
     this.#armed.clear();
@@ -50,10 +60,16 @@ export class ScenarioFaults {
     return this.#forestalled;
   }
 
-  #heal(id: string, { at: until, struck }: FaultEvent): void {
+  #heal(id: string, { at: until, struck, connections }: FaultEvent): void {
     const index = this.windows.findLastIndex((window) => window.id === id);
     const window = this.windows[index];
-    if (window) this.windows[index] = { ...window, until, ...(struck === undefined ? {} : { struck }) };
+    if (window)
+      this.windows[index] = {
+        ...window,
+        until,
+        ...(struck === undefined ? {} : { struck }),
+        ...(connections && { connections }),
+      };
   }
 }
 

@@ -3,6 +3,7 @@
 import type { Judgement } from "../judge/judge.ts";
 import { together } from "../judge/reconciliation.ts";
 import { failuresOf, reportedLimits } from "./causes.ts";
+import { excusedIn } from "./excused.ts";
 import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
 import { reportedOrders } from "./reported-order.ts";
@@ -46,6 +47,7 @@ export function reportOf(judgement: Judgement): Report {
     command: run?.command ?? "",
     recipe: run?.recipe ?? null,
     reconciliation: reconciledIn(judgement),
+    ...excusedIn(judgement),
     race: raceOf(history.scenarios.flatMap(({ receipts }) => receipts)),
     scenarios: judgement.scenarios.map(
       ({ history: { scenario, attemptCount }, result: verdict, reasons, excuse, findings }) => ({

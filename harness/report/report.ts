@@ -168,6 +168,10 @@ export const reportSchema = z.strictObject({
   }),
   /** Lines of the history that could not be used, and remarks of scenarios. */
   notes: z.array(z.string()),
+  excused: z
+    .array(z.object({ explanation: z.string(), errors: z.number() }))
+    .optional()
+    .describe("How many server errors and timeouts each explanation excused. Left out if there were none"),
   command: z.string(),
   /** What a replay needs. Null for histories that do not contain it. */
   recipe: recipeSchema.nullable(),

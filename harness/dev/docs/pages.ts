@@ -9,6 +9,7 @@ import { contractPage } from "./contract.ts";
 import { invariantsPage } from "./invariants.ts";
 import { scenariosPage } from "./scenarios.ts";
 import { targetFilePage } from "./target-file.ts";
+import { TOLERANCES_SOURCE, tolerancesPage } from "./tolerances.ts";
 
 export interface Page {
   /** From the project's folder. */
@@ -23,6 +24,7 @@ export async function referencePages(): Promise<readonly Page[]> {
     page("docs/client-file.md", "harness/model/client/client.ts, play/client, and judge/client", clientsPage()),
     page("docs/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
     page("docs/invariants.md", "harness/judge/invariants/*.ts", invariantsPage()),
+    page("docs/tolerances.md", `${TOLERANCES_SOURCE} and judge/evidence/excuses.ts`, tolerancesPage()),
   ];
 }
 

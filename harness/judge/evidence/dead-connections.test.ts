@@ -10,6 +10,7 @@ function isExplained(replica: number, result: string): boolean {
     .fault("lost-holder", { replica: 0, operation: "lost" }, 1, 2)
     .attempt({ replica }, 10, 20, answer(500))
     .attempt({ replica }, 30, 40)
+    .attempt({ replica }, 3, 4)
     .events();
   const which = { scenario: SCENARIO, endpoint: "create", start: "fresh", number: 1, switches: 0 } as const;
   const order: Event[] = [

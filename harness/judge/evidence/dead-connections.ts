@@ -1,46 +1,69 @@
 /**
- * A pool of connections keeps those that a fault has cut, and finds out when it hands one out, however long after it:
- * each costs one request. That is no work of duplicates, as long as the target gets over it.
+ * A pool keeps the connections that a fault has cut, and finds out when it hands one out, even in a later scenario. Each
+ * such connection explains one server error on its replica, if that replica works again afterwards.
  */
-import { natureOf } from "../../model/run/fault-nature.ts";
+import { connectionsOf, cutsConnections } from "../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
+import { DEAD_CONNECTION_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { oncePerHistory } from "./once.ts";
+import { isAnswered, isServerError } from "./answers.ts";
+import { isUnpromisedError, refusedByStore, repeatedErrors } from "./errors.ts";
+import { faultReach } from "./fault-reach.ts";
+import { isReconnecting } from "./reconnecting.ts";
 
-/** May this server error be of a connection to the database that a fault had cut before? */
-export function mayBeOfDeadConnection(history: History, { attempt, invokedAt, completedAt }: Recorded): boolean {
-  const { cutAt, workedAt, unaffected } = connections(history);
-  if (unaffected.has(attempt.id)) return false;
-  return cutAt < invokedAt && (workedAt.get(attempt.replica) ?? 0) > completedAt;
+/** The scenarios of an environment share its pools, so they share one count. */
+const known = new WeakMap<History["environment"], ReadonlySet<string>>();
+
+export function mayBeOfDeadConnection({ environment }: History, { attempt }: Recorded): boolean {
+  const excused = known.get(environment) ?? excusedIn(environment);
+  known.set(environment, excused);
+  return excused.has(attempt.id);
 }
 
-interface Connections {
-  /** When a fault had first cut connections of the target to its database. */
-  readonly cutAt: Micros;
-  /** By replica the last request that was answered without a server error. */
-  readonly workedAt: ReadonlyMap<number, Micros>;
-  /** Attempts of orders that are known to have met no dead connection. */
-  readonly unaffected: ReadonlySet<string>;
-}
-
-const connections = oncePerHistory((history): Connections => {
-  const cut = [...history.otherFaults, ...history.faults].filter(cutsConnections);
-  const workedAt = new Map<number, Micros>();
-  for (const one of cut.length > 0 ? history.attempts : []) {
-    const { attempt, invokedAt, outcome } = one;
-    if (outcome.kind === "responded" && outcome.status < 500) workedAt.set(attempt.replica, invokedAt);
+function excusedIn(environment: readonly History[]): ReadonlySet<string> {
+  const excused = new Set<string>();
+  const cuts = environment
+    .flatMap(({ faults }) => faults.filter(cutsConnections))
+    .sort((one, other) => one.from - other.from);
+  if (cuts.length === 0) return excused;
+  const errors = environment.flatMap(candidatesIn).sort((one, other) => one.invokedAt - other.invokedAt);
+  for (const [replica, workedAt] of lastWorkedAt(environment)) {
+    const dead = cuts.map((cut) => ({ ...cut, left: connectionsOf(cut, replica) }));
+    for (const { attempt, invokedAt, completedAt } of errors) {
+      if (attempt.replica !== replica || completedAt >= workedAt) continue;
+      const cut = dead.find(
+        ({ left, struckAt, until }) =>
+          left > 0 && struckAt < invokedAt && invokedAt <= until + DEAD_CONNECTION_MS * 1000,
+      );
+      if (cut === undefined) continue;
+      cut.left -= 1;
+      excused.add(attempt.id);
+    }
   }
-  return { cutAt: Math.min(...cut.map(({ struckAt }) => struckAt)), workedAt, unaffected: unaffectedBy(cut, history) };
-});
-
-/** The database itself refused one of their statements, or only another replica has lost requests. */
-function unaffectedBy(cut: History["faults"], { orders }: History): ReadonlySet<string> {
-  const isCut = (replica: number): boolean => cut.some((one) => one.fault !== "lost-holder" || one.replica === replica);
-  const steps = orders.flatMap((order) => order.steps);
-  const proofs = steps.filter(({ result, replica }) => result.startsWith("error") || !isCut(replica));
-  return new Set(proofs.map(({ attemptId }) => attemptId));
+  return excused;
 }
 
-function cutsConnections({ fault, link }: History["faults"][number]): boolean {
-  return link === "database" || (link === null && natureOf(fault)?.cutsConnections === true);
+/** An error with another known cause uses up no connection. */
+function candidatesIn(history: History): readonly Recorded[] {
+  const refused = refusedByStore(history);
+  return history.attempts.filter(
+    (one) =>
+      isUnpromisedError(history, one) &&
+      one.attempt.condition !== "fails" &&
+      !refused.has(one.attempt.id) &&
+      !repeatedErrors(history).has(one) &&
+      faultReach(history).lastTouching(one) === null &&
+      !isReconnecting(history, one),
+  );
+}
+
+/** For each replica, when the last request began that got a response below 500. */
+function lastWorkedAt(environment: readonly History[]): ReadonlyMap<number, Micros> {
+  const workedAt = new Map<number, Micros>();
+  for (const one of environment.flatMap(({ attempts }) => attempts)) {
+    const { attempt, invokedAt } = one;
+    if (isServerError(one) || !isAnswered(one)) continue;
+    workedAt.set(attempt.replica, Math.max(invokedAt, workedAt.get(attempt.replica) ?? 0));
+  }
+  return workedAt;
 }

@@ -28,8 +28,8 @@ test.each<[Explanation, HistorySketch]>([
     "cut-connection",
     new HistorySketch()
       .fault("database-crash", {}, 0, 100)
-      .attempt({}, 5_000, 5_020, answer(500))
-      .attempt({ key: "later" }, 6_000, 6_020),
+      .attempt({}, 50_000, 50_020, answer(500))
+      .attempt({ key: "later" }, 60_000, 60_020),
   ],
   ["missed-deadline", new HistorySketch().contract({ leaseMs: 100 }).attempt({}, 0, 150, answer(409))],
   ["slow-machine", new HistorySketch().attempt({}, 0, 2_000, hung).attempt({ key: "other" }, 0, 1_500)],

@@ -8,19 +8,25 @@ import { isConflict, isMismatch, isServerError } from "./answers.ts";
 import { mayBeOfDeadConnection } from "./dead-connections.ts";
 import { wasDeclined } from "./declines.ts";
 import { faultReach } from "./fault-reach.ts";
-import { hasLeftItsKey, mayBeSlowness, mayHaveMissedProcessor } from "./slow-machine.ts";
+import { isReconnecting } from "./reconnecting.ts";
+import { hasLeftItsKey, mayBeOfBusyMachine, mayBeSlowness, mayHaveMissedProcessor } from "./slow-machine.ts";
 import { isThrottledForAWhile } from "./throttled.ts";
 
 const EXPLAINS = {
-  /** A fault reached it. What each fault can reach stands in `fault-nature.ts`. */
+  /** A fault reached it, or a request that it waited behind. What each fault can reach stands in `fault-nature.ts`. */
   fault: (history, recorded) => faultReach(history).lastTouching(recorded) !== null,
   /** A fault reached it while it waited for its key. That the holder of the key was lost explains nothing here. */
-  "fault-while-waiting": (history, recorded) => faultReach(history).lastTouchingWaiter(recorded) !== null,
+  "fault-while-waiting": (history, recorded) =>
+    faultReach(history).lastTouchingWaiter(recorded) !== null || isReconnecting(history, recorded),
+  /** Its replica had not yet reconnected after a fault. */
+  reconnecting: isReconnecting,
   /** An earlier fault had cut a connection that a pool still held. */
   "cut-connection": (history, recorded) => isServerError(recorded) && mayBeOfDeadConnection(history, recorded),
   /** On a slow machine its lease ended, or the target stopped waiting for the processor. */
   "missed-deadline": (history, recorded) =>
     hasLeftItsKey(history.contract, recorded) || mayHaveMissedProcessor(history, recorded),
+  /** It got a slow server error while the machine lacked CPU. */
+  "busy-machine": mayBeOfBusyMachine,
   /** It got no answer, or a server error after its lease, and other requests waited for long too. */
   "slow-machine": (history, recorded) => hasRunOutOfTime(history, recorded) && mayBeSlowness(history, recorded),
   /** The client sent too much. */
@@ -38,12 +44,20 @@ export type Explanation = keyof typeof EXPLAINS;
 /** The answer speaks of the caller and says nothing about the key. */
 export const ABOUT_THE_CALLER = ["throttled", "credentials"] as const satisfies readonly Explanation[];
 
+/** The run or its machine caused the error. */
+export const CAUSED_BY_THE_RUN = [
+  "fault",
+  "reconnecting",
+  "cut-connection",
+  "busy-machine",
+] as const satisfies readonly Explanation[];
+
 /** The first of the accepted explanations that holds, or null. */
-export function explanationOf(
+export function explanationOf<Accepted extends Explanation>(
   history: History,
   recorded: Recorded,
-  accepted: readonly Explanation[],
-): Explanation | null {
+  accepted: readonly Accepted[],
+): Accepted | null {
   return accepted.find((one) => EXPLAINS[one](history, recorded)) ?? null;
 }
 

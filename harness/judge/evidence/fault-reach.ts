@@ -6,12 +6,15 @@ import { type FaultName, type FaultNature, natureOf } from "../../model/run/faul
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import { AFTERMATH_MS } from "../../model/run/tolerances.ts";
 import type { Attempt, Micros } from "../../model/target/operation.ts";
+import { blockedDuring } from "./blocked.ts";
 import { keyText } from "./key-scope.ts";
 import { countUntil, lastTouching, type Span, type Spans, spansOf } from "./spans.ts";
 
 export interface FaultReach {
   /** The last time, touching the attempt's own, in which a fault could reach it or had not been over for long. */
   lastTouching(recorded: Recorded): Span | null;
+  /** False if a fault reached it only through the locks of another request. */
+  reachesDirectly(recorded: Recorded): boolean;
   /**
    * The same for somebody who waits for the key: that its holder was killed, failed or stands still explains nothing,
    * since that is what a lease is for.
@@ -57,11 +60,17 @@ interface Struck {
 
 function arranged(history: History): FaultReach {
   if (history.faults.length + history.otherFaults.length === 0)
-    return { lastTouching: () => null, lastTouchingWaiter: () => null, lastHolderLostAt: () => null };
+    return {
+      lastTouching: () => null,
+      reachesDirectly: () => false,
+      lastTouchingWaiter: () => null,
+      lastHolderLostAt: () => null,
+    };
   const struck = arrangedWindows(history);
   const excused = { everybody: spans(struck.everybody, atWork), ...mapsOf(struck, atWork) };
   const losing = { everybody: spans(struck.everybody, takesHolders), ...mapsOf(struck, takesHolders) };
   const lastingOn = mapOf(struck.byHeld, (window) => (strikesOnce(window.fault) ? [] : atWork(window)));
+  const hasLease = history.contract.leaseMs !== "undocumented";
   const subject = (one: Recorded): string => subjectOf(history, one.attempt);
   const lastReaching = (recorded: Recorded, held: ReadonlyMap<string, Spans>): Span | null =>
     lastOf([
@@ -71,8 +80,10 @@ function arranged(history: History): FaultReach {
       lastTouching(held.get(subject(recorded)) ?? [], recorded),
     ]);
   return {
-    lastTouching: (recorded) => lastReaching(recorded, excused.byHeld),
-    lastTouchingWaiter: (recorded) => lastReaching(recorded, lastingOn),
+    lastTouching: (recorded) => lastReaching(recorded, excused.byHeld) ?? blockedDuring(history, recorded),
+    reachesDirectly: (recorded) => lastReaching(recorded, excused.byHeld) !== null,
+    lastTouchingWaiter: (recorded) =>
+      lastReaching(recorded, lastingOn) ?? (hasLease ? null : blockedDuring(history, recorded)),
     lastHolderLostAt(first, last) {
       const between = { invokedAt: first.invokedAt, completedAt: last.invokedAt };
       const found = lastOf([
@@ -91,8 +102,11 @@ function atWork({ from, until }: FaultWindow): readonly Span[] {
   return [{ from, until: until + AFTERMATH_MS * 1000 }];
 }
 
-function takesHolders({ fault, from, struckAt, until }: FaultWindow): readonly Span[] {
-  return [{ from, until: strikesOnce(fault) ? struckAt : until }];
+/** A frozen transaction that waits for a lock becomes idle only when it gets the lock. Its lease begins then. */
+function takesHolders({ fault, from, struckAt, until, blocks = [] }: FaultWindow): readonly Span[] {
+  const firstEnd = Math.min(...blocks.map((block) => block.until));
+  const handovers = blocks.map((block) => block.from).filter((at) => at > firstEnd);
+  return [{ from, until: strikesOnce(fault) ? Math.max(struckAt, ...handovers) : until }];
 }
 
 function spans(windows: readonly FaultWindow[], spanOf: SpanOf): Spans {

@@ -5,7 +5,14 @@
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { hasOutlivedLease } from "../../model/run/patience.ts";
-import { PROCESSOR_PATIENCE_MS, SLOW_MS, SLOW_SHARE } from "../../model/run/tolerances.ts";
+import {
+  BUSY_SHARE,
+  OWN_TIMEOUT_MS,
+  PROCESSOR_PATIENCE_MS,
+  SLOW_MS,
+  SLOW_PERIOD_MS,
+  SLOW_SHARE,
+} from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { endpointOf, isConflict, isServerError, isTurnedAway } from "./answers.ts";
@@ -45,11 +52,25 @@ export const delayMicros = oncePerHistory((history): Micros => {
   return longest;
 });
 
+/** A slow server error while the machine lacked CPU: a timeout of the target itself may have run out. */
+export function mayBeOfBusyMachine({ busy }: History, recorded: Recorded): boolean {
+  if (!isServerError(recorded) || tookMicros(recorded) < OWN_TIMEOUT_MS * 1000) return false;
+  const { invokedAt, completedAt } = recorded;
+  const overlaps = busy.map(({ from, until }) => Math.max(0, Math.min(until, completedAt) - Math.max(from, invokedAt)));
+  return overlaps.reduce((sum, micros) => sum + micros, 0) >= tookMicros(recorded) * BUSY_SHARE;
+}
+
 /** The answer may only have been late. Attempts that waited for the same key say nothing about the machine. */
 export function mayBeSlowness(history: History, recorded: Recorded): boolean {
   const own = operationIdentity(history.contract, recorded.attempt);
-  const other = slowest(history).find(({ identity }) => identity !== own);
-  return (other?.micros ?? 0) >= Math.max(SLOW_MS * 1000, tookMicros(recorded) * SLOW_SHARE);
+  const microsMin = Math.max(SLOW_MS * 1000, tookMicros(recorded) * SLOW_SHARE);
+  const period = periodOf(recorded);
+  const near = [period - 1, period, period + 1].flatMap((one) => slowest(history).get(one) ?? []);
+  return near.some(({ identity, micros }) => identity !== own && micros >= microsMin);
+}
+
+function periodOf({ invokedAt }: Times): number {
+  return Math.floor(invokedAt / (SLOW_PERIOD_MS * 1000));
 }
 
 interface Slowest {
@@ -57,22 +78,24 @@ interface Slowest {
   readonly micros: Micros;
 }
 
-/** The two operations that waited longest for an answer that is no failure, with nothing to hold them up. */
-const slowest = oncePerHistory((history): readonly Slowest[] => {
+/** For each period, the two operations that waited longest for a response below 500, without a fault. */
+const slowest = oncePerHistory((history): ReadonlyMap<number, readonly Slowest[]> => {
   const faults = faultReach(history);
-  let found: readonly Slowest[] = [];
+  const byPeriod = new Map<number, readonly Slowest[]>();
   for (const recorded of history.attempts) {
+    const found = byPeriod.get(periodOf(recorded)) ?? [];
     const micros = unaskedMicros(history, recorded);
     if (recorded.outcome.kind !== "responded" || isServerError(recorded) || micros <= (found[1]?.micros ?? 0)) continue;
     if (faults.lastTouching(recorded) !== null) continue;
     const identity = operationIdentity(history.contract, recorded.attempt);
     const same = found.find((one) => one.identity === identity);
     if (same !== undefined && same.micros >= micros) continue;
-    found = [...found.filter((one) => one !== same), { identity, micros }]
+    const longest = [...found.filter((one) => one !== same), { identity, micros }]
       .sort((one, other) => other.micros - one.micros)
       .slice(0, 2);
+    byPeriod.set(periodOf(recorded), longest);
   }
-  return found;
+  return byPeriod;
 });
 
 /** How long it took beyond the time that it was asked to take. Zero: that is not known. */

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { strict } from "../../contracts/strict.ts";
@@ -243,7 +244,7 @@ test("where a bench goes around the key layer, no key and no duplicate is to bla
   // A target that does not keep up may refuse some, and let others wait.
   expect(check(sketch.attempt(around, 0, 10_000, hung))).toMatchObject({
     result: "inconclusive",
-    reason: expect.stringContaining("requests without a key waited in vain too"),
+    reason: expect.stringContaining("requests without a key timed out too"),
   });
 });
 
@@ -289,9 +290,12 @@ test("agrees with a brute-force checker", () => {
         const isError = statusOf(one) >= 500 && !isPromised;
         const isHung = one.outcome.kind === "indeterminate" && one.outcome.reason === "timeout";
         const wasAskedFor = attempts.some(
-          (other) => other.attempt.condition === "fails" && isSameIdentity(history, one, other),
+          (other) =>
+            other.attempt.condition === "fails" &&
+            isSameIdentity(history, one, other) &&
+            (isError || isDeepStrictEqual(other.outcome, hung)),
         );
-        if (isError && wasAskedFor) continue;
+        if ((isError || isHung) && wasAskedFor) continue;
         if (isError && isTurnedAway(one) && !neverEnds(history, one)) continue;
         if (statusOf(one) > 0 || isHung) checked += 1;
         if (isError || isHung) violated += 1;

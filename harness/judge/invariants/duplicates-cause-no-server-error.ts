@@ -2,24 +2,17 @@
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { SLOW_ERRORS_MAX, SLOW_ERRORS_SHARE_MAX } from "../../model/run/tolerances.ts";
 import { excerpt } from "../../model/target/operation.ts";
-import {
-  endpointOf,
-  isAnswered,
-  isConflict,
-  isKeyRefused,
-  isMismatch,
-  isServerError,
-  name,
-} from "../evidence/answers.ts";
-import { type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { endpointOf, isAnswered, name } from "../evidence/answers.ts";
+import { isTimeout } from "../evidence/errors.ts";
+import { excusedCounts, excusesOf } from "../evidence/excuses.ts";
+import { explanationOf } from "../evidence/explanation.ts";
 import { operationIdentity } from "../evidence/key-scope.ts";
-import { isVariation } from "../evidence/told-apart.ts";
 
-const ACCEPTED: readonly Explanation[] = ["missed-deadline", "cut-connection", "overloaded", "slow-machine"];
 const WITNESSES_MAX = 5;
 const KEYLESS_TOO =
-  "requests without a key waited in vain too: the target did not keep up, or stood still for longer than --timeout; ask for a lower --rate, or look at what it did then";
+  "requests without a key timed out too: the target did not keep up, or was paused for longer than --timeout; ask for a lower --rate, or look at what it did then";
 
 export const duplicatesCauseNoServerError = {
   id: "duplicates-cause-no-server-error",
@@ -27,87 +20,52 @@ export const duplicatesCauseNoServerError = {
   statement: "No attempt that no fault reaches is answered with a server error or left hanging",
 
   check(history: History) {
-    const askedToFail = keysAskedToFail(history);
-    const isStored = storedFailures(history);
+    const excuses = excusesOf(history);
+    // `service-recovers` judges these.
+    const probes = new Set(history.recoveries.flatMap(({ attempts }) => attempts));
     const failed = new Map<string, Recorded[]>();
-    const slow: Recorded[] = [];
     let checked = 0;
     let isKeylessHung = false;
     for (const recorded of history.attempts) {
-      const isOld = isStored(recorded);
-      if (isOld || recorded.attempt.condition === "fails" || explanationOf(history, recorded, ["fault"]) !== null)
-        continue;
-      const isError = isUnpromisedError(history, recorded);
-      if (!isError && !isHang(recorded)) {
+      if (recorded.attempt.condition === "fails" || explanationOf(history, recorded, ["fault"]) !== null) continue;
+      const excuse = excuses.get(recorded);
+      if (excuse === undefined) {
         if (isAnswered(recorded)) checked += 1;
-        continue;
+      } else if (endpointOf(history, recorded).isBaseline) {
+        isKeylessHung ||= isTimeout(recorded);
+      } else if (excuse === null && !probes.has(recorded.attempt.id)) {
+        checked += 1;
+        const identity = operationIdentity(history.contract, recorded.attempt);
+        const known = failed.get(identity);
+        if (known) known.push(recorded);
+        else failed.set(identity, [recorded]);
       }
-      if (endpointOf(history, recorded).isBaseline) {
-        isKeylessHung ||= isHang(recorded);
-        continue;
-      }
-      const explanation = explanationOf(history, recorded, ACCEPTED);
-      if (explanation === "slow-machine") slow.push(recorded);
-      if (explanation !== null || (isError && isVariation(recorded.attempt))) continue;
-      const identity = operationIdentity(history.contract, recorded.attempt);
-      if (isError && askedToFail.has(identity)) continue;
-      checked += 1;
-      const known = failed.get(identity);
-      if (known) known.push(recorded);
-      else failed.set(identity, [recorded]);
     }
-    // Then it is not the keys that are to blame.
     if (failed.size > 0 && isKeylessHung) return { result: "inconclusive", reason: KEYLESS_TOO };
-    if (failed.size === 0 && slow.length > 0) {
-      return {
-        result: "inconclusive",
-        reason: `${counted(slow.length, "attempt")} waited in vain where others waited for long: either the target hangs, or the machine is too slow to tell; ${slow.some(isHang) ? "ask for a longer --timeout" : "start the target with a longer lease"}`,
-      };
-    }
+    const doubt = failed.size === 0 ? doubtOf(history) : null;
+    if (doubt !== null) return { result: "inconclusive", reason: doubt };
     return verdictOf(checked, [...failed.values()].map(accuse), "no attempt was answered that no fault reached");
   },
 } as const satisfies Invariant;
 
-/**
- * Tells whether an attempt got once more, to the letter, the server error that a fault brought on its operation, where
- * the contract lets such answers be stored. Asked in order.
- */
-function storedFailures(history: History): (recorded: Recorded) => boolean {
-  const { failedBeforeEffect } = history.contract.stored;
-  if (failedBeforeEffect !== "undocumented" && !failedBeforeEffect.includes("stored")) return () => false;
-  const known = new Map<string, Set<string>>();
-  return (recorded) => {
-    if (!isAnswered(recorded) || !isUnpromisedError(history, recorded)) return false;
-    const { status, body } = recorded.outcome;
-    const answer = `${status} ${body.text}`;
-    const identity = operationIdentity(history.contract, recorded.attempt);
-    const before = known.get(identity) ?? new Set();
-    if (before.has(answer)) return true;
-    if (explanationOf(history, recorded, ["fault"]) !== null) known.set(identity, before.add(answer));
-    return false;
-  };
-}
-
-/** A contract may name a 5xx as its answer to duplicates, to another payload, or to a key that is none. */
-function isUnpromisedError({ contract }: History, recorded: Recorded): boolean {
-  if (isKeyRefused(contract, recorded)) return false;
-  return isServerError(recorded) && !isConflict(contract, recorded) && !isMismatch(contract, recorded);
-}
-
-function isHang({ outcome }: Recorded): boolean {
-  return outcome.kind === "indeterminate" && outcome.reason === "timeout";
-}
-
-/** What becomes of a failure that was asked for is the error policy's business. */
-function keysAskedToFail(history: History): ReadonlySet<string> {
-  const asked = history.operations.flatMap(({ kinds }) => kinds.filter(({ condition }) => condition === "fails"));
-  return new Set(asked.map((attempt) => operationIdentity(history.contract, attempt)));
+/** Why the errors that slowness explains leave the verdict open, or null. */
+function doubtOf(history: History): string | null {
+  const slow = [...excusesOf(history)].flatMap(([one, excuse]) =>
+    excuse === "slow-machine" && !endpointOf(history, one).isBaseline ? [one] : [],
+  );
+  if (slow.length > 0) {
+    return `${counted(slow.length, "attempt")} timed out while other requests were slow too: either the target hangs, or the machine is too slow to tell; ${slow.some(isTimeout) ? "ask for a longer --timeout" : "start the target with a longer lease"}`;
+  }
+  const counts = excusedCounts(history);
+  const late = (counts.get("busy-machine") ?? 0) + (counts.get("missed-deadline") ?? 0);
+  if (late <= Math.max(SLOW_ERRORS_MAX, history.attemptCount * SLOW_ERRORS_SHARE_MAX)) return null;
+  return `${late} of ${history.attemptCount} attempts got a slow server error, which is too many to blame on the machine; run on an idle machine, or raise the target's own timeouts`;
 }
 
 function accuse(failed: readonly Recorded[]): Violation {
   const witnesses = failed.slice(0, WITNESSES_MAX);
   const more = failed.length > WITNESSES_MAX ? ` and ${failed.length - WITNESSES_MAX} more` : "";
-  const hung = failed.filter(isHang).length;
+  const hung = failed.filter(isTimeout).length;
   const said = failed.find(isAnswered)?.outcome;
   return violation(witnesses, {
     message: `${counted(failed.length, "attempt")} of ${what(failed)} failed, and no fault explains it: ${witnesses.map(name).join(", ")}${more}`,

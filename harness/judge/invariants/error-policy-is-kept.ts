@@ -23,7 +23,7 @@ import {
   withinRetention,
 } from "../evidence/answers.ts";
 import { isRefusedAsInvalid } from "../evidence/conflict.ts";
-import { type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
 import { ownGroups, requestOf } from "../evidence/key-scope.ts";
 import { isAboutItsKey } from "../evidence/owner.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
@@ -55,12 +55,13 @@ export const errorPolicyIsKept = {
       }
     }
     if (checked === 0 && isLeftOpen(history, policies)) return LEFT_OPEN;
+    if (checked === 0 && hasOvercomeFailures(history)) return OVERCOME;
     return verdictOf(checked, violations, "no key was used again after an error");
   },
 } as const satisfies Invariant;
 
 /** What can explain that a retry failed too. */
-const ACCEPTED: readonly Explanation[] = ["fault", "cut-connection", "missed-deadline"];
+const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "missed-deadline"];
 
 type Policy = "stored" | "released";
 
@@ -88,6 +89,17 @@ const LEFT_OPEN: Verdict = {
   reason: "the contract leaves it open what becomes of a key after the errors that occurred",
   excused: true,
 };
+
+const OVERCOME: Verdict = {
+  result: "skip",
+  reason: "every request that was to fail succeeded: the service retries internally, or `fails` has no effect",
+  excused: true,
+};
+
+function hasOvercomeFailures(history: History): boolean {
+  const failing = history.attempts.filter(wasToFail);
+  return failing.length > 0 && failing.every((one) => isSuccess(history, one));
+}
 
 function isLeftOpen(history: History, { validation, failure, decline }: Policies): boolean {
   return history.operations.some(({ kinds }) =>

@@ -18,6 +18,7 @@ import { endpointOf, isConflict, isServerError, name } from "../evidence/answers
 import { explanationOf } from "../evidence/explanation.ts";
 import { type FaultReach, faultReach } from "../evidence/fault-reach.ts";
 import { jobOf } from "../evidence/jobs.ts";
+import { outlastedLeases } from "../evidence/outlasted-lease.ts";
 import { throttledForGood } from "../evidence/throttled.ts";
 
 export const everyKeyResolves = {
@@ -60,6 +61,9 @@ export const everyKeyResolves = {
         violations.push(accuse(history, first ?? last, last, waited, limitMs));
       } else undecided.push(last);
     }
+    const locked = outlastedLeases(history).filter(({ key }) => !violations.some((known) => known.key === key));
+    checked += locked.length;
+    violations.push(...locked);
     const [stuck] = undecided;
     if (violations.length === 0 && stuck !== undefined) return stillInProgress(stuck);
     if (checked === 0 && contract.leaseMs === "undocumented") return undocumented("the lease");

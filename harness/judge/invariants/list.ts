@@ -31,6 +31,7 @@ import { replayIsIdentical } from "./replay-is-identical.ts";
 import { replayIsMarked } from "./replay-is-marked.ts";
 import { retentionIsKept } from "./retention-is-kept.ts";
 import { scopesAreIsolated } from "./scopes-are-isolated.ts";
+import { serviceRecovers } from "./service-recovers.ts";
 import { singleTakeover } from "./single-takeover.ts";
 import { totalsCountOnce } from "./totals-count-once.ts";
 import { unrelatedKeysAreUnaffected } from "./unrelated-keys-are-unaffected.ts";
@@ -68,6 +69,7 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "every-key-resolves": everyKeyResolves,
   "single-takeover": singleTakeover,
   "zombie-is-fenced": zombieIsFenced,
+  "service-recovers": serviceRecovers,
   "duplicates-cause-no-server-error": duplicatesCauseNoServerError,
   "unrelated-keys-are-unaffected": unrelatedKeysAreUnaffected,
   "retention-is-kept": retentionIsKept,

@@ -5,9 +5,9 @@ import { type Invariant, unnamed, type Violation, verdictOf, violation } from ".
 import { isPoison } from "../../model/target/delivery.ts";
 import { describe } from "../../model/target/operation.ts";
 import { isSuccess, name } from "../evidence/answers.ts";
-import { type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
 
-const ACCEPTED: readonly Explanation[] = ["fault", "cut-connection", "slow-machine", "throttled", "credentials"];
+const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "slow-machine", "throttled", "credentials"];
 const NO_POISON = "no message was sent that always fails";
 const NO_OTHER = "no message after the one that always fails was acknowledged, and something else can explain that";
 

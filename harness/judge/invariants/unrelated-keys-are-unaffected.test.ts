@@ -26,8 +26,7 @@ test("a control request that does not succeed during a pause is a violation", ()
     checked: 1,
     violations: [
       {
-        message:
-          "a1 (503) had a key of its own on replica 1 and failed while pause-replica was at work on replica 0: keys that have nothing in common wait for each other, for example for one lock or for a pool of connections",
+        message: "a1 (503) had a key of its own on replica 1 and failed while pause-replica was at work on replica 0",
         expected: "a success, as without the fault",
         actual: "503",
         key: "key",

@@ -1,15 +1,27 @@
 /** The control group: while a fault is at work elsewhere, keys that it cannot reach are served as ever. */
 
 import type { History, Recorded } from "../../model/run/history.ts";
-import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { describe } from "../../model/target/operation.ts";
 import { isSuccess, name } from "../evidence/answers.ts";
-import { type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { blockedDuring } from "../evidence/blocked.ts";
+import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
 import { ownGroups } from "../evidence/key-scope.ts";
 import { lastTouching, spansOf } from "../evidence/spans.ts";
 
-const ACCEPTED: readonly Explanation[] = ["fault", "cut-connection", "missed-deadline", "throttled", "credentials"];
+const ACCEPTED: readonly Explanation[] = [
+  ...CAUSED_BY_THE_RUN,
+  "missed-deadline",
+  "slow-machine",
+  "throttled",
+  "credentials",
+];
 const NOTHING = "no key of its own was used while a fault was at work elsewhere";
+const BLOCKED: Verdict = {
+  result: "skip",
+  reason: "requests waited for a lock of the request that Idemproof held up",
+  excused: true,
+};
 
 export const unrelatedKeysAreUnaffected = {
   id: "unrelated-keys-are-unaffected",
@@ -30,9 +42,17 @@ export const unrelatedKeysAreUnaffected = {
       checked += 1;
       if (!isSuccess(history, only)) violations.push(accuse(history, only));
     }
+    if (checked === 0 && wasBlocked(history)) return BLOCKED;
     return verdictOf(checked, violations, NOTHING);
   },
 } as const satisfies Invariant;
+
+function wasBlocked(history: History): boolean {
+  const { faults, attempts } = history;
+  return (
+    faults.some(({ blocks }) => blocks !== undefined) || attempts.some((one) => blockedDuring(history, one) !== null)
+  );
+}
 
 /** A request that succeeds when nothing is wrong. */
 function isPlain({ attempt: { payload, condition } }: Recorded): boolean {
@@ -49,7 +69,7 @@ function accuse({ faults }: History, only: Recorded): Violation {
   const found = faults.find(({ from, until }) => from <= invokedAt && invokedAt <= until);
   const where = found?.replica === null || found === undefined ? "elsewhere" : `on replica ${found.replica}`;
   return violation([only], {
-    message: `${name(only)} had a key of its own on replica ${attempt.replica} and failed while ${found?.fault ?? "a fault"} was at work ${where}: keys that have nothing in common wait for each other, for example for one lock or for a pool of connections`,
+    message: `${name(only)} had a key of its own on replica ${attempt.replica} and failed while ${found?.fault ?? "a fault"} was at work ${where}`,
     expected: "a success, as without the fault",
     actual: describe(only.outcome),
   });

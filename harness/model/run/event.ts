@@ -7,9 +7,11 @@ import type { Limit } from "../target/harm.ts";
 import type { Job, Pending } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { Account } from "./account.ts";
+import type { Block } from "./lock-wait.ts";
 import type { OrderStart, Side } from "./order.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { Recipe } from "./recipe.ts";
+import type { RecoveryCheck } from "./recovery.ts";
 
 /** What a run knew about its target when it began, without secrets. */
 export interface RunFacts {
@@ -210,6 +212,23 @@ export type Event =
       readonly from?: Micros;
       /** When healed: what it struck, in words, if it strikes once and can tell. */
       readonly struck?: string;
+      /** When healed: for each replica, at most how many store connections it cut. Left out: none, or not counted. */
+      readonly connections?: readonly number[];
+    }
+  | {
+      /** Repeated while the block lasts, with the same `holder` and `from`. */
+      readonly type: "blocked";
+      readonly at: Micros;
+      readonly scenario: string;
+      readonly faultId: string;
+      readonly block: Block;
+    }
+  | { readonly type: "recovery"; readonly at: Micros; readonly scenario: string; readonly check: RecoveryCheck }
+  | {
+      /** The times in which the machine lacked CPU, in order. */
+      readonly type: "busy";
+      readonly at: Micros;
+      readonly spans: readonly { readonly from: Micros; readonly until: Micros }[];
     }
   | {
       /** One step of a request at the store, while an order is played. */

@@ -3,6 +3,8 @@
  * its entry, and a fault of an unknown name excuses nothing.
  */
 import type { Aftermath, FaultStep, OrderFault } from "./fault.ts";
+import type { FaultWindow } from "./history.ts";
+import { UNCOUNTED_CONNECTIONS } from "./tolerances.ts";
 
 export type FaultName = FaultStep["fault"] | OrderFault | Aftermath;
 
@@ -21,6 +23,8 @@ export interface FaultNature {
   readonly removesHolder: boolean;
   /** Connections to the database end. A pool may hand out a dead one later, which costs that request a server error. */
   readonly cutsConnections: boolean;
+  /** It can hold up a request inside a transaction, so that requests beyond its reach wait for that request's locks. */
+  readonly keepsLocks: boolean;
 }
 
 const OPERATION: FaultNature = {
@@ -29,27 +33,29 @@ const OPERATION: FaultNature = {
   losesAnswers: false,
   removesHolder: true,
   cutsConnections: false,
+  keepsLocks: true,
 };
-const REPLICA: FaultNature = { ...OPERATION, reach: "replica", losesAnswers: true };
+const REPLICA: FaultNature = { ...OPERATION, reach: "replica", losesAnswers: true, keepsLocks: false };
 const DATABASE: FaultNature = {
   reach: "everybody",
   strikesOnce: false,
   losesAnswers: false,
   removesHolder: true,
   cutsConnections: false,
+  keepsLocks: false,
 };
 /** A link belongs to one replica. Whether database connections end depends on which link it is. */
-const LINK: FaultNature = { ...DATABASE, reach: "replica" };
+const LINK: FaultNature = { ...DATABASE, reach: "replica", keepsLocks: true };
 const LOSSY_LINK: FaultNature = { ...LINK, losesAnswers: true };
 
 export const FAULT_NATURES: Readonly<Record<FaultName, FaultNature>> = {
   delay: OPERATION,
-  throw: { ...OPERATION, removesHolder: false },
+  throw: { ...OPERATION, removesHolder: false, keepsLocks: false },
   hang: OPERATION,
   processor: { ...OPERATION, strikesOnce: false, removesHolder: false },
   "lost-holder": { ...OPERATION, cutsConnections: true },
   "held-statement": { ...OPERATION, removesHolder: false },
-  "pause-replica": REPLICA,
+  "pause-replica": { ...REPLICA, keepsLocks: true },
   "kill-replica": REPLICA,
   "stop-replica": REPLICA,
   "replica-ended": REPLICA,
@@ -81,4 +87,28 @@ export const FAULT_NATURES: Readonly<Record<FaultName, FaultNature>> = {
 /** Null for a fault that this release does not know. */
 export function natureOf(fault: string): FaultNature | null {
   return Object.hasOwn(FAULT_NATURES, fault) ? FAULT_NATURES[fault as FaultName] : null;
+}
+
+/** A fault of a link cuts store connections if the link leads to the database and loses data. */
+export function cutsConnections({
+  fault,
+  link,
+  connections,
+}: Pick<FaultWindow, "fault" | "link" | "connections">): boolean {
+  if (connections !== undefined) return true;
+  const nature = natureOf(fault);
+  return nature !== null && (link === null ? nature.cutsConnections : link === "database" && nature.losesAnswers);
+}
+
+/** It stops a replica or a request until it is healed. */
+export function isFreeze({ fault }: { readonly fault: string }): boolean {
+  return fault === "pause-replica" || fault === "hang";
+}
+
+/** How many connections of the replica such a fault has cut, at most. */
+export function connectionsOf(cut: FaultWindow, replica: number): number {
+  if (cut.connections !== undefined) return cut.connections[replica] ?? 0;
+  // Only the connection of that request was cut.
+  if (cut.fault === "lost-holder") return cut.replica === replica ? 1 : 0;
+  return cut.link === null || cut.replica === null || cut.replica === replica ? UNCOUNTED_CONNECTIONS : 0;
 }

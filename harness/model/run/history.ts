@@ -8,6 +8,8 @@ import type { Job } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { Call, Charge } from "./account.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
+import type { Block } from "./lock-wait.ts";
+import type { RecoveryCheck } from "./recovery.ts";
 
 /** An attempt with its outcome. To copy it, name each value: some are getters, which `{ ...recorded }` leaves out. */
 export interface Recorded {
@@ -60,6 +62,10 @@ export interface FaultWindow {
   readonly until: Micros;
   /** What it struck, in words, if it strikes once and can tell. */
   readonly struck?: string;
+  /** For each replica, at most how many store connections it cut. Left out: none, or not counted. */
+  readonly connections?: readonly number[];
+  /** Locks that others waited for while it held up a request. Left out if the stores reported none. */
+  readonly blocks?: readonly Block[];
   /** Of writes that are refused one after the other, this is the last that is tried. The operation may make more. */
   readonly isLastTried?: boolean;
 }
@@ -133,6 +139,12 @@ export interface History {
   readonly faults: readonly FaultWindow[];
   /** Faults of the other scenarios on the same copy of the target. Their consequences may last for a while. */
   readonly otherFaults: readonly FaultWindow[];
+  /** All scenarios on the same copy of the target, with this one. They share the array. */
+  readonly environment: readonly History[];
+  /** The fresh operations after the last fault. */
+  readonly recoveries: readonly RecoveryCheck[];
+  /** The times of the run in which the machine lacked CPU, in order. */
+  readonly busy: Extract<Event, { type: "busy" }>["spans"];
   /** Faults that never struck, in words. */
   readonly missedFaults: readonly string[];
   /** Faults that could not strike, because the target's own reconciler came first, in words. */

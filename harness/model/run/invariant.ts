@@ -41,6 +41,7 @@ export const INVARIANT_IDS = [
   "every-key-resolves",
   "single-takeover",
   "zombie-is-fenced",
+  "service-recovers",
   "duplicates-cause-no-server-error",
   "unrelated-keys-are-unaffected",
   "retention-is-kept",

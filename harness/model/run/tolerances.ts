@@ -14,14 +14,54 @@ export const UNANSWERED_WORK_MS = 1_000;
 /** A scenario is inconclusive if a larger share of its requests gets no response and no fault explains it. */
 export const UNANSWERED_SHARE_MAX = 0.05;
 
+// Recovery
+
+/** A replica has this long to reconnect after a fault. A larger `patienceMs` in the target file replaces it. */
+export const RECOVERY_MS = 15_000;
+/** After its connections were cut, a replica has recovered when this many fresh operations succeed in a row. */
+export const RECOVERED_STREAK = 12;
+/** Each failure makes the required streak longer, up to this length. */
+export const RECOVERED_STREAK_MAX = 60;
+/** This many failures after the time to recover prove a defect. Fewer may be connections from the bottom of a pool. */
+export const LATE_FAILURES_MIN = 4;
+/** A pool may keep a cut connection for this long. Ten minutes is a long idle timeout for a pool. */
+export const DEAD_CONNECTION_MS = 600_000;
+/** The assumed connections of a replica if no store proxy counted them, as in old histories. Default pools are smaller. */
+export const UNCOUNTED_CONNECTIONS = 20;
+
+// Limits of injected faults
+
+/** A freeze ends after this time plus `FREEZE_LEASES`, or when one lock has blocked others for a lease plus `RESOLVE_MARGIN_MS`. */
+export const FREEZE_MS = 25_000;
+/** A freeze may last this many leases longer: one expires, clients retry for another, and a takeover may use a third. */
+export const FREEZE_LEASES = 3;
+/** The statement of a request that must fail is refused for at most this long, because a service may retry it internally. */
+export const REFUSING_MS = 1_000;
+/** At most this many internal retries are refused. A service that gives up after a few tries still fails. */
+export const REFUSED_RETRIES_MAX = 5;
+
 // Slow machines
 
+/** The machine lacks CPU while this many threads for each core are ready to run. Only Linux reports that. */
+export const BUSY_THREADS_PER_CORE = 3;
+/** It also lacks CPU while a timer of Idemproof is this late. */
+export const BUSY_LAG_MS = 100;
+/** A busy machine explains an error only if it lacked CPU for this share of the request's time. */
+export const BUSY_SHARE = 0.5;
+/** Services rarely set a shorter timeout for a pool or a statement, so a busy machine explains no faster error. */
+export const OWN_TIMEOUT_MS = 500;
+/** A scenario is inconclusive if slowness has to explain more errors than this, and more than `SLOW_ERRORS_SHARE_MAX`. */
+export const SLOW_ERRORS_MAX = 10;
+/** The same limit as a share of the scenario's requests, for large scenarios. */
+export const SLOW_ERRORS_SHARE_MAX = 0.1;
 /** No target gives a provider less time than this, so a faster error is not a timeout of that call. */
 export const PROCESSOR_PATIENCE_MS = 250;
 /** A timeout proves nothing if a request with another key needed at least this long for its response. */
 export const SLOW_MS = 1_000;
 /** That other request must also have taken this share of the time of the request that timed out. */
 export const SLOW_SHARE = 0.25;
+/** It must have begun in the same period of this length, or in a neighbouring one. */
+export const SLOW_PERIOD_MS = 10_000;
 
 // Leases, retention, and clocks
 

@@ -1,5 +1,6 @@
 /** The report for pull requests and job summaries. */
 
+import { excusedLines } from "../excused.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
@@ -22,6 +23,7 @@ export function markdownReport(given: Report): string {
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
     ...knownLines(report).map((line) => `- ${cell(line)}`),
     ...openScenarios(report),
+    ...excusedLines(report).map((line) => `- ${cell(line)}`),
     ...report.notes.map((note) => `- note: ${cell(note)}`),
     "",
     ...race(report.race),

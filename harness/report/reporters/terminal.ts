@@ -4,6 +4,7 @@
  */
 import pc from "picocolors";
 import { variableOf } from "../curl.ts";
+import { excusedLines } from "../excused.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
@@ -60,6 +61,7 @@ function head(report: Report, colors: Colors): string[] {
     );
   }
   if (race) lines.push(raceLine(race));
+  lines.push(...excusedLines(report));
   for (const note of notes) lines.push(colors.yellow(`note: ${note}`));
   return [...lines, ""];
 }

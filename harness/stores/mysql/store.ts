@@ -15,6 +15,7 @@ export const mysql: Store = {
     return ["mysql", "--host", hostname, "--port", port || String(PORT), "--user", username, pathname.slice(1)];
   },
   dialect: async () => (await import("./dialect.ts")).MysqlDialect,
+  lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
   sql: { syntax, query: async (...args) => (await import("./query.ts")).readMysql(...args) },
   costMeter: async (url) => (await import("./costs.ts")).MysqlCostMeter.open(url),
   growth(url, records) {

@@ -77,7 +77,7 @@ const PROVIDER = [storeTheDecline, stableProviderKey, surviveDisconnect, askTheP
 const REFUSED = [refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
 const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];
 
-const REPAIRS: Readonly<Record<InvariantId | "service-recovers", readonly Repair[]>> = {
+const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "consumed-once": DUPLICATED,
   "acknowledged-message-has-its-effect": LOST,
   "poison-does-not-block": [parkPoisonMessages],

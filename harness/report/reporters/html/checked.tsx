@@ -1,5 +1,6 @@
 /** What was checked, what was not, and what would add it. Folded, since most readers come for the failure. */
 import type { VNode } from "preact";
+import { excusedLines } from "../../excused.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { Scrollable } from "./scrollable.tsx";
@@ -15,12 +16,16 @@ const WORDS: Readonly<Record<Verdict, string>> = {
   skip: "– not checked",
 };
 
-export function Checked({ report: { invariants, scenarios, notes } }: { report: Report }): VNode {
+export function Checked({ report }: { report: Report }): VNode {
+  const { invariants, scenarios, notes } = report;
   const held = invariants.filter(({ verdict }) => verdict === "pass").length;
   const open = invariants.filter(({ verdict }) => verdict === "skip" || verdict === "inconclusive").length;
   return (
     <section id="checked" aria-labelledby="checked-says">
       <h2 id="checked-says">{`${held} invariants held, ${open} not checked`}</h2>
+      {excusedLines(report).map((line) => (
+        <p key={line}>{line}</p>
+      ))}
       {notes.length > 0 && (
         <details>
           <summary>{counted(notes.length, "note")}</summary>

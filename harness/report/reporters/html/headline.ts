@@ -6,7 +6,7 @@ import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
 
 type Headline = string | ((violation: ReportedViolation, story: Story) => string);
 
-const HEADLINES: Readonly<Record<InvariantId | "service-recovers", Headline>> = {
+const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "consumed-once": (_, { thing, effectCount }) => `One ${thing} was recorded ${timesOf(effectCount)}`,
   "acknowledged-message-has-its-effect": lost,
   "poison-does-not-block": "One bad message holds up the others",

@@ -11,7 +11,7 @@ import { answerText, capitalized, durationText, letterOf } from "./words.ts";
 /** The sentence after the requests. Null: the violation's own sentence says it best. */
 type Ending = ((violation: ReportedViolation, story: Story) => string | null) | null;
 
-const ENDINGS: Readonly<Record<InvariantId | "service-recovers", Ending>> = {
+const ENDINGS: Readonly<Record<InvariantId, Ending>> = {
   "consumed-once": duplicated,
   "acknowledged-message-has-its-effect": lost,
   "poison-does-not-block": null,

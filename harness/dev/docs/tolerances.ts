@@ -1,0 +1,35 @@
+/** The page of excuses and tolerances. The reasons are the doc comments of the constants. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { packageRoot } from "../../api/package.ts";
+import { EXCUSES } from "../../judge/evidence/excuses.ts";
+import { code, table, text } from "./markdown.ts";
+
+export const TOLERANCES_SOURCE = "harness/model/run/tolerances.ts";
+
+const INTRODUCTION = `# Tolerances
+
+Idemproof injects faults, so a correct service returns errors too. A server error or a timeout fails a run unless recorded
+evidence explains it. After each scenario that disturbs an environment, every replica must serve fresh operations again
+(\`service-recovers\`).
+
+## Explanations
+
+Reports count the errors that each explanation excused: in the line \`errors excused\`, and under \`excused\` in \`report.json\`.`;
+
+export function tolerancesPage(): string {
+  const [, ...sections] = readFileSync(join(packageRoot, TOLERANCES_SOURCE), "utf8").split(/^\/\/ /m);
+  const excuses = Object.entries(EXCUSES).map(([id, rule]) => [code(id), text(rule)]);
+  return [INTRODUCTION, table(["Explanation", "Evidence and bound"], excuses), ...sections.map(section)].join("\n\n");
+}
+
+function section(source: string): string {
+  const [heading] = source.split("\n", 1);
+  const rows = [...source.matchAll(/(?:\/\*\*([\s\S]*?)\*\/\n)?export const (\w+) = (.+);/g)].map(
+    ([, reason, name = "", value = ""]) => {
+      if (reason === undefined) throw new Error(`${name} in ${TOLERANCES_SOURCE} needs a doc comment with its reason`);
+      return [code(name), value.replaceAll("_", ","), text(reason.replaceAll(/\s*\n \*?/g, "").trim())];
+    },
+  );
+  return `## ${heading}\n\n${table(["Name", "Value", "Reason"], rows)}`;
+}

@@ -1,0 +1,67 @@
+/** Gives each server error and timeout of a scenario its one excuse. The verdict and the report's counts both use it. */
+import type { History, Recorded } from "../../model/run/history.ts";
+import { isErrorOrTimeout, isTimeout, repeatedErrors } from "./errors.ts";
+import { type Explanation, explanationOf } from "./explanation.ts";
+import { faultReach } from "./fault-reach.ts";
+import { followsInjectedFailure } from "./injected-failure.ts";
+import { oncePerHistory } from "./once.ts";
+import { isVariation } from "./told-apart.ts";
+
+/** The evidence and the bounds of each excuse, for `docs/tolerances.md`. */
+export const EXCUSES = {
+  fault: "A fault reached the request's key, replica, or database. Ends `AFTERMATH_MS` after the fault.",
+  blocked:
+    "The replica waited for a lock of a request that a fault held up. The store reported the wait, or a retry of the frozen request failed after `SLOW_MS`. Ends `AFTERMATH_MS` after the wait.",
+  reconnecting:
+    "The replica served nothing after its connections were cut. Ends with its first success, and after `RECOVERY_MS` at the latest.",
+  "cut-connection":
+    "A pool still held a connection that a fault had cut. One error for each connection of that replica, within `DEAD_CONNECTION_MS`.",
+  "stored-error": "The key got the same error as under a fault, and the contract allows stored errors. That key only.",
+  "injected-failure": "Idemproof made a request with this key fail. That key only; timeouts for `RECOVERY_MS`.",
+  "unusual-value": "Idemproof made up a value that the target need not accept. That request only.",
+  overloaded: "A 503 with `Retry-After`. Ends if the key stays refused while new keys are served.",
+  "missed-deadline":
+    "A 502, 503, or 504 after `PROCESSOR_PATIENCE_MS`, from an operation that calls a provider. Limited by `SLOW_ERRORS_MAX`.",
+  "busy-machine": "A server error after `OWN_TIMEOUT_MS`, while the machine lacked CPU. Limited by `SLOW_ERRORS_MAX`.",
+  "slow-machine": "The request ran out of time while others were slow too. The scenario is inconclusive.",
+} as const;
+
+export type Excuse = keyof typeof EXCUSES;
+
+const OF_FAULTS = ["fault", "reconnecting", "cut-connection"] as const satisfies readonly Explanation[];
+const OF_LOAD = [
+  "overloaded",
+  "missed-deadline",
+  "busy-machine",
+  "slow-machine",
+] as const satisfies readonly Explanation[];
+const STORABLE: readonly unknown[] = [...OF_FAULTS, "blocked", "stored-error"] satisfies readonly Excuse[];
+
+/** Every server error and timeout, in order. Null: it has no excuse. */
+export const excusesOf = oncePerHistory((history): ReadonlyMap<Recorded, Excuse | null> => {
+  const excuses = new Map<Recorded, Excuse | null>();
+  for (const one of history.attempts) {
+    if (!isErrorOrTimeout(history, one)) continue;
+    const before = repeatedErrors(history).get(one);
+    excuses.set(one, excuseOf(history, one, before !== undefined && STORABLE.includes(excuses.get(before))));
+  }
+  return excuses;
+});
+
+function excuseOf(history: History, error: Recorded, isStored: boolean): Excuse | null {
+  if (followsInjectedFailure(history, error)) return "injected-failure";
+  const fault = explanationOf(history, error, OF_FAULTS);
+  if (fault === "fault" && !faultReach(history).reachesDirectly(error)) return "blocked";
+  if (fault !== null) return fault;
+  if (isStored) return "stored-error";
+  if (!isTimeout(error) && isVariation(error.attempt)) return "unusual-value";
+  return explanationOf(history, error, OF_LOAD);
+}
+
+/** How many errors each excuse covers. */
+export function excusedCounts(history: History): ReadonlyMap<Excuse, number> {
+  const counts = new Map<Excuse, number>();
+  for (const excuse of excusesOf(history).values())
+    if (excuse !== null) counts.set(excuse, (counts.get(excuse) ?? 0) + 1);
+  return counts;
+}

@@ -1,0 +1,87 @@
+/** A frozen request keeps its locks. That breaks a documented lease. Without one it deserves advice. */
+import { isFreeze } from "../../model/run/fault-nature.ts";
+import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
+import { type Violation, violation } from "../../model/run/invariant.ts";
+import { isFinal } from "../../model/run/patience.ts";
+import { RESOLVE_MARGIN_MS } from "../../model/run/tolerances.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { name } from "./answers.ts";
+import { retriesDuring } from "./blocked.ts";
+import { isTimeout } from "./errors.ts";
+import { mayBeSlowness } from "./slow-machine.ts";
+
+interface LongLock {
+  readonly freeze: FaultWindow;
+  readonly waiter: Recorded;
+  readonly ms: number;
+  /** Null: no store reported the lock. */
+  readonly holder: string | null;
+}
+
+export function outlastedLeases(history: History): Violation[] {
+  const { leaseMs } = history.contract;
+  if (leaseMs === "undocumented") return [];
+  return longLocks(history, leaseMs).map(({ freeze, waiter, ms, holder }) => {
+    const [first = waiter] = history.operations.find(({ attempts }) => attempts.includes(waiter))?.attempts ?? [];
+    const lock = holder === null ? "it kept its key" : `a lock of ${holder} blocked other sessions`;
+    return violation([first, waiter], {
+      harm: "stuck",
+      message: `${name(waiter)} waited for a request that Idemproof froze on replica ${freeze.replica}: ${lock} for at least ${(ms / 1000).toFixed(1)} s, which outlasts the lease of ${leaseMs} ms`,
+      expected: `a frozen request loses its locks after the lease of ${leaseMs} ms (contract.leaseMs)`,
+      actual: `still locked after ${Math.round(ms)} ms`,
+    });
+  });
+}
+
+/** The text names no scenario, so that a report shows it once. */
+export function lockAdvice(history: History): readonly string[] {
+  if (history.contract.leaseMs !== "undocumented") return [];
+  const [lock] = longLocks(history, 0);
+  if (lock === undefined) return [];
+  const advice =
+    lock.holder === null
+      ? "its retries timed out. Let a claim expire"
+      : "other requests waited for its database locks. Let the database end idle transactions (`idle_in_transaction_session_timeout` in PostgreSQL, `idle_transaction_timeout` in MariaDB, `wait_timeout` in MySQL)";
+  return [`while Idemproof kept a request frozen, ${advice}, and set \`contract.leaseMs\` to have that limit checked`];
+}
+
+function longLocks(history: History, leaseMs: number): readonly LongLock[] {
+  return history.faults.filter(isFreeze).flatMap((freeze) => {
+    const locks = freeze.blocks === undefined ? shownLocks(history, freeze) : reportedLocks(history, freeze);
+    return locks.find(({ ms }) => ms > leaseMs + RESOLVE_MARGIN_MS) ?? [];
+  });
+}
+
+/** Each holder is measured alone: frozen transactions that queue for one row get it, and lose it, one after another. */
+function reportedLocks(history: History, freeze: FaultWindow): readonly LongLock[] {
+  const retries = retriesDuring(history, freeze);
+  return (freeze.blocks ?? []).flatMap(({ holder, from, until }) => {
+    const begun = retries.filter(({ invokedAt }) => invokedAt <= until);
+    // A retry that had no final response by then, or another request that was open all the time.
+    const served = servedBefore(history, begun, until);
+    const waiter =
+      begun.findLast(({ attempt }) => !served.has(attempt.operation)) ??
+      history.attempts.find(
+        (one) => one.attempt.replica !== freeze.replica && one.invokedAt <= from && one.completedAt >= until,
+      );
+    return waiter === undefined ? [] : [{ freeze, waiter, holder, ms: (until - from) / 1000 }];
+  });
+}
+
+/**
+ * A retry that began after the lease and timed out, if its operation got no final response during the freeze. A paused
+ * process cannot renew a lease; a process with one hanging request can.
+ */
+function shownLocks(history: History, freeze: FaultWindow): readonly LongLock[] {
+  const retries = freeze.fault === "pause-replica" ? retriesDuring(history, freeze) : [];
+  const served = servedBefore(history, retries, freeze.until);
+  return retries
+    .filter((one) => isTimeout(one) && !served.has(one.attempt.operation) && !mayBeSlowness(history, one))
+    .map((waiter) => ({ freeze, waiter, holder: null, ms: (waiter.invokedAt - freeze.struckAt) / 1000 }));
+}
+
+/** The operations that had a final response by then. */
+function servedBefore({ contract }: History, retries: readonly Recorded[], at: Micros): ReadonlySet<string> {
+  const served = retries.filter(({ completedAt, outcome }) => completedAt < at && isFinal(contract, outcome));
+  return new Set(served.map(({ attempt }) => attempt.operation));
+}

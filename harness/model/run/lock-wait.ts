@@ -1,0 +1,31 @@
+/** Which database session waits for which: as a store reports it, and as a history records it. */
+import type { Micros } from "../target/operation.ts";
+
+/** Sessions have the numbers that the store gives them. */
+export interface LockWait {
+  readonly waiter: number;
+  readonly blocker: number;
+  /** Stays the same while the blocker waits for its client. Null: the blocker runs a statement, or waits for a lock. */
+  readonly idleMark: string | null;
+}
+
+/** During a fault, sessions waited for a lock of a session that did nothing, directly or behind other waiters. */
+export interface Block {
+  /** The idle session, such as `postgres session 4711`. */
+  readonly holder: string;
+  /** The replicas of the waiting sessions. Null stands for a session whose replica is unknown. */
+  readonly waiters: readonly (number | null)[];
+  /** The holder had the lock at least from then until then. */
+  readonly from: Micros;
+  readonly until: Micros;
+}
+
+/** Replaces each chain of waits by a wait for the idle session at its head. Chains without such a head are dropped. */
+export function waitsForIdle(waits: readonly LockWait[]): readonly LockWait[] {
+  const heads = new Map(waits.flatMap(({ blocker, idleMark }) => (idleMark === null ? [] : [[blocker, idleMark]])));
+  return [...heads].flatMap(([blocker, idleMark]) => {
+    const chain = new Set([blocker]);
+    for (const session of chain) for (const wait of waits) if (wait.blocker === session) chain.add(wait.waiter);
+    return [...chain].slice(1).map((waiter) => ({ waiter, blocker, idleMark }));
+  });
+}

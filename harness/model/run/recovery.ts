@@ -1,0 +1,39 @@
+/** When a replica counts as recovered after the faults of a scenario. The player and the judge follow the same rules. */
+import type { Recorded } from "./history.ts";
+import { RECOVERY_MS } from "./tolerances.ts";
+
+/** The fresh operations that one replica got after the last fault of a scenario. */
+export interface RecoveryCheck {
+  readonly replica: number;
+  /** Ids of the attempts, in order. */
+  readonly attempts: readonly string[];
+  /** Enough of them succeeded in a row. */
+  readonly hasRecovered: boolean;
+  /** The replica's pools can hold at most this many connections that the scenario cut. */
+  readonly deadConnections: number;
+}
+
+export type Probe = Pick<Recorded, "invokedAt" | "outcome">;
+
+export function recoversWithinMs(patienceMs: number | undefined): number {
+  return Math.max(RECOVERY_MS, patienceMs ?? 0);
+}
+
+/** The failures that neither the time to reconnect nor a dead connection explains. `failed` is in order. */
+export function lateFailures<Failed extends Probe>(
+  failed: readonly Failed[],
+  deadConnections: number,
+  withinMs: number,
+): readonly Failed[] {
+  const deadline = (failed[0]?.invokedAt ?? 0) + withinMs * 1000;
+  return failed.filter(({ invokedAt, outcome }, index) => {
+    // A cut connection fails at once, so it explains no timeout.
+    const isTimeout = outcome.kind === "indeterminate" && outcome.reason === "timeout";
+    return invokedAt >= deadline && (isTimeout || index >= deadConnections);
+  });
+}
+
+/** A rate limit and a login say nothing about the health of a replica. */
+export function isAboutTheCaller({ outcome }: Probe): boolean {
+  return outcome.kind === "responded" && [401, 403, 429].includes(outcome.status);
+}

@@ -1,0 +1,38 @@
+/** Reads which session of a MySQL or MariaDB database waits for which, for InnoDB's locks. It needs the PROCESS privilege. */
+import type { LockMonitor } from "../../lab/store.ts";
+import { MysqlSession } from "./session.ts";
+
+const STATEMENT_MS = 5_000;
+
+/** MariaDB and MySQL 5.7 have this table. MySQL 8 has moved it. */
+const HAS_OLD_TABLE = "show tables from information_schema like 'INNODB_LOCK_WAITS'";
+const OLD_PAIRS = "information_schema.innodb_lock_waits";
+const NEW_PAIRS = `(
+  select requesting_engine_transaction_id as requesting_trx_id, blocking_engine_transaction_id as blocking_trx_id
+  from performance_schema.data_lock_waits)`;
+
+const waitsIn = (pairs: string): string => `
+  select waiter.trx_mysql_thread_id as waiter, thread.id as blocker,
+    if(thread.command = 'Sleep', concat(blocker.trx_id, ' ', blocker.trx_weight), null) as idle_mark
+  from ${pairs} pair
+    join information_schema.innodb_trx waiter on waiter.trx_id = pair.requesting_trx_id
+    join information_schema.innodb_trx blocker on blocker.trx_id = pair.blocking_trx_id
+    join information_schema.processlist thread on thread.id = blocker.trx_mysql_thread_id
+  where thread.db = database()`;
+
+export async function openLockMonitor(url: string, signal: AbortSignal): Promise<LockMonitor> {
+  const session = await MysqlSession.open(url, { signal, statementMs: STATEMENT_MS });
+  let pairs: string | undefined;
+  return {
+    async waits() {
+      pairs ??= (await session.query(HAS_OLD_TABLE)).rows.length > 0 ? OLD_PAIRS : NEW_PAIRS;
+      const { rows } = await session.query(waitsIn(pairs));
+      return rows.map(({ waiter, blocker, idle_mark: mark }) => ({
+        waiter: Number(waiter),
+        blocker: Number(blocker),
+        idleMark: mark === null ? null : String(mark),
+      }));
+    },
+    [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
+  };
+}
