@@ -72,6 +72,7 @@ function offersPayload(endpoint: Endpoint, payload: NonNullable<AttemptPlan["pay
     case "other":
       return endpoint.fields.length > 0;
     case "invalid":
+      if (payload.item !== undefined) return endpoint.hasList === true;
       return endpoint.hasInvalid || endpoint.delivery !== null;
     case "pair":
       return payload.index < endpoint.pairs;
