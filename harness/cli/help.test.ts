@@ -1,0 +1,26 @@
+import { cp, mkdir, mkdtemp, rm, symlink } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { PROJECT, runProcess } from "../dev/testing/command.ts";
+import { COMMANDS } from "./commands.ts";
+
+test("the list of commands shows the name and the arguments that each command has", async () => {
+  for (const { name, usage, load } of COMMANDS) {
+    const command = await load();
+    expect(command.createHelp().subcommandTerm(command)).toBe(`${name} ${usage}`);
+  }
+});
+
+test("--help and --version need only four of our files and commander", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-help-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const files = ["cli/main", "cli/commands", "cli/exit", "api/package"].map((name) => `dist/harness/${name}.js`);
+  for (const file of ["package.json", ...files]) await cp(join(PROJECT, file), join(directory, file));
+  await mkdir(join(directory, "node_modules"));
+  await symlink(join(PROJECT, "node_modules", "commander"), join(directory, "node_modules", "commander"));
+  for (const flag of ["--help", "--version"]) {
+    const ran = await runProcess(process.execPath, ["dist/harness/cli/main.js", flag], { directory });
+    expect(ran).toMatchObject({ code: 0, stderr: "" });
+  }
+});
