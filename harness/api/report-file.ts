@@ -42,11 +42,16 @@ export function violationIn({ invariants }: Report, path: string, id: string): R
 async function textOf(path: string): Promise<string> {
   try {
     const { size } = await stat(path);
-    if (size <= REPORT_BYTES_MAX) return await readFile(path, "utf8");
+    if (size <= REPORT_BYTES_MAX) return decoded(await readFile(path));
   } catch (error) {
     throw new Failure("usage", `${path}: the report cannot be read (${messageOf(error)})`, { cause: error });
   }
   throw notAReport(path, `found more than ${REPORT_BYTES_MAX} bytes`);
+}
+
+/** Drops a byte order mark. Windows PowerShell writes UTF-16 for `--json > known.json`. */
+function decoded(bytes: Buffer): string {
+  return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);
 }
 
 function jsonIn(path: string, text: string): unknown {
