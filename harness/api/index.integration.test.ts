@@ -104,7 +104,11 @@ function program(text: string, env: Readonly<Record<string, string>>): ReturnTyp
 test("a failing run in `node --eval` prints nothing, even on GitHub, and its replay line works", async () => {
   await writeFile(join(cwd, "target.yaml"), JSON.stringify(shop({}, "/careless")));
   const env = { GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: join(cwd, "summary.md"), npm_lifecycle_event: "start" };
-  expect(await program('await run(".", { ...SMALL, reportDir: "out" })', env)).toEqual({ code: 0, stdout: "", stderr: "" });
+  expect(await program('await run(".", { ...SMALL, reportDir: "out" })', env)).toEqual({
+    code: 0,
+    stdout: "",
+    stderr: "",
+  });
   expect(await readdir(cwd)).not.toContain("summary.md");
   const { invariants }: Report = JSON.parse(await readFile(join(cwd, "out", "report.json"), "utf8"));
   const line = `${invariants.flatMap(({ violations }) => violations)[0]?.replay} --times 1`;

@@ -9,7 +9,11 @@ import { readReport } from "./report-file.ts";
 
 const saved = (name: string): Promise<Report> => readReport(join(FIXTURES, "format-1", name, "report.json"));
 const [pass, fail, inconclusive] = await Promise.all([saved("pass"), saved("fail"), saved("inconclusive")]);
-const part = (report: Report, directory = "/out") => ({ report, directory, result: report.known?.result ?? report.verdict });
+const part = (report: Report, directory = "/out") => ({
+  report,
+  directory,
+  result: report.known?.result ?? report.verdict,
+});
 
 test("failing deliveries fail the call, and the message names their cause and their report", () => {
   const report = returnedReport([part(pass), part(fail, "/out/deliveries")]);
@@ -37,7 +41,15 @@ test("known violations pass, and do not hide new ones in the deliveries", () => 
 });
 
 test("a limit that fails the call changes its verdict, and the message quotes it", () => {
-  const limit = { harm: "twice", when: "concurrent", says: "no locks", source: "README", count: 1, scenario: "a", message: "b" } as const;
+  const limit = {
+    harm: "twice",
+    when: "concurrent",
+    says: "no locks",
+    source: "README",
+    count: 1,
+    scenario: "a",
+    message: "b",
+  } as const;
   const report = returnedReport([{ ...part({ ...pass, limits: [limit] }), result: "fail" }]);
   expect(report).toMatchObject({ verdict: "fail", passed: false });
   expect(matcherResult(report, { failOnLimits: true }, false).message()).toContain('"no locks" (README)');

@@ -1,4 +1,6 @@
 /** `import "idemproof/vitest"` adds the matcher `toBeIdempotent` to Vitest. */
+// Only this form of import stays in the declarations, and the matcher has no type without it.
+import "vitest";
 import { expect } from "vitest";
 import { checkedOptions } from "./call/checked-options.ts";
 import { type RunOptions, run } from "./index.ts";

@@ -24,7 +24,9 @@ test("an inconclusive run fails under .not too", async () => {
 });
 
 test.fails("a test times out during its run", { timeout: 50 }, async () => {
-  timedOut = expect("reference").toBeIdempotent(small).catch((error: unknown) => error);
+  timedOut = expect("reference")
+    .toBeIdempotent(small)
+    .catch((error: unknown) => error);
   await timedOut;
 });
 

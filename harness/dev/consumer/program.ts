@@ -31,7 +31,10 @@ const target = defineTarget({
   },
 } as const);
 // @ts-expect-error: a status is a number
-defineTarget({ name: "shop", operations: { order: { request: { method: "POST", path: "/" }, success: ["201"], outcome: [] } } });
+defineTarget({
+  name: "shop",
+  operations: { order: { request: { method: "POST", path: "/" }, success: ["201"], outcome: [] } },
+});
 // @ts-expect-error: there is no such verdict
 assert(report.verdict !== "passed", "the report has types");
 const refused = await explore(target).catch((error: unknown) => error);
