@@ -54,3 +54,9 @@ test("a limit that fails the call changes its verdict, and the message quotes it
   expect(report).toMatchObject({ verdict: "fail", passed: false });
   expect(matcherResult(report, { failOnLimits: true }, false).message()).toContain('"no locks" (README)');
 });
+
+test("a new violation that the report does not list is named too", () => {
+  const known = { result: "fail" as const, new: [{ invariant: "at-most-one-effect", scenario: "late" }], fixed: [] };
+  const report = returnedReport([part({ ...fail, known })]);
+  expect(matcherResult(report, {}, false).message()).toContain("at-most-one-effect in late");
+});

@@ -22,7 +22,11 @@ export function matcherResult(
   });
   if (report.passed) return told(true, "it passed", parts.map(pageLine));
   if ((report.known?.result ?? report.verdict) === "fail") {
-    const found = [...parts.map(causeLines), ...(failOnLimits ? parts.map(limitLines) : [])];
+    const found = [
+      ...parts.map(causeLines),
+      ...parts.map(unlistedLines),
+      ...(failOnLimits ? parts.map(limitLines) : []),
+    ];
     return told(false, "it failed", found.find((lines) => lines !== null) ?? parts.map(pageLine));
   }
   // Vitest fails the test if `pass` equals `isNot`. An inconclusive run proves neither claim.
@@ -42,6 +46,12 @@ function causeLines(report: Report): readonly string[] | null {
     `again     ${lead.repeat}`,
     pageLine(report),
   ];
+}
+
+/** A report lists only the first violations of an invariant, and all of these may be known. */
+function unlistedLines(report: Report): readonly string[] | null {
+  const [defect] = report.known?.new ?? [];
+  return defect === undefined ? null : [`New: ${defect.invariant} in ${defect.scenario}`, pageLine(report)];
 }
 
 function limitLines(report: Report): readonly string[] | null {
