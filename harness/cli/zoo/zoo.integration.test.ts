@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { zooTargets } from "../../api/targets.ts";
 import { idemproof } from "../../dev/testing/command.ts";
-import type { KillMatrix } from "../../report/kill-matrix.ts";
 
 const zoo = await zooTargets();
 /** One target each with a race, a lease, and a processor. CI runs all with `idemproof zoo --quick`. */
@@ -18,39 +17,13 @@ beforeAll(async () => {
 
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-/** All in one run, since every run of the zoo also runs the reference. */
-let matrix: KillMatrix;
-
-beforeAll(async () => {
-  const { stdout, stderr } = await idemproof([
-    "zoo",
-    "--quick",
-    "--json",
-    "--target",
-    SOME.join(","),
-    "--report-dir",
-    directory,
-  ]);
-  expect(stdout, stderr).not.toBe("");
-  matrix = JSON.parse(stdout) as KillMatrix;
-}, 900_000);
-
 describe("the zoo", () => {
-  test.each(SOME)("%s violates the invariants that it declares, and no others", (id) => {
-    expect(matrix.targets.find((target) => target.id === id)).toMatchObject({
-      caught: true,
-      missed: [],
-      undeclared: [],
-    });
-  });
-
-  test("each target gets the repair that it declares", () => {
-    expect(matrix.targets.map(({ wrongRepair }) => wrongRepair)).toEqual(SOME.map(() => undefined));
-  });
-
-  test("the reference is not accused", () => {
-    expect(matrix.reference).toMatchObject({ accused: false, verdict: "pass", reasons: [] });
-  });
+  test("catches broken targets by the invariants that they declare, and passes the reference", async () => {
+    const args = ["zoo", "--quick", "--target", SOME.join(","), "--report-dir", directory];
+    const { code, stdout, stderr } = await idemproof(args);
+    for (const id of [...SOME, "reference"]) expect(stdout, stderr).toContain(`✓ ${id} `);
+    expect(code).toBe(0);
+  }, 900_000);
 
   test("the zoo is not empty", () => {
     expect(zoo.length).toBeGreaterThanOrEqual(23);

@@ -95,6 +95,7 @@ describe("one transaction", () => {
   test("is not advised if one request made both effects", () => {
     const sketch = new HistorySketch().fault("sessions-ended", {}, 5, 10).attempt({}, 0, 20, created(2));
     expect(repairOf(sketch.books(rows(2)), completedIn(3))).toBe("repeat-safe-write");
+    expect(repairOf(sketch.attempt({}, 30, 50, created(2)))).toBe("repeat-safe-write");
   });
 
   test("is not advised if only the client hung up", () => {

@@ -2,7 +2,7 @@
 
 import { counted } from "../../../core/counted.ts";
 import { isAnswered, isMarkedReplay, isRejected, name } from "../../../judge/evidence/answers.ts";
-import { isInDoubt, isInvalid, isSameResponse } from "../attempts.ts";
+import { bodyOf, isBefore, isInDoubt, isInvalid, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
@@ -20,9 +20,12 @@ export const repeatSafeWrite: Repair = {
     const fresh = freshSuccesses(incident);
     // Retries that are sent to the job of the first request start no work.
     const hasOneJob = history.jobs.some((job) => fresh.every(({ attempt }) => job.attempts.includes(attempt.id)));
-    const idle = hasOneJob ? fresh.slice(1) : [];
+    const idle = hasOneJob || nameOneEffect(incident) ? fresh.slice(1) : [];
+    // A request that raced can have executed before it sent a replay.
     const able = attempts.filter((one) =>
-      successes.includes(one) ? fresh.includes(one) && !idle.includes(one) : one.outcome.kind !== "refused",
+      successes.includes(one)
+        ? (fresh.includes(one) && !idle.includes(one)) || overlap(first, one) || one === first
+        : one.outcome.kind !== "refused",
     );
     if (faults.length === 0 || able.length !== 1 || (effects?.length ?? 0) < 2) return null;
     const others =
@@ -158,6 +161,15 @@ function failedAndSkipped(incident: Incident): Evidence | null {
       isDuring(one, retry) && (one.struckAt > retry.invokedAt || (one.operation === null && !destroysState(one))),
   );
   return hasOwnFault ? null : { facts: [retryFact([first, retry]), effectsFact(incident)], attempts: [first, retry] };
+}
+
+/** The first request met a fault, and every success names the same one of the effects. */
+function nameOneEffect({ first, successes, effects, faults }: Incident): boolean {
+  const ids = (effects ?? []).map(({ columns }) => columns["id"]);
+  const named = /"id":\s*"?([\w-]+)/.exec(bodyOf(first))?.[1];
+  if (named === undefined || ids.filter((id) => id === named).length !== 1) return false;
+  const isAlone = successes.every((one) => one === first || (isBefore(first, one) && isSameResponse(first, one)));
+  return isAlone && faults.some((fault) => isDuring(fault, first));
 }
 
 function hasLostStore({ faults }: Incident): boolean {

@@ -28,9 +28,9 @@ export const storeWholeKeys: Repair = {
   title: "store the whole key, or refuse it",
   code: "key text not null",
   text: "Refuse a key that is too long before any work. Two keys that differ only at their end are two keys.",
-  requires: "two long keys that differ only at their end were confused, or the store has only the beginning of a key",
+  requires: "two long keys that differ only at their end were confused, or only long keys have no record and no replay",
   explains: [separateKeySuffixes],
-  evidence: (incident) => cutRecord(incident) ?? confused(incident, "end", "differ only in their last character"),
+  evidence: (incident) => missingRecord(incident) ?? confused(incident, "end", "differ only in their last character"),
 };
 
 function confused(incident: Incident, likeness: Likeness, words: string): Evidence | null {
@@ -59,21 +59,21 @@ function confused(incident: Incident, likeness: Likeness, words: string): Eviden
   };
 }
 
-/** A shorter record may belong to another key by chance. */
-const CUT_CHARACTERS_MIN = 32;
+/** A limit below the length of a UUID would break every key. */
+const UUID_CHARACTERS = 36;
 
-function cutRecord({ history: { records, groups }, first, last }: Incident): Evidence | null {
-  const { key } = last.attempt;
-  if (key === null || !records.known || records.value.has(key)) return null;
-  for (let length = key.length - 1; length >= CUT_CHARACTERS_MIN; length -= 1) {
-    const cut = key.slice(0, length);
-    if (!records.value.has(cut) || groups.some((group) => group.key === cut)) continue;
-    return {
-      facts: [
-        `The key of ${name(last)} has ${key.length} characters. The store has a record of only the first ${length}.`,
-      ],
-      attempts: [first, last],
-    };
-  }
-  return null;
+function missingRecord({ history, first, attempts, faults }: Incident): Evidence | null {
+  const { records, groups } = history;
+  const length = first.attempt.key?.length ?? 0;
+  if (length <= UUID_CHARACTERS || !records.known || faults.length > 0 || !isSuccess(history, first)) return null;
+  const retry = attempts.find((one) => isBefore(first, one) && isSameRequest(first, one) && !isSuccess(history, one));
+  const isByLength = groups.every(({ key }) => records.value.has(key) === key.length < length);
+  if (retry === undefined || !isByLength || groups.every(({ key }) => key.length >= length)) return null;
+  return {
+    facts: [
+      `${name(first)} had a key of ${length} characters, and its retry ${name(retry)} got no replay.`,
+      "The store has a record of every shorter key of this scenario, and none under this whole key.",
+    ],
+    attempts: [first, retry],
+  };
 }
