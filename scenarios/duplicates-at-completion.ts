@@ -34,8 +34,10 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const { rounds, callers } = context;
+    // The interleavings find such a gap between two statements without luck.
+    const keys = context.isCoreOnly && !("skip" in context.orders) ? KEYS / 2 : KEYS;
     const steps = times(Math.max(ROUNDS_MIN, Math.ceil(rounds / PLAIN_ROUNDS)), (round): readonly Step[] => {
-      const attempts = slowly(numbered(KEYS, { operation: `r${round}`, endpoint: endpoint.name, caller: callers[0] }));
+      const attempts = slowly(numbered(keys, { operation: `r${round}`, endpoint: endpoint.name, caller: callers[0] }));
       const wave: readonly Step[] = [
         { do: "start", attempts },
         { do: "wait", ms: BETWEEN_WAVES_MS },

@@ -6,7 +6,7 @@ import { gateOf } from "../harness/plan/bursts.ts";
 
 /**
  * A round of the largest burst takes as long as one of all others together, and finds more. So it gets half of the
- * rounds, but no fewer than this.
+ * rounds, but no fewer than this, except in a quick run of all scenarios.
  */
 const LARGEST_ROUNDS_MIN = 10;
 
@@ -25,7 +25,10 @@ const scenario: Scenario = {
   plan(context) {
     const { rounds, bursts, endpoints, callers } = context;
     const largest = Math.max(...bursts);
-    const roundsOfLargest = Math.max(Math.min(rounds, LARGEST_ROUNDS_MIN), Math.ceil(rounds / 2));
+    const roundsOfLargest = Math.max(
+      context.isCoreOnly ? 1 : Math.min(rounds, LARGEST_ROUNDS_MIN),
+      Math.ceil(rounds / 2),
+    );
     const steps = bursts.flatMap((size) =>
       times(size === largest ? roundsOfLargest : rounds, (round): readonly Step[] => {
         const attempt: AttemptPlan = {

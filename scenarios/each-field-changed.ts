@@ -7,7 +7,7 @@
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { endpointNeed } from "../harness/plan/need.ts";
-import { isQuick } from "../harness/plan/quick-run.ts";
+import { isQuick, repeatsOf } from "../harness/plan/quick-run.ts";
 
 /** A target may rightly take these for the plain value. How it treats them under a key of their own tells. */
 const MAY_BE_EQUAL = ["fraction", "case", "accent", "space-after", "space-inside", "longer"];
@@ -28,7 +28,7 @@ const scenario: Scenario = {
 
   plan(context) {
     const { endpoints, callers } = context;
-    const samples = context.isCoreOnly ? 1 : context.samples;
+    const samples = repeatsOf(context);
     const changeable = endpoints.filter(({ fields, pairs }) => fields.length + pairs > 0);
     return [
       ...changeable.flatMap((endpoint) =>

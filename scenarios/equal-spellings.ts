@@ -3,6 +3,7 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { endpointNeed } from "../harness/plan/need.ts";
+import { repeatsOf } from "../harness/plan/quick-run.ts";
 
 const scenario: Scenario = {
   id: "equal-spellings",
@@ -19,10 +20,11 @@ const scenario: Scenario = {
     ),
   ],
 
-  plan({ samples, endpoints, callers, isCoreOnly }) {
+  plan(context) {
+    const { endpoints, callers } = context;
     const spelled = endpoints.filter(({ spellings }) => spellings.length > 0);
     return spelled.flatMap(({ name: endpoint, spellings }) =>
-      times(isCoreOnly ? 1 : samples, (sample) => {
+      times(repeatsOf(context), (sample) => {
         const first: AttemptPlan = { operation: `${endpoint}-${sample}`, endpoint, caller: callers[0] };
         const again = spellings.map(
           (spelling): AttemptPlan => ({ ...first, payload: { kind: "spelling", ...spelling } }),

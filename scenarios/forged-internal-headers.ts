@@ -6,6 +6,7 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
 import { need } from "../harness/plan/need.ts";
+import { repeatsOf } from "../harness/plan/quick-run.ts";
 
 /** The target file may name a value, such as `x-replay: force`. Without one, a retry tries those that key layers use. */
 const USUAL_VALUES = ["true", "false", "1", "0", "force", "bypass", "skip", "refresh", "new"];
@@ -23,8 +24,10 @@ const scenario: Scenario = {
     ),
   ],
 
-  plan({ samples, endpoints, callers, contract: { internalHeaders } }) {
-    return times(samples, (sample) =>
+  plan(context) {
+    const { endpoints, callers } = context;
+    const { internalHeaders } = context.contract;
+    return times(repeatsOf(context), (sample) =>
       internalHeaders.map((header, index): Step => {
         const plain: AttemptPlan = {
           operation: `s${sample}-header-${index + 1}`,

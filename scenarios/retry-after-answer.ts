@@ -6,6 +6,7 @@
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
+import { repeatsOf } from "../harness/plan/quick-run.ts";
 
 const RETRIES = 4;
 const RETRIES_AT_ONCE = 10;
@@ -17,10 +18,10 @@ const scenario: Scenario = {
   exercises: ["replay-is-identical", "replay-is-marked", "once-completed-always-completed", "effect-matches-answer"],
 
   plan(context) {
-    const { samples, endpoints, callers } = context;
+    const { endpoints, callers } = context;
     const inTurn = endpoints.flatMap(({ name: endpoint }) =>
       callers.flatMap((caller) =>
-        times(samples, (sample) => ({
+        times(repeatsOf(context), (sample) => ({
           do: "send" as const,
           attempts: copies(1 + RETRIES, { operation: `${endpoint}-${caller}-${sample}`, endpoint, caller }),
         })),

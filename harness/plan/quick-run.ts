@@ -4,6 +4,11 @@ import type { PlanContext } from "../model/run/scenario.ts";
 /** A quick run takes this many samples. */
 const QUICK_SAMPLES = 2;
 
+/** How often a sequence without a race is sent. A quick run of all scenarios spends its time on faults instead. */
+export function repeatsOf({ isCoreOnly, samples }: PlanContext): number {
+  return isCoreOnly ? 1 : samples;
+}
+
 export function isQuick({ samples }: PlanContext): boolean {
   return samples <= QUICK_SAMPLES;
 }
