@@ -87,7 +87,9 @@ export class MysqlDialect implements Dialect {
       publishes: () => (mayPublish && this.#commitsAtOnce && !this.#canSplit(request) ? lockedBy(statement) : []),
       pass: () => this.#send(request, null),
       execute: () => this.#execute(request),
-      refuse: () => this.#refuse(statement.kind === "commit"),
+      // No server refuses to unlock tables. The locks would stay on a pooled connection and block every request.
+      refuse: () =>
+        /^unlock tables?$/.test(statement.text) ? this.#execute(request) : this.#refuse(statement.kind === "commit"),
     };
   }
 

@@ -132,3 +132,15 @@ test.each(
   gate.watch((step) => void step.session.release().then(() => step.session.deliver()));
   expect(await resultsOf(href, statements)).toEqual(await resultsOf(url, statements));
 });
+
+test("a request whose statements are refused can still unlock its tables", async () => {
+  await using gate = new Gate();
+  await using session = await MysqlSession.open((await urlThrough(gate)).href);
+  for (const table of ["locked", "other"]) await session.query(`create table ${table} (id int)`);
+  await session.query("lock tables locked write");
+  const stop = gate.watch((step) => void step.session.refuse().then(() => step.session.deliver()));
+  await expect(session.query("insert into locked values (1)")).rejects.toThrow("The table is full");
+  await session.query("unlock tables");
+  stop();
+  expect((await session.query("select id from other")).rows).toEqual([]);
+});
