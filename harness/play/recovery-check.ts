@@ -3,10 +3,10 @@
  * do: a later scenario restarts the replicas, which hides what an earlier fault broke.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isThrottled, isToldToWait, retryAfterMs } from "../model/run/patience.ts";
+import { isFinal, isThrottled, isToldToWait, retryAfterMs } from "../model/run/patience.ts";
 import { isAboutTheCaller, lateFailures, type Probe, recoversWithinMs } from "../model/run/recovery.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
-import { LATE_FAILURES_MIN, RECOVERED_STREAK, RECOVERED_STREAK_MAX } from "../model/run/tolerances.ts";
+import { AFTERMATH_MS, LATE_FAILURES_MIN, RECOVERED_STREAK, RECOVERED_STREAK_MAX } from "../model/run/tolerances.ts";
 import type { AttemptBuilder } from "./attempt-builder.ts";
 import { isAcknowledged, type Sender } from "./sender.ts";
 import type { Stage } from "./stage.ts";
@@ -68,6 +68,7 @@ async function probe(parts: Parts, replica: number, deadConnections: number) {
     const needed = isPaced ? streakMin : Math.min(streakMin + WAVE * failed.length, RECOVERED_STREAK_MAX);
     if (streak >= needed) return { sent, hasRecovered: true };
     if (lateFailures(failed, deadConnections, withinMs).length >= LATE_FAILURES_MIN) break;
+    if (refusesEverything(parts.stage, sent)) break;
     if (wave.some(hasFailed)) await sleep(PAUSE_MS, undefined, { signal });
   }
   return { sent, hasRecovered: false };
@@ -90,6 +91,14 @@ async function send({ stage, builder, sender }: Parts, replica: number, first: n
   const sent = (await Promise.all(wave)).flat();
   stage.signal.throwIfAborted();
   return sent;
+}
+
+/** Only final refusals for a while, as from a used-up quota. They prove no defect, so a longer wait shows nothing. */
+function refusesEverything({ target, now }: Stage, sent: readonly Sent[]): boolean {
+  const refused = sent.slice(
+    sent.findLastIndex((one) => !hasFailed(one) || !isFinal(target.contract, one.outcome)) + 1,
+  );
+  return refused.length >= RECOVERED_STREAK && now() - (refused[0]?.invokedAt ?? 0) > AFTERMATH_MS * 1000;
 }
 
 function hasFailed(sent: Sent): boolean {

@@ -18,6 +18,9 @@ import type { Stage } from "./stage.ts";
 const LOST_WEIGHT = 60;
 const TIMEOUT_WEIGHT = 20;
 
+/** When each environment, known by its books, last responded in any scenario. */
+const respondedAt = new WeakMap<Stage["books"], Micros>();
+
 export class Sender {
   readonly #stage: Stage;
   readonly #disturbances: Disturbances;
@@ -131,9 +134,16 @@ export class Sender {
   }
 
   #weigh(outcome: Outcome, from: Micros): void {
-    if (outcome.kind === "responded") this.#lostWeight = 0;
-    else if (this.#disturbances.mayExplain(from) || isOwnDoing(outcome)) return;
-    else this.#lostWeight += outcome.kind === "indeterminate" && outcome.reason === "timeout" ? TIMEOUT_WEIGHT : 1;
+    const { books, now } = this.#stage;
+    if (outcome.kind === "responded") {
+      this.#lostWeight = 0;
+      respondedAt.set(books, now());
+      return;
+    }
+    if (this.#disturbances.mayExplain(from) || isOwnDoing(outcome)) return;
+    if (outcome.kind !== "indeterminate" || outcome.reason !== "timeout") this.#lostWeight += 1;
+    // A target that responded to other requests meanwhile is slow, not lost.
+    else if ((respondedAt.get(books) ?? -Infinity) <= from) this.#lostWeight += TIMEOUT_WEIGHT;
   }
 }
 

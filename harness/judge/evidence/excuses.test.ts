@@ -127,3 +127,13 @@ test("a slow request does not explain a timeout a minute later", () => {
     excuses(new HistorySketch().attempt(fresh("slow"), 0, 1_500).attempt({}, ms, ms + 2_000, timeout));
   expect([at(1_000), at(60_000)]).toEqual([["slow-machine"], [null]]);
 });
+
+test("a slow request of another scenario in the same environment explains a timeout", () => {
+  const sketch = new HistorySketch().attempt({}, 0, 2_000, timeout).attempt(fresh("slow"), 1, 1_500);
+  const events = sketch
+    .events()
+    .map((event) =>
+      event.type === "invoked" && event.at > 0 ? { ...event, attempt: { ...event.attempt, scenario: "other" } } : event,
+    );
+  expect(historyOf(events).scenarios.flatMap((one) => [...excusesOf(one).values()])).toEqual(["slow-machine"]);
+});

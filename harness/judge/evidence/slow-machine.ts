@@ -65,7 +65,10 @@ export function mayBeSlowness(history: History, recorded: Recorded): boolean {
   const own = operationIdentity(history.contract, recorded.attempt);
   const microsMin = Math.max(SLOW_MS * 1000, tookMicros(recorded) * SLOW_SHARE);
   const period = periodOf(recorded);
-  const near = [period - 1, period, period + 1].flatMap((one) => slowest(history).get(one) ?? []);
+  // Scenarios that run at the same time share the replicas.
+  const near = history.environment.flatMap((scenario) =>
+    [period - 1, period, period + 1].flatMap((one) => slowest(scenario).get(one) ?? []),
+  );
   return near.some(({ identity, micros }) => identity !== own && micros >= microsMin);
 }
 
