@@ -9,7 +9,8 @@ mkdir "$home/bin"
 # The real files, because the shims of version managers need their own PATH and home.
 node=$(node -p process.execPath)
 ln -s "$node" "$home/bin/node"
-for program in npm sh cat sleep tar; do
+# Besides npm, only programs that every Linux and macOS has.
+for program in npm sh cat mkfifo sleep tar yes; do
   ln -s "$(PATH=${node%/*}:$PATH type -P "$program")" "$home/bin/$program"
 done
 

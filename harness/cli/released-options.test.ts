@@ -4,19 +4,25 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { FIXTURES } from "../dev/testing/released-files.ts";
+import { COMMANDS } from "./commands.ts";
 
 const releases: Record<string, string[]>[] = ["format-1", "9567da2"].map((release) =>
   JSON.parse(readFileSync(join(FIXTURES, release, "options.json"), "utf8")),
 );
 
 test.each([...new Set(releases.flatMap(Object.keys))])("%s has every flag that a release gave it", async (command) => {
-  const words = command === "idemproof" ? [] : [command];
-  const { code, stdout } = await idemproof([...words, "--help"]);
-  expect(code).toBe(0);
-  expect(stdout).toContain(["Usage: idemproof", ...words].join(" "));
+  const help = await helpOf(command);
   for (const option of releases.flatMap((release) => release[command] ?? [])) {
     const [name = "", value] = option.split(" <");
     // Two spaces end the column: the option takes no value.
-    expect(stdout).toContain(`  ${name}${value === undefined ? "  " : " <"}`);
+    expect(help).toContain(`  ${name}${value === undefined ? "  " : " <"}`);
   }
 });
+
+/** Loads the commands in this process, because a process for each would load their code again. */
+async function helpOf(name: string): Promise<string> {
+  if (name === "idemproof") return (await idemproof(["--help"])).stdout;
+  const command = await COMMANDS.find((one) => one.name === name)?.load();
+  expect(command?.name()).toBe(name);
+  return command?.helpInformation() ?? "";
+}
