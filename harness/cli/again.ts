@@ -10,8 +10,8 @@ import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
-import { addLabOptions } from "./lab-options.ts";
-import { collect, several, upTo } from "./options.ts";
+import { addLabOptions } from "./options/lab-options.ts";
+import { collect, several, upTo } from "./options/options.ts";
 import { repeatsOf } from "./repeats.ts";
 
 /** As often as a race needs to show again on most machines. */

@@ -3,8 +3,8 @@ import { resolve } from "node:path";
 import { Command } from "commander";
 import { storedRun } from "../api/stored-run.ts";
 import { exitCodeOf } from "./exit.ts";
-import { folderPath } from "./options.ts";
-import { printReport, writeReports } from "./run-reports.ts";
+import { folderPath } from "./options/options.ts";
+import { printReport, writeReports } from "./output/run-reports.ts";
 
 interface Options {
   readonly json?: boolean;

@@ -12,8 +12,8 @@ import { observe } from "../detect/promises/observe.ts";
 import type { Target } from "../model/target/target.ts";
 import { exitCodes } from "./exit.ts";
 import { firstLook } from "./first-look.ts";
-import { addDatabaseOption } from "./lab-options.ts";
-import { several } from "./options.ts";
+import { addDatabaseOption } from "./options/lab-options.ts";
+import { several } from "./options/options.ts";
 
 interface Options extends LabChoices {
   readonly allowHost?: readonly string[];

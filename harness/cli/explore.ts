@@ -9,13 +9,13 @@ import { exploreTarget } from "../api/explore-target.ts";
 import { partsAt } from "../api/target-parts.ts";
 import { exploredReport } from "../report/reporters/explored.ts";
 import { jsonReport } from "../report/reporters/json.ts";
-import { durationMs } from "./duration.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
-import { addLabOptions } from "./lab-options.ts";
-import { folderPath } from "./options.ts";
-import { progressOn } from "./progress.ts";
-import { showOnGitHub, terminalOptions } from "./run-reports.ts";
+import { durationMs } from "./options/duration.ts";
+import { addLabOptions } from "./options/lab-options.ts";
+import { folderPath } from "./options/options.ts";
+import { progressOn } from "./output/progress.ts";
+import { showOnGitHub, terminalOptions } from "./output/run-reports.ts";
 
 interface Options extends LabChoices {
   readonly budget?: number;

@@ -10,7 +10,7 @@ import { secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { STORES } from "../stores/list.ts";
 import { interruption } from "./interruption.ts";
-import { progressOn } from "./progress.ts";
+import { progressOn } from "./output/progress.ts";
 
 export async function firstLook<Result>(
   target: Target,

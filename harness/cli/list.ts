@@ -6,7 +6,7 @@ import { shippedTargets } from "../api/targets.ts";
 import { contracts } from "../contracts/list.ts";
 import { clientInvariants } from "../judge/client/invariants/list.ts";
 import { invariants } from "../judge/invariants/list.ts";
-import { type Promises, promiseLines, promisesOf } from "./promises.ts";
+import { type Promises, promiseLines, promisesOf } from "./output/promises.ts";
 
 interface Entry {
   readonly id: string;

@@ -33,5 +33,5 @@ try {
   await program.parseAsync();
 } catch (error) {
   if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : exitCodes.usage;
-  else process.exitCode = (await import("./report-failure.ts")).reportFailure(error);
+  else process.exitCode = (await import("./output/report-failure.ts")).reportFailure(error);
 }

@@ -12,8 +12,8 @@ import type { Progress } from "../play/progress.ts";
 import { reportOf } from "../report/make-report.ts";
 import { countOf, type Repeat, repeatIn } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
-import { progressOn } from "./progress.ts";
-import { writeReports } from "./run-reports.ts";
+import { progressOn } from "./output/progress.ts";
+import { writeReports } from "./output/run-reports.ts";
 
 const OTHER_STATEMENTS = "the target now sends other statements than in the report; `explore` plays all their orders";
 

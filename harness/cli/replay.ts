@@ -10,8 +10,8 @@ import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { orderTitle } from "../report/reporters/order-text.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
-import { addLabOptions } from "./lab-options.ts";
-import { collect, folderPath, several, upTo } from "./options.ts";
+import { addLabOptions } from "./options/lab-options.ts";
+import { collect, folderPath, several, upTo } from "./options/options.ts";
 import { repeatsOf } from "./repeats.ts";
 
 /** Each repeat starts a database and a target. */

@@ -5,8 +5,8 @@ import { Command } from "commander";
 import { pageOf } from "../api/page.ts";
 import { PAGE, writeReportFiles } from "../api/save-reports.ts";
 import { storedRun } from "../api/stored-run.ts";
-import { openPage } from "./open-page.ts";
-import { folderPath } from "./options.ts";
+import { folderPath } from "./options/options.ts";
+import { openPage } from "./output/open-page.ts";
 
 interface Options {
   readonly reportDir?: string;

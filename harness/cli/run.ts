@@ -8,16 +8,16 @@ import { TIMEOUT_MS, TIMEOUT_MS_MAX } from "../api/run-size.ts";
 import { outlinesOf, type RunChoices, runTarget } from "../api/run-target.ts";
 import { PAGE } from "../api/save-reports.ts";
 import { partsAt } from "../api/target-parts.ts";
-import { budgetOf } from "./budget.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { keepUntilStopped } from "./keep.ts";
-import { addLabOptions } from "./lab-options.ts";
-import { openPage } from "./open-page.ts";
-import { addSizeOptions, collect, folderPath, several, upTo } from "./options.ts";
-import { outlineText } from "./outline-text.ts";
-import { progressOn } from "./progress.ts";
-import { printReport, showOnGitHub } from "./run-reports.ts";
+import { budgetOf } from "./options/budget.ts";
+import { addLabOptions } from "./options/lab-options.ts";
+import { addSizeOptions, collect, folderPath, several, upTo } from "./options/options.ts";
+import { openPage } from "./output/open-page.ts";
+import { outlineText } from "./output/outline-text.ts";
+import { progressOn } from "./output/progress.ts";
+import { printReport, showOnGitHub } from "./output/run-reports.ts";
 
 interface Options extends RunChoices, DirectOptions {
   readonly budget?: number;

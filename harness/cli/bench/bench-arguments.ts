@@ -4,8 +4,8 @@ import { type LabChoices, labArguments } from "../../api/backends.ts";
 import { SEED_MAX } from "../../api/run-size.ts";
 import { PACES, type Pace } from "../../report/bench-report.ts";
 import type { Volume } from "../../report/storage-report.ts";
-import { addDatabaseOption } from "../lab-options.ts";
-import { collect, folderPath, several, upTo } from "../options.ts";
+import { addDatabaseOption } from "../options/lab-options.ts";
+import { collect, folderPath, several, upTo } from "../options/options.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
 
 export interface BenchArguments extends LabChoices {

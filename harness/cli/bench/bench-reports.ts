@@ -6,8 +6,8 @@ import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
 import { differencesPlot, percentilesPlot } from "../../report/reporters/bench-plots.ts";
 import { benchTerminal } from "../../report/reporters/bench-terminal.ts";
 import { storagePlot } from "../../report/reporters/storage-plot.ts";
-import { hasColor } from "../color.ts";
-import { writeJobSummary } from "../job-summary.ts";
+import { hasColor } from "../output/color.ts";
+import { writeJobSummary } from "../output/job-summary.ts";
 
 export function printBench(report: BenchReport, asJson: boolean): void {
   process.stdout.write(asJson ? jsonOf(report) : benchTerminal(report, hasColor()));

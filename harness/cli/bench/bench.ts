@@ -17,7 +17,7 @@ import type { Target } from "../../model/target/target.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
-import { progressOn } from "../progress.ts";
+import { progressOn } from "../output/progress.ts";
 import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
 import { printBench, writeBench } from "./bench-reports.ts";
 

@@ -7,7 +7,7 @@ import type { ClientFacts } from "../../model/client/client-history.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { ClientRunOptions } from "../../play/client/play-client.ts";
 import { type ClientChoices, readClient } from "../../target-file/client-file.ts";
-import { collect, folderPath, several, upTo } from "../options.ts";
+import { collect, folderPath, several, upTo } from "../options/options.ts";
 
 export const URL_VARIABLE = "API_URL";
 

@@ -11,8 +11,8 @@ import type { Report } from "../../report/report.ts";
 import { suggestions } from "../../target-file/nearest-name.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
-import { progressOn } from "../progress.ts";
-import { printReport, writeReports } from "../run-reports.ts";
+import { progressOn } from "../output/progress.ts";
+import { printReport, writeReports } from "../output/run-reports.ts";
 import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 
 /** Returns the exit code. */

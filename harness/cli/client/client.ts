@@ -1,7 +1,7 @@
 /** `idemproof client [client.yaml] -- <command>`: judges how a program retries against a server that fails on purpose. */
 import { Command } from "commander";
 import { failingPlay, SILENCE_MS } from "../../play/client/failing-play.ts";
-import { durationMs } from "../duration.ts";
+import { durationMs } from "../options/duration.ts";
 import { addProgramOptions, chosenProgram, type ProgramOptions } from "./client-options.ts";
 import { runProgram } from "./client-run.ts";
 

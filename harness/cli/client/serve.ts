@@ -7,7 +7,7 @@ import { mockApi } from "../../lab/processor/mock-api.ts";
 import { isMishap, MISHAPS, type Mishap } from "../../model/client/mishap.ts";
 import { readClient } from "../../target-file/client-file.ts";
 import { interruption } from "../interruption.ts";
-import { several, upTo } from "../options.ts";
+import { several, upTo } from "../options/options.ts";
 import { addServerOptions, type ServerOptions } from "./client-options.ts";
 
 interface Options extends ServerOptions {

@@ -9,7 +9,7 @@ import { storeNamed } from "../../lab/store.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import { SQL_SCHEMES, SQL_STORES, storeAt } from "../../stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
-import { collect, several } from "../options.ts";
+import { collect, several } from "../options/options.ts";
 
 export interface InitOptions {
   readonly request?: readonly string[];

@@ -1,16 +1,16 @@
 /** `idemproof zoo --clients`: every broken client must violate exactly what it declares, and every correct one pass. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ownCommand } from "../../api/own-command.ts";
 import { packageRoot } from "../../api/package.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { CLIENT_INVARIANT_IDS } from "../../model/client/client.ts";
 import { failingPlay } from "../../play/client/failing-play.ts";
 import { differenceOf } from "../../report/kill-matrix.ts";
 import { readClient } from "../../target-file/client-file.ts";
 import { URL_VARIABLE } from "../client/client-options.ts";
 import { narrowed, playedReport } from "../client/client-run.ts";
-import { shellWord } from "../options.ts";
-import { ownCommand } from "../own-command.ts";
-import { writeReports } from "../run-reports.ts";
+import { writeReports } from "../output/run-reports.ts";
 
 const FOLDER = join(packageRoot, "targets", "clients");
 

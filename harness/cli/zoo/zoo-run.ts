@@ -1,14 +1,14 @@
 /** One run of one target of the zoo, and what it violated. */
 import { relative } from "node:path";
+import type { LabChoices } from "../../api/backends.ts";
+import { type SizeOptions, sizeOf } from "../../api/run-size.ts";
 import type { ZooTarget } from "../../api/targets.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ZooResult } from "../../report/kill-matrix.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import type { LabChoices } from "../lab-options.ts";
 import { namedRun } from "../named-run.ts";
-import { type SizeOptions, sizeOf } from "../options.ts";
-import { writeReports } from "../run-reports.ts";
+import { writeReports } from "../output/run-reports.ts";
 
 export const REFERENCE = "reference";
 

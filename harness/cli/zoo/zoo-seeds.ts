@@ -5,6 +5,7 @@
 import { randomInt } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { SEED_MAX } from "../../api/run-size.ts";
 import type { ZooTarget } from "../../api/targets.ts";
 import {
   type CatchCount,
@@ -18,7 +19,6 @@ import {
 } from "../../report/catch-count.ts";
 import { differenceOf, wrongRepairOf } from "../../report/kill-matrix.ts";
 import { exitCodes } from "../exit.ts";
-import { SEED_MAX } from "../options.ts";
 import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
 
 interface SeedsOptions extends ZooRunOptions {

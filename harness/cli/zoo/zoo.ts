@@ -1,7 +1,9 @@
 /** `idemproof zoo`: proves that the harness finds mistakes. It must accuse every broken target, and never the reference. */
 import { join, resolve } from "node:path";
 import { Command, Option } from "commander";
+import type { LabChoices } from "../../api/backends.ts";
 import { packageRoot } from "../../api/package.ts";
+import type { SizeOptions } from "../../api/run-size.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { type ZooTarget, zooTargets } from "../../api/targets.ts";
 import { Failure } from "../../core/fail.ts";
@@ -11,8 +13,8 @@ import { type KillMatrix, killMatrix, type ZooResult, zooVerdict } from "../../r
 import { suggestions } from "../../target-file/nearest-name.ts";
 import { exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
-import { addLabOptions, type LabChoices } from "../lab-options.ts";
-import { addSizeOptions, folderPath, type SizeOptions, several, upTo } from "../options.ts";
+import { addLabOptions } from "../options/lab-options.ts";
+import { addSizeOptions, folderPath, several, upTo } from "../options/options.ts";
 import { clientMatrixText, judgedClient, zooClients } from "./zoo-clients.ts";
 import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
 import { countCatches } from "./zoo-seeds.ts";
@@ -31,9 +33,7 @@ const SEEDS_MAX = 1_000;
 const CLIENTS_AT_ONCE = 3;
 
 export function zooCommand(): Command {
-  const command = new Command("zoo").description(
-    "run the broken targets, and print which invariants caught which target",
-  );
+  const command = new Command("zoo");
   return addLabOptions(addSizeOptions(command, "only scenarios that show the defect of each target"))
     .option("--target <id>", "run only these targets (repeatable, or separated by commas)", several)
     .option(

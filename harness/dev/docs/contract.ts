@@ -1,5 +1,5 @@
 /** The reference of the contract: each promise, and what the published profiles say of it. */
-import { promiseFields, promisesOf } from "../../cli/promises.ts";
+import { promiseFields, promisesOf } from "../../cli/output/promises.ts";
 import { contracts } from "../../contracts/list.ts";
 import { contractSchema } from "../../model/target/contract.ts";
 import { type Form, formOf } from "../../target-file/form.ts";

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { thresholdOf } from "../../bench/threshold.ts";
-import { budgetOf } from "../../cli/budget.ts";
+import { budgetOf } from "../../cli/options/budget.ts";
 import { Failure } from "../../core/fail.ts";
 import { pointerTo, stepsOf } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";

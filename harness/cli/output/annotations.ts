@@ -1,6 +1,6 @@
 /** On GitHub, each cause of a failure becomes an annotation, which pull requests show. */
-import { failingCauses } from "../api/failing-causes.ts";
-import type { Report } from "../report/report.ts";
+import { failingCauses } from "../../api/failing-causes.ts";
+import type { Report } from "../../report/report.ts";
 
 /** GitHub shows no more of one kind in a step. */
 const ANNOTATIONS_MAX = 10;

@@ -1,5 +1,5 @@
 /** Progress on stderr: one bar on a terminal, and one line for each step elsewhere. */
-import type { Progress } from "../play/progress.ts";
+import type { Progress } from "../../play/progress.ts";
 import { isDumb } from "./color.ts";
 
 const BAR_CHARACTERS = 20;

@@ -1,7 +1,7 @@
 /** The message and the exit code of a command that ended without a verdict. */
-import { Failure, type FailureCode, messageOf } from "../core/fail.ts";
-import { withoutEnvironment } from "../model/target/secrets.ts";
-import { exitCodes } from "./exit.ts";
+import { Failure, type FailureCode, messageOf } from "../../core/fail.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { exitCodes } from "../exit.ts";
 
 const BY_FAILURE: Record<FailureCode, number> = {
   usage: exitCodes.usage,

@@ -1,6 +1,6 @@
 /** Writes the summary of a CI job. */
 import { appendFile, stat } from "node:fs/promises";
-import { messageOf } from "../core/fail.ts";
+import { messageOf } from "../../core/fail.ts";
 
 /** GitHub shows this file on the page of the job. An error must not change the verdict, so it is only printed. */
 export async function writeJobSummary(markdown: string): Promise<void> {

@@ -1,13 +1,10 @@
 /** Options that several commands share, and the functions that read their values. */
 
 import { type Command, InvalidArgumentError } from "commander";
-import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../api/run-size.ts";
+import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../../api/run-size.ts";
 
 /** `quickScenarios` says which scenarios a quick run plays. */
-export function addSizeOptions(
-  command: Command,
-  quickScenarios = "a fixed core of the long scenarios",
-): Command {
+export function addSizeOptions(command: Command, quickScenarios = "a fixed core of the long scenarios"): Command {
   return command
     .option(
       "--seed <number>",
@@ -49,6 +46,3 @@ export function several(value: string, before: readonly string[] | undefined): r
 export function collect(value: string, before: readonly string[] | undefined): readonly string[] {
   return [...(before ?? []), value];
 }
-
-export { SEED_MAX, type SizeOptions, sizeOf } from "../api/run-size.ts";
-export { shellWord } from "../core/shell-word.ts";

@@ -1,8 +1,8 @@
 /** `--database` and `--toxiproxy`: where the lab gets PostgreSQL and Toxiproxy. */
 
 import { type Command, InvalidArgumentError } from "commander";
-import { backendIn, expectedBackend, type LabChoices } from "../api/backends.ts";
-import type { Backend } from "../lab/backend.ts";
+import { backendIn, expectedBackend, type LabChoices } from "../../api/backends.ts";
+import type { Backend } from "../../lab/backend.ts";
 
 export function addLabOptions(command: Command): Command {
   return addDatabaseOption(command).option(
@@ -27,5 +27,3 @@ function backendFor(server: keyof LabChoices): (text: string) => Backend {
     return backend;
   };
 }
-
-export type { LabChoices };

@@ -1,6 +1,6 @@
 /** The promises of a contract, field by field, as a target file would write them. */
 import { stringify } from "yaml";
-import type { Contract } from "../model/target/contract.ts";
+import type { Contract } from "../../model/target/contract.ts";
 
 export type Promises = Omit<Contract, "id" | "title" | "source" | "asOf">;
 

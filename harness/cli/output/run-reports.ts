@@ -1,12 +1,12 @@
 /** The reports of a run: one is printed, and all are written beside the history. For a client, `judgement` is null. */
 
 import { join, relative } from "node:path";
-import { PAGE, saveReports } from "../api/save-reports.ts";
-import type { Judgement } from "../judge/judge.ts";
-import type { Report } from "../report/report.ts";
-import { jsonReport } from "../report/reporters/json.ts";
-import { markdownReport } from "../report/reporters/markdown.ts";
-import { type TerminalOptions, terminalReport } from "../report/reporters/terminal.ts";
+import { PAGE, saveReports } from "../../api/save-reports.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { Report } from "../../report/report.ts";
+import { jsonReport } from "../../report/reporters/json.ts";
+import { markdownReport } from "../../report/reporters/markdown.ts";
+import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal.ts";
 import { annotationsOf } from "./annotations.ts";
 import { hasColor } from "./color.ts";
 import { writeJobSummary } from "./job-summary.ts";
