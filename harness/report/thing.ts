@@ -8,7 +8,8 @@ const OTHER = /^(api|rest|v\d+|create|new|submit)$/i;
 export function thingOf(path: string): string {
   const parts = (path.split(/[?#]/)[0] ?? "").split("/");
   const word = parts.findLast((part) => WORD.test(part) && !OTHER.test(part));
-  return word === undefined ? "operation" : singular(word.toLowerCase().replace(/[_-]+/g, " "));
+  // Only a plural names things: `/webhooks/stripe` and `/carts/1/complete` do not.
+  return word === undefined || !word.endsWith("s") ? "operation" : singular(word.toLowerCase().replace(/[_-]+/g, " "));
 }
 
 function singular(word: string): string {

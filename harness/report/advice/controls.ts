@@ -1,10 +1,11 @@
 /** What worked elsewhere in the run. A repair may blame a difference between requests only if all is well without it. */
-import { isSuccess } from "../../judge/evidence/answers.ts";
+import { grouped } from "../../core/grouped.ts";
+import { isSuccess, withinRetention } from "../../judge/evidence/answers.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
 import { keysAlike } from "../keys-alike.ts";
-import { isBefore, isSameRequest, overlap } from "./attempts.ts";
+import { CREDENTIAL_SCENARIO, isBefore, isInvalid, isSameRequest, overlap } from "./attempts.ts";
 
 export interface Controls {
   /** A retry of a completed operation that added no effect. With `isElsewhere`, it went to another replica. */
@@ -13,12 +14,15 @@ export interface Controls {
   confusesUnlikeKeys(): boolean;
   /** Did a request without a concurrent duplicate get an unexplained server error too? */
   failsAlone(): boolean;
+  /** Did a retry after a success add an effect without any fault? Then a fault is not needed to explain one. */
+  repeatsWithoutFault(): boolean;
 }
 
 export function controlsOf({ history: { scenarios }, invariants }: Judgement): Controls {
   const retries = new Map<string, Recorded | undefined>();
   const violationsOf = (id: InvariantId) => invariants.find(({ invariant }) => invariant.id === id)?.violations ?? [];
   const groupsIn = (id: string) => scenarios.find(({ scenario }) => scenario.id === id)?.groups ?? [];
+  let repeatsWithoutFault: boolean | undefined;
   let failsAlone: boolean | undefined;
   let confusesUnlikeKeys: boolean | undefined;
   return {
@@ -33,6 +37,10 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
       );
       return confusesUnlikeKeys;
     },
+    repeatsWithoutFault() {
+      repeatsWithoutFault ??= scenarios.some(hasFaultFreeRepeat);
+      return repeatsWithoutFault;
+    },
     failsAlone() {
       failsAlone ??= violationsOf("duplicates-cause-no-server-error").some(({ scenario, violation }) => {
         const attempts = groupsIn(scenario)
@@ -45,6 +53,17 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
       return failsAlone;
     },
   };
+}
+
+function hasFaultFreeRepeat(history: History): boolean {
+  const { effects, faults, scenario, contract } = history;
+  if (!effects.known || faults.length > 0 || scenario.id === CREDENTIAL_SCENARIO) return false;
+  return [...grouped(history.attempts, ({ attempt }) => attempt.reference)].some(([reference, attempts]) => {
+    const [first, ...retries] = attempts;
+    if ((effects.value.get(reference)?.length ?? 0) < 2 || !isSuccess(history, first)) return false;
+    if (withinRetention(contract, { attempts }).length < attempts.length) return false;
+    return retries.every((one) => isBefore(first, one) && (isInvalid(one) || isSameRequest(first, one)));
+  });
 }
 
 function harmlessRetryIn(scenarios: readonly History[], endpoint: string, isElsewhere: boolean): Recorded | undefined {

@@ -202,3 +202,27 @@ test("without a diagnosis, the page tells what happened and advises nothing", ()
   expect(page).toContain("No diagnosis");
   expect(page).not.toContain("Repair:");
 });
+
+test("a race that outlasted the lease is no missing claim where the run proves a missing fence", () => {
+  const stalled = { key: "stalled", operation: "stalled" };
+  const raced = (ms: number) =>
+    new HistorySketch()
+      .contract({ leaseMs: 100 })
+      .attempt({}, 0, ms, created(1))
+      .attempt({}, 1, ms, created(2))
+      .paused(0, 410, 700)
+      .attempt(stalled, 400, 750, created(1))
+      .attempt({ ...stalled, replica: 1 }, 600, 620, created(2))
+      .books([...rows(2), ...rows(2, "stalled")]);
+  expect(repairOf(raced(20))).toBe("atomic-claim");
+  expect(repairOf(raced(300))).toBe("fence-stalled-work");
+});
+
+test("a disconnect is not blamed where plain retries execute again too", () => {
+  const gone = { key: "gone", operation: "gone" };
+  const sketch = inTurn([0, 1], [1, 2])
+    .attempt(gone, 100, 110, { kind: "indeterminate", reason: "aborted" })
+    .attempt(gone, 120, 130, created(2));
+  const { leads } = judged(sketch.books([...rows(2), ...rows(2, "gone")]));
+  expect(leads.map(({ advice, trigger }) => [advice, trigger])).toEqual([[undefined, "plain"]]);
+});

@@ -39,7 +39,7 @@ const INTERRUPTIONS: readonly Trigger[] = ["error", "crash", "stall"];
 
 /** Harm before broken promises, and the most everyday trigger first. */
 export function causesOf(findings: readonly Finding[]): readonly Cause[] {
-  const clusters = byKey(findings).sort((one, other) => byTrigger(one.lead, other.lead));
+  const clusters = yieldingToRivals(byKey(findings)).sort((one, other) => byTrigger(one.lead, other.lead));
   const proven = [...grouped(clusters, ({ lead }) => lead.repair).values()].map(([{ lead }]) => lead);
   const roots = proven.filter((lead) => lead.repair !== null && !proven.some((other) => explains(other, lead)));
   const causes = roots.map((lead): { lead: Finding; members: Finding[] } => ({ lead, members: [] }));
@@ -56,6 +56,13 @@ export function causesOf(findings: readonly Finding[]): readonly Cause[] {
 function byKey(findings: readonly Finding[]): Cause[] {
   const keyOf = ({ scenario, violation }: Finding): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
   return [...grouped(findings.toSorted(byHarm), keyOf).values()].map((members) => ({ lead: members[0], members }));
+}
+
+function yieldingToRivals(clusters: readonly Cause[]): Cause[] {
+  return clusters.map(({ lead, members }) => {
+    const other = lead.rival && clusters.find((one) => one.lead.repair === lead.rival);
+    return { lead: other?.lead ?? lead, members };
+  });
 }
 
 function explains(one: Finding, other: Finding): boolean {
@@ -77,6 +84,8 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
       )
     );
   if (harm !== lead.violation.harm && !areUnavailable) return false;
+  // The same wrong response has one cause, whatever led to the retry.
+  if (harm === "wrong-answer" && lead.violation.actual === other.violation.actual) return true;
   // What fails for a plain retry fails under every other trigger too.
   if (lead.trigger === "plain" || members.some(({ trigger }) => trigger === other.trigger)) return true;
   if (lead.trigger === "concurrent") return other.trigger === "stall" || other.trigger === "other-request";
@@ -90,6 +99,7 @@ function byTrigger(one: Finding, other: Finding): number {
     TRIGGERS.indexOf(one.trigger) - TRIGGERS.indexOf(other.trigger) ||
     byHarm(one, other) ||
     Number(!one.repair) - Number(!other.repair) ||
+    Number(one.rival !== undefined) - Number(other.rival !== undefined) ||
     (one.switches ?? Number.MAX_SAFE_INTEGER) - (other.switches ?? Number.MAX_SAFE_INTEGER) ||
     one.faults.length - other.faults.length ||
     one.violation.attempts.length - other.violation.attempts.length

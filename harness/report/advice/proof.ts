@@ -23,7 +23,9 @@ export function provingAttempts(incident: Incident): readonly Recorded[] {
 export function possibleExecutions(incident: Incident): readonly Recorded[] {
   const { history, attempts, first, witnesses } = incident;
   const named = executions(incident);
-  const failed = attempts.find((one) => isInDoubt(one) || (isInvalid(one) && isRejected(history, one)));
+  const failed = attempts.find(
+    (one) => isInDoubt(one) || (one === first && isInvalid(one) && isRejected(history, one)),
+  );
   if (named.length > 0) return inOrder([failed === first ? first : undefined, ...named.slice(0, 2)]);
   const able = inOrder([failed, ...freshSuccesses(incident)]).slice(0, ATTEMPTS_MAX);
   return able.length > 1 ? able : inOrder([...able, ...witnesses.slice(0, 2)]);

@@ -23,4 +23,6 @@ export interface Evidence {
   readonly facts: readonly string[];
   /** The attempts that show them. */
   readonly attempts: readonly Recorded[];
+  /** These facts also fit this narrower repair. Where the run proves that one, the violation joins its cause. */
+  readonly rival?: Repair;
 }

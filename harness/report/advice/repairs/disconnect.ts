@@ -17,7 +17,7 @@ export const surviveDisconnect: Repair = {
     const hasFailed =
       faults.some(({ fault, link }) => fault !== "processor" && link !== "client") ||
       calls.some(({ result }) => result === "failed");
-    if (!hasHungUp || hasFailed) return null;
+    if (!hasHungUp || hasFailed || incident.controls.repeatsWithoutFault()) return null;
     const fact = `${name(first)} lost its connection, and no fault was injected into the service or its store.`;
     if ((effects?.length ?? 0) > 1) {
       const pair = repeatedAfterFailure(incident);

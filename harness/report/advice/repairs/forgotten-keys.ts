@@ -172,7 +172,7 @@ function afterFault(incident: Incident, isMeant: (fault: FaultWindow) => boolean
   const fault =
     pair &&
     incident.faults.find((one) => isMeant(one) && one.from <= pair[1].invokedAt && one.until >= pair[0].completedAt);
-  if (!pair || !fault) return null;
+  if (!pair || !fault || incident.controls.repeatsWithoutFault()) return null;
   return { facts: [...repeatFacts(incident, pair), `The retry came after ${faultWords(fault)}.`], attempts: pair };
 }
 

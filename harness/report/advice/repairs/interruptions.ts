@@ -105,8 +105,11 @@ export const confirmAfterCommit: Repair = {
     if (fault === undefined || !successes.includes(first) || effects?.length !== 0 || hasLostStore(incident))
       return null;
     return {
-      facts: [`${name(first)} reported success under ${faultWords(fault)}.`, effectsFact(incident)],
-      attempts: [first],
+      facts: [
+        `${name(first)} reported success ${isDuring(fault, first) ? "under" : "before"} ${faultWords(fault)}.`,
+        effectsFact(incident),
+      ],
+      attempts: isDuring(fault, first) ? [first] : [first, incident.attempts.at(-1) ?? first],
     };
   },
 };
@@ -123,6 +126,7 @@ export const refusalLeavesNothing: Repair = {
     const refused = attempts.find((one) => isInvalid(one) && isRejected(history, one));
     const fresh = freshSuccesses(incident);
     if (refused === undefined || faults.length > 0 || attempts.some(isInDoubt)) return null;
+    if (fresh.some((one) => isBefore(one, refused))) return null;
     const isReplayed =
       fresh.every((one) => isSameResponse(one, fresh[0] ?? one)) &&
       incident.controls.harmlessRetry(refused.attempt.endpoint, false);
@@ -141,7 +145,7 @@ export const refusalLeavesNothing: Repair = {
 
 function failedAndRepeated(incident: Incident): Evidence | null {
   const pair = repeatedAfterFailure(incident);
-  if (pair === null || (incident.effects?.length ?? 0) < 2) return null;
+  if (pair === null || incident.controls.repeatsWithoutFault() || (incident.effects?.length ?? 0) < 2) return null;
   // A store that lost a completed key gives the same picture.
   if (hasLostStore(incident) && !("fact" in keyCommitOf(incident))) return null;
   return { facts: [retryFact(pair), effectsFact(incident)], attempts: pair };

@@ -114,7 +114,7 @@ export const atomicClaim: Repair = {
   id: "atomic-claim",
   title: "let only one of several concurrent duplicates do the work",
   code: "insert into idempotency_keys … on conflict do nothing",
-  text: "Decide in one atomic step that all replicas share. Only the request that really inserted the key does the work, and it keeps the key until that is committed. If you use a lock, read the key again after you get it.",
+  text: "Decide in one atomic step that all replicas share. Only the request that really inserted the key does the work, and it commits only if it still holds the key. If you use a lock, read the key again after you get it.",
   requires: "without a fault, concurrent requests that began within one lease took effect more than once",
   explains: [atomicTakeover, fenceStalledWork, handleDuplicateCollision, surviveDisconnect],
   evidence(incident) {
@@ -125,9 +125,13 @@ export const atomicClaim: Repair = {
     // Another credential or another version can hide a key without any race.
     if (history.scenario.id === CREDENTIAL_SCENARIO || history.faults.some(destroysState)) return null;
     const { leaseMs } = history.contract;
-    const apartMs = (pair[1].invokedAt - pair[0].invokedAt) / 1_000;
-    const isTakeover = leaseMs !== "undocumented" && apartMs > leaseMs;
-    return isTakeover ? null : { facts: raceFacts(incident, pair), attempts: pair };
+    const found = { facts: raceFacts(incident, pair), attempts: pair };
+    if (leaseMs === "undocumented") return found;
+    if (pair[1].invokedAt - pair[0].invokedAt > leaseMs * 1_000) return null;
+    const slow = pair.find((one) => one.completedAt - one.invokedAt > leaseMs * 1_000);
+    if (slow === undefined) return found;
+    const doubt = `${name(slow)} took longer than the lease of ${leaseMs} ms, so an expired claim can explain this too.`;
+    return { ...found, facts: [...found.facts, doubt], rival: fenceStalledWork };
   },
 };
 

@@ -81,7 +81,7 @@ function unresolved({ message }: ReportedViolation, { thing }: Story): string {
 }
 
 function lost({ actual }: ReportedViolation, { thing }: Story): string {
-  return `A confirmed ${thing} ${/processor|provider/.test(actual) ? "was never charged" : "does not exist"}`;
+  return `A confirmed ${thing} ${/processor|provider/.test(actual) ? "was never charged" : thing === "operation" ? "has no effect" : "does not exist"}`;
 }
 
 function ofProvider(_: ReportedViolation, { thing, charges, calls }: Story): string {
