@@ -1,7 +1,7 @@
 /** Records who waits for the locks of a request that one of our faults holds up. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type LockWaits, sessionsOf } from "../lab/lock-waits.ts";
-import { type Block, type LockWait, waitsForIdle } from "../model/run/lock-wait.ts";
+import { type Block, type LockWait, UNNAMED_SESSION, waitsForIdle } from "../model/run/lock-wait.ts";
 import { RECOVERY_MS } from "../model/run/tolerances.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Stage } from "./stage.ts";
@@ -104,7 +104,7 @@ export class LockWatch {
   #holdersIn(database: string, waits: readonly LockWait[]): readonly Holder[] {
     const replicaOf = (pid: number) => sessionsOf(this.#stage.running.gates, database, [pid])[0]?.replica ?? null;
     return [...new Map(waits.map(({ blocker, idleMark }) => [blocker, idleMark]))].map(([session, idleMark]) => {
-      const holder = `${database} session ${session}`;
+      const holder = session === UNNAMED_SESSION ? `a ${database} session` : `${database} session ${session}`;
       const behind = waits.filter(({ blocker }) => blocker === session);
       const waiters = [...new Set(behind.map(({ waiter }) => replicaOf(waiter)))];
       return { holder, waiters, identity: `${holder} ${idleMark}`, replica: replicaOf(session) };

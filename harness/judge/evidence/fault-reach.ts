@@ -105,7 +105,9 @@ function atWork({ from, until }: FaultWindow): readonly Span[] {
 /** A frozen transaction that waits for a lock becomes idle only when it gets the lock. Its lease begins then. */
 function takesHolders({ fault, from, struckAt, until, blocks = [] }: FaultWindow): readonly Span[] {
   const firstEnd = Math.min(...blocks.map((block) => block.until));
-  const handovers = blocks.map((block) => block.from).filter((at) => at > firstEnd);
+  const handovers = blocks.flatMap((block) =>
+    block.from > firstEnd && block.holder !== blocks[0]?.holder ? [block.from] : [],
+  );
   return [{ from, until: strikesOnce(fault) ? Math.max(struckAt, ...handovers) : until }];
 }
 

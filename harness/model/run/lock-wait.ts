@@ -1,6 +1,9 @@
 /** Which database session waits for which: as a store reports it, and as a history records it. */
 import type { Micros } from "../target/operation.ts";
 
+/** Stands for a blocker that the store does not name. */
+export const UNNAMED_SESSION = -1;
+
 /** Sessions have the numbers that the store gives them. */
 export interface LockWait {
   readonly waiter: number;

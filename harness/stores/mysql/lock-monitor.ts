@@ -1,5 +1,6 @@
-/** Reads which session of a MySQL or MariaDB database waits for which, for InnoDB's locks. It needs the PROCESS privilege. */
+/** Reads which session of a MySQL or MariaDB database waits for which. It needs the PROCESS privilege. */
 import type { LockMonitor } from "../../lab/store.ts";
+import { type LockWait, UNNAMED_SESSION } from "../../model/run/lock-wait.ts";
 import { MysqlSession } from "./session.ts";
 
 const STATEMENT_MS = 5_000;
@@ -20,19 +21,39 @@ const waitsIn = (pairs: string): string => `
     join information_schema.processlist thread on thread.id = blocker.trx_mysql_thread_id
   where thread.db = database()`;
 
+/** Waits for `lock tables`, `get_lock`, and metadata locks. By default the server does not name their holders. */
+const OTHER_WAITERS = `
+  select id as waiter, info as statement from information_schema.processlist
+  where db = database() and (state = 'User lock' or state like 'Waiting for %lock')`;
+
 export async function openLockMonitor(url: string, signal: AbortSignal): Promise<LockMonitor> {
   const session = await MysqlSession.open(url, { signal, statementMs: STATEMENT_MS });
   let pairs: string | undefined;
+  const otherWaits = otherWaitsOf(session);
   return {
     async waits() {
       pairs ??= (await session.query(HAS_OLD_TABLE)).rows.length > 0 ? OLD_PAIRS : NEW_PAIRS;
       const { rows } = await session.query(waitsIn(pairs));
-      return rows.map(({ waiter, blocker, idle_mark: mark }) => ({
+      const rowWaits = rows.map(({ waiter, blocker, idle_mark: mark }) => ({
         waiter: Number(waiter),
         blocker: Number(blocker),
         idleMark: mark === null ? null : String(mark),
       }));
+      return [...rowWaits, ...(await otherWaits())];
     },
     [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
+  };
+}
+
+/** Such a lock has not changed hands as long as no statement has left its queue. */
+function otherWaitsOf(session: MysqlSession): () => Promise<readonly LockWait[]> {
+  let before: readonly string[] = [];
+  let changes = 0;
+  return async () => {
+    const { rows } = await session.query(OTHER_WAITERS);
+    const queue = rows.map(({ waiter, statement }) => `${waiter} ${statement}`);
+    if (before.some((one) => !queue.includes(one))) changes += 1;
+    before = queue;
+    return rows.map(({ waiter }) => ({ waiter: Number(waiter), blocker: UNNAMED_SESSION, idleMark: String(changes) }));
   };
 }
