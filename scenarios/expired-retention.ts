@@ -8,6 +8,7 @@ import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { needed } from "../harness/plan/need.ts";
 import { retentionUpTo } from "../harness/plan/needs.ts";
+import { warmUp } from "../harness/plan/warm-up.ts";
 
 /** A run does not wait for a longer retention. */
 const RETENTION_MS_MAX = 30_000;
@@ -21,7 +22,8 @@ const scenario: Scenario = {
   isBackground: true,
   needs: [retentionUpTo(RETENTION_MS_MAX)],
 
-  plan({ samples, endpoints, callers, contract, replicas }) {
+  plan(context) {
+    const { samples, endpoints, callers, contract, replicas } = context;
     const retentionMs = needed(contract.retentionMs);
     const charging = endpoints.find(({ isDownstream }) => isDownstream) ?? endpoints[0];
     const many = (operation: string): readonly AttemptPlan[] =>
@@ -41,6 +43,8 @@ const scenario: Scenario = {
     // Every replica must have the answer, not only the one that gave it.
     const onEachReplica = times(replicas, (number) => onReplica(number - 1, retried)).flat();
     return [
+      // A cold process on a busy machine can take most of a short retention for its first response.
+      ...warmUp(context, endpoints[0].name),
       { do: "start", attempts: [...untouched, ...retried] },
       { do: "join" },
       { do: "wait", ms: Math.ceil(retentionMs * 0.6) },
