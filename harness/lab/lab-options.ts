@@ -1,35 +1,7 @@
-import type { StageName } from "../model/run/event.ts";
-import type { Backends } from "./backend.ts";
-import type { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
-import type { ClusterTemplate } from "./cluster-template.ts";
+import type { ServerOptions } from "./server-options.ts";
 import type { LabStore } from "./store.ts";
 
-export interface LabOptions extends Partial<Backends> {
+export interface LabOptions extends ServerOptions {
   /** The stores that a target file can name. */
   readonly stores: readonly LabStore[];
-  readonly stage: StageName;
-  /** Some scenario disturbs links, so the connections must lead through Toxiproxy. */
-  readonly usesLinks: boolean;
-  /** Some scenario holds statements, so each replica reaches PostgreSQL through a gate. */
-  readonly usesGate?: boolean;
-  /**
-   * The database keeps what it commits, as in production, and counts statements. A target file with a baseline gets a
-   * second start.
-   */
-  readonly isBench?: boolean;
-  /** The server has a change stream, which shows the rows that a request wrote. */
-  readonly showsChanges?: boolean;
-  /** A replica is ready when it answers anything at all, because no path that shows it is known yet. */
-  readonly takesAnyAnswer?: boolean;
-  /** Shared by the labs of one run. */
-  readonly template?: ClusterTemplate;
-  readonly rabbitmq?: SharedRabbitmq;
-  /** The folder for the logs of all processes. */
-  readonly logs: string;
-  readonly secrets: readonly string[];
-  readonly signal: AbortSignal;
-  /** The run is over, so a download or build of Toxiproxy is given up. */
-  readonly over?: AbortSignal;
-  /** Called with what the lab waits for, for the progress line. */
-  readonly onStep: (step: string) => void;
 }

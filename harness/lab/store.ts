@@ -4,9 +4,9 @@ import type { DialectClass } from "../gate/dialect.ts";
 import type { LockWait } from "../model/run/lock-wait.ts";
 import type { DatabasePowers, StorePowers } from "../model/run/powers.ts";
 import type { Address } from "../probes/address.ts";
-import type { LabOptions } from "./lab-options.ts";
 import type { Keeper } from "./process/keeper.ts";
 import type { RunningServer } from "./server.ts";
+import type { ServerOptions } from "./server-options.ts";
 
 export interface LabStore {
   /** Its name in target files: `postgres` for `${postgres}` and `${postgres.eu}`. */
@@ -15,7 +15,7 @@ export interface LabStore {
   readonly title: string;
   readonly faults: StoreFaults;
   /** `logs` is the folder for the server's log. */
-  start(keeper: Keeper, logs: string, options: LabOptions): Promise<RunningServer>;
+  start(keeper: Keeper, logs: string, options: ServerOptions): Promise<RunningServer>;
   endpointOf(url: string): StoreEndpoint;
   /** The wire protocol, for the store proxy. */
   dialect(): Promise<DialectClass>;

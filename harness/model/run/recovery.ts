@@ -1,5 +1,5 @@
 /** When a replica counts as recovered after the faults of a scenario. The player and the judge follow the same rules. */
-import type { Recorded } from "./history.ts";
+import type { Micros, Outcome } from "../target/operation.ts";
 import { RECOVERY_MS } from "./tolerances.ts";
 
 /** The fresh operations that one replica got after the last fault of a scenario. */
@@ -13,7 +13,10 @@ export interface RecoveryCheck {
   readonly deadConnections: number;
 }
 
-export type Probe = Pick<Recorded, "invokedAt" | "outcome">;
+export interface Probe {
+  readonly invokedAt: Micros;
+  readonly outcome: Outcome;
+}
 
 export function recoversWithinMs(patienceMs: number | undefined): number {
   return Math.max(RECOVERY_MS, patienceMs ?? 0);

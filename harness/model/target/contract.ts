@@ -26,7 +26,9 @@ const coded = z.strictObject({
 /** One allowed answer. */
 const answer = z.union([status.transform((status) => ({ status })), coded]);
 /** The same where histories store a status as a number. */
-export const statuses = z.array(z.union([status, coded]).meta({ title: "a status from 100 to 599" })).meta({ title: "a list of statuses" });
+export const statuses = z
+  .array(z.union([status, coded]).meta({ title: "a status from 100 to 599" }))
+  .meta({ title: "a list of statuses" });
 export const answers = z.array(answer).min(1).meta({ title: "a list of answers such as [409]" });
 
 /** What becomes of a key that another caller, endpoint or query uses. */
