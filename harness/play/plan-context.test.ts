@@ -16,7 +16,12 @@ test("a plan knows of the reference target's operations what the target file say
   const running = { ...alreadyRunning(target.file), urls: [new URL("http://127.0.0.1:1")], failpoints };
   const { endpoints, callers, bursts } = planContextOf(target, running, size, scenario);
   expect({ endpoints, callers, bursts }).toEqual({
-    endpoints: richTarget.endpoints.map((endpoint) => ({ ...endpoint, isSigned: false, delivery: null })),
+    endpoints: richTarget.endpoints.map((endpoint) => ({
+      ...endpoint,
+      isSigned: false,
+      hasList: false,
+      delivery: null,
+    })),
     callers: richTarget.callers,
     bursts: richTarget.bursts,
   });

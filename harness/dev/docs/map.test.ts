@@ -4,12 +4,13 @@ import { expect, test } from "vitest";
 import { PROJECT } from "../testing/command.ts";
 
 const HARNESS = join(PROJECT, "harness");
+const entries = readdirSync(HARNESS, { withFileTypes: true });
 
-test("the map of the harness names every room and every noun", () => {
+test("the map of the harness names every folder", () => {
   const map = readFileSync(join(HARNESS, "README.md"), "utf8");
-  const names = readdirSync(HARNESS, { withFileTypes: true }).flatMap((entry) => {
-    if (entry.isDirectory()) return [`\`${entry.name}/\``];
-    return /(?<!\.test)\.ts$/.test(entry.name) ? [`\`${entry.name}\``] : [];
-  });
-  expect(names.filter((name) => !map.includes(name))).toEqual([]);
+  expect(entries.filter((entry) => entry.isDirectory() && !map.includes(`\`${entry.name}/\``))).toEqual([]);
+});
+
+test("no source file stands directly in the harness", () => {
+  expect(entries.filter(({ name }) => /\.tsx?$/.test(name))).toEqual([]);
 });

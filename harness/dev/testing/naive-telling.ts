@@ -25,6 +25,7 @@ export function tookEffect({ effects, attempts }: History, { attempt: { referenc
 
 /** For a body that names another operation: did the request leave no effect, or did that operation get this body? */
 export function isBorrowed(history: History, b: Recorded): boolean {
-  const isSame = (one: Recorded): boolean => one.attempt.reference === idOf(b) && succeeded(one) && saidIn(one) === saidIn(b);
+  const isSame = (one: Recorded): boolean =>
+    one.attempt.reference === idOf(b) && succeeded(one) && saidIn(one) === saidIn(b);
   return !tookEffect(history, b) || history.attempts.some(isSame);
 }

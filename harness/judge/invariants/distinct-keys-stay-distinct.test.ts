@@ -1,4 +1,3 @@
-import { isBorrowed } from "../../dev/testing/naive-telling.ts";
 import { expect, test } from "vitest";
 import { strict } from "../../contracts/strict.ts";
 import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
@@ -15,6 +14,7 @@ import {
   succeeded,
 } from "../../dev/testing/naive.ts";
 import { wasUndisturbed } from "../../dev/testing/naive-answers.ts";
+import { isBorrowed } from "../../dev/testing/naive-telling.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { distinctKeysStayDistinct } from "./distinct-keys-stay-distinct.ts";
 

@@ -78,26 +78,31 @@ test("what became of a declined call is known", () => {
 });
 
 test("agrees with a brute-force checker", () => {
-  agreesWith(noBlindReexecution, (history) => {
-    if (!history.downstream.known) return history.downstream.absent ? "skip" : "inconclusive";
-    let checked = 0;
-    let violated = 0;
-    for (const { reference } of history.operations) {
-      if (requestsOf(history, reference) > 1) continue;
-      if (isForgotten(history, reference)) continue;
-      const calls = history.downstream.value.get(reference)?.calls ?? [];
-      const isOver = JSON.stringify(history.contract.stored.declined) === '["stored"]';
-      const letter = ({ kind, result }: Call) =>
-        kind === "query" ? "q" : result === "declined" && !isOver ? "d" : "c";
-      const order = calls.map(letter).join("");
-      if (!/[cd]/.test(order)) continue;
-      checked += 1;
-      // Of a call and the next one whoever calls has to ask in between; of a declined one he knows.
-      const needed = (part: string) => part.replaceAll("q", "").match(/c(?=[cd])/g)?.length ?? 0;
-      const asked = (part: string) => part.match(/q/g)?.length ?? 0;
-      const parts = [...order].map((_, index) => order.slice(0, index + 1));
-      if (parts.some((part) => needed(part) > asked(part))) violated += 1;
-    }
-    return resultOf(violated, checked);
-  }, 2_000, historiesWith({ contract: variedContract.map((contract) => ({ ...contract, ...asked })) }));
+  agreesWith(
+    noBlindReexecution,
+    (history) => {
+      if (!history.downstream.known) return history.downstream.absent ? "skip" : "inconclusive";
+      let checked = 0;
+      let violated = 0;
+      for (const { reference } of history.operations) {
+        if (requestsOf(history, reference) > 1) continue;
+        if (isForgotten(history, reference)) continue;
+        const calls = history.downstream.value.get(reference)?.calls ?? [];
+        const isOver = JSON.stringify(history.contract.stored.declined) === '["stored"]';
+        const letter = ({ kind, result }: Call) =>
+          kind === "query" ? "q" : result === "declined" && !isOver ? "d" : "c";
+        const order = calls.map(letter).join("");
+        if (!/[cd]/.test(order)) continue;
+        checked += 1;
+        // Of a call and the next one whoever calls has to ask in between; of a declined one he knows.
+        const needed = (part: string) => part.replaceAll("q", "").match(/c(?=[cd])/g)?.length ?? 0;
+        const asked = (part: string) => part.match(/q/g)?.length ?? 0;
+        const parts = [...order].map((_, index) => order.slice(0, index + 1));
+        if (parts.some((part) => needed(part) > asked(part))) violated += 1;
+      }
+      return resultOf(violated, checked);
+    },
+    2_000,
+    historiesWith({ contract: variedContract.map((contract) => ({ ...contract, ...asked })) }),
+  );
 });

@@ -335,7 +335,9 @@ function judged(history: History, b: Recorded): "right" | "wrong" | null {
     const { reference } = owner.attempt;
     const isShown =
       bodyOf(b).includes(reference) && b.attempt.reference !== reference && !b.attempt.request.body.includes(reference);
-    return (isShown && isBorrowed(history, b)) || (isLone && marked(b)) || (saidIn(b) === saidIn(owner) && areTelling(history, owner) && !tookEffect(history, b))
+    return (isShown && isBorrowed(history, b)) ||
+      (isLone && marked(b)) ||
+      (saidIn(b) === saidIn(owner) && areTelling(history, owner) && !tookEffect(history, b))
       ? "wrong"
       : "right";
   }
