@@ -101,7 +101,7 @@ const race = z.strictObject({
   medianReleaseSpreadMicros: z.number(),
   medianArrivalSpreadMicros: z.number().nullable(),
   medianInFlight: z.number(),
-  /** These bursts find a race window of this length with 95 % probability. Null when too few of them overlapped. */
+  /** A low quantile of the distance between a burst's two closest arrivals. Null when too few bursts overlapped. */
   windowFoundMicros: z.number().nullable(),
 });
 

@@ -4,7 +4,6 @@ import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { playedText } from "../order-text.ts";
 import { gapsOf } from "./gaps.ts";
-import { durationText } from "./words.ts";
 
 /** More gaps than this are in the list of all scenarios. */
 const GAPS_MAX = 8;
@@ -76,14 +75,6 @@ function provedBy({ race, books, reconciliation: { counts, reason } }: Report): 
   const { duplicated, lost } = counts;
   const compared = `The books were read: ${duplicated} operations took effect twice, and ${lost} were lost.`;
   const bursts =
-    race === null
-      ? []
-      : [
-          `${race.overlapped} of ${counted(race.bursts, "burst")} of equal requests overlapped${
-            race.windowFoundMicros === null
-              ? "."
-              : `. They would have found a race window of ${durationText(race.windowFoundMicros)} or longer, with 95 % probability.`
-          }`,
-        ];
+    race === null ? [] : [`${race.overlapped} of ${counted(race.bursts, "burst")} of equal requests overlapped.`];
   return [...(books.effects && reason === null ? [compared] : []), ...bursts];
 }
