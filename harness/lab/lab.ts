@@ -114,6 +114,7 @@ async function startTarget(
   };
   const replicas = await startReplicas(keeper, { ...shared, start });
   for (const gate of gates) gate.learnBackground();
+  const paused = new Set<number>();
   const baseline = options.isBench ? await startBaseline(keeper, start, shared) : [];
   return {
     ...given,
@@ -123,8 +124,8 @@ async function startTarget(
     processor: servers.processor,
     failpoints: servers.failpoints,
     broker: servers.broker,
-    statements: gates.length === 0 ? null : new StatementFailpoints(gates),
-    powers: powersOver(replicas, servers, start.redeploy?.env ?? null),
+    statements: gates.length === 0 ? null : new StatementFailpoints(gates, paused),
+    powers: powersOver(replicas, servers, start.redeploy?.env ?? null, paused),
     supervision: new Supervision(replicas),
     baselineUrls: baseline.map(({ url }) => url),
     counted: options.isBench ? await startCounted(keeper, start, shared, servers.databases, options.database) : null,

@@ -6,10 +6,12 @@ import type { Servers } from "./servers.ts";
 import { isSkewed, skewedClock } from "./skewed-clock.ts";
 import { powersOverStores } from "./store-powers.ts";
 
+/** Keeps the numbers of the paused replicas in `paused`. */
 export function powersOver(
   replicas: readonly Replica[],
   { processor, databases }: Servers,
   redeployed: Variables | null,
+  paused: Set<number>,
 ): Powers {
   const at = (number: number): Replica => {
     const found = replicas[number];
@@ -18,8 +20,14 @@ export function powersOver(
   };
   const skewed = skewedClock();
   return {
-    pause: (replica) => at(replica).process.signal("SIGSTOP"),
-    resume: (replica) => at(replica).process.signal("SIGCONT"),
+    pause: (replica) => {
+      paused.add(replica);
+      return at(replica).process.signal("SIGSTOP");
+    },
+    resume: (replica) => {
+      paused.delete(replica);
+      return at(replica).process.signal("SIGCONT");
+    },
     kill: (replica) => at(replica).kill(),
     stop: (replica) => at(replica).stop(),
     restart: (replica, env) => at(replica).restart(env),

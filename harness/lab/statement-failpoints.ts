@@ -2,6 +2,7 @@
  * Failpoints of a target that has none of its own: the statements of its requests. A fault that is placed at a phase
  * strikes while the statement, or its answer, is held at the gate.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Gate } from "../gate/gate.ts";
 import { type HeldSession, mentions } from "../gate/held-session.ts";
@@ -13,6 +14,7 @@ import type { Attempt, Condition } from "../model/target/operation.ts";
 import type { Placed, Strike } from "./failpoints.ts";
 import { namesOfKey } from "./key-names.ts";
 import { RefusalLimit } from "./refusal-limit.ts";
+import { SlowStatements } from "./slow-statements.ts";
 
 /** References of a run, UUIDs, and hashes. */
 const NAMES = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,128}/gi;
@@ -22,9 +24,6 @@ const UNDOING_MS = 200;
 
 /** A request that fails sends its next statement within this time. */
 const NEXT_MS = 1_000;
-
-/** Each of them has a connection, and others need some too. */
-const SLOW_MAX = 4;
 
 const LOOK_EVERY_MS = 20;
 
@@ -63,17 +62,15 @@ export class StatementFailpoints {
     string,
     { readonly condition: Condition; readonly requests: number; readonly refusals: RefusalLimit }
   >();
-  /** Keys whose first request was held. Its duplicates may make the same statement, and need no time of their own. */
-  readonly #slowed = new Set<string>();
-  /** How many slow requests each replica holds. */
-  readonly #slow = new Map<number, number>();
+  readonly slow: SlowStatements;
   /** Requests whose next statements are refused, and until when. */
   readonly #failing = new Map<string, { readonly until: number; readonly isOnce: boolean }>();
   /** What happens to requests after a commit that they did not ask for. */
   readonly #afterCommit = new WeakMap<Passing, () => Promise<Decision>>();
   #record: ((passing: Passing) => void) | null = null;
 
-  constructor(gates: readonly Gate[]) {
+  constructor(gates: readonly Gate[], paused: ReadonlySet<number> = new Set()) {
+    this.slow = new SlowStatements(paused);
     this.#watch = new StatementWatch(gates, {
       ownerOf: (values) => this.#ownerOf(values),
       decide: (passing, position) => this.#decide(passing, position),
@@ -213,22 +210,17 @@ export class StatementFailpoints {
     const phase = this.workPhaseOf(endpoint);
     const atWork = phase === null ? undefined : this.#moments.get(endpoint)?.get(phase);
     const isAtWork = atWork?.position === position && atWork.name === passing.name;
-    return condition === undefined || !isAtWork ? null : this.#bringAbout(condition, owner, passing.replica, position);
+    return condition === undefined || !isAtWork ? null : this.#bringAbout(condition, owner, passing, position);
   }
 
-  async #bringAbout(condition: Condition, owner: string, replica: number, position: Position): Promise<Decision> {
+  async #bringAbout(condition: Condition, owner: string, passing: Passing, position: Position): Promise<Decision> {
     if (condition === "fails") {
       if (!this.#conditions.get(owner)?.refusals.take(performance.now())) return "go";
       if (position === "before") return "refuse";
       this.#failing.set(owner, { until: performance.now() + NEXT_MS, isOnce: true });
       return "go";
     }
-    const held = this.#slow.get(replica) ?? 0;
-    if (held >= SLOW_MAX || this.#slowMs === null || this.#slowed.has(owner)) return "go";
-    this.#slowed.add(owner);
-    this.#slow.set(replica, held + 1);
-    await sleep(this.#slowMs);
-    this.#slow.set(replica, (this.#slow.get(replica) ?? 1) - 1);
+    if (this.#slowMs !== null) await this.slow.hold(owner, passing, this.#slowMs);
     return "go";
   }
 

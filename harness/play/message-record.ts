@@ -95,6 +95,9 @@ export class MessageRecord {
 }
 
 /** What the statements of the attempt have to bring about, because the target itself is not asked for it. */
-export function conditionAtStore({ file }: Stage["target"], { condition, endpoint }: Attempt): Attempt["condition"] {
+export function conditionAtStore(
+  { file }: Stage["target"],
+  { condition, endpoint }: Pick<Attempt, "condition" | "endpoint">,
+): Attempt["condition"] {
   return condition !== null && file.operations[endpoint]?.[condition] !== undefined ? null : condition;
 }

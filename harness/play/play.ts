@@ -9,7 +9,7 @@ import type { Outcome } from "../model/target/operation.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./attempt-builder.ts";
 import { Disturbances } from "./disturbances.ts";
 import { FaultPlayer } from "./fault-player.ts";
-import type { Landed } from "./message-record.ts";
+import { conditionAtStore, type Landed } from "./message-record.ts";
 import { playOrders } from "./orders.ts";
 import { askUntilFinal, type PatientClient } from "./patient-client.ts";
 import { replicaWatch } from "./replica-watch.ts";
@@ -128,9 +128,7 @@ class Player {
         }
         return;
       case "start":
-        if (step.until === "final") for (const plan of step.attempts) this.#start(this.#persist(plan));
-        else for (const plan of step.attempts) this.#start(this.#approach(plan));
-        return;
+        return this.#startAll(step);
       case "join":
         return this.join();
       case "orders":
@@ -153,6 +151,17 @@ class Player {
       case "observe":
         return this.#observe();
     }
+  }
+
+  /** The next steps expect slow requests to be at work. On a busy machine it takes a while until the proxy holds one. */
+  async #startAll({ attempts, until }: Extract<Step, { do: "start" }>): Promise<void> {
+    const { target, running } = this.#stage;
+    const works = attempts.map((plan) => (until === "final" ? this.#persist(plan) : this.#approach(plan)));
+    for (const work of works) this.#start(work);
+    const keys = attempts
+      .filter(({ endpoint, condition = null }) => conditionAtStore(target, { endpoint, condition }) === "slow")
+      .map(({ operation }) => this.#builder.namesOf(operation).uuid);
+    if (keys.length > 0) await running.statements?.slow.untilHeld(keys, Promise.allSettled(works));
   }
 
   #orders(step: Extract<Step, { do: "orders" }>): Promise<void> {

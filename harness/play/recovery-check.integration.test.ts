@@ -13,13 +13,14 @@ async function run(behaviour: string, scenario: string, leaseMs: number | "undoc
   const folder = await mkdtemp(join(tmpdir(), "idemproof-faulted-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const request = { method: "POST", path: "/orders", body: { reference: "${operation}" } };
+  const slow = behaviour.startsWith("lease") ? undefined : { headers: { "x-slow": "1" }, ms: 400 };
   await writeTargetFolder(folder, {
     start: {
       command: `exec ${process.execPath} ${SERVICE} ${behaviour}`,
       env: { PORT: "${port}", DATABASE_URL: "${postgres}" },
       replicas: 2,
     },
-    operations: { create: { request, success: [201], slow: { headers: { "x-slow": "1" }, ms: 400 } } },
+    operations: { create: { request, success: [201], slow } },
     contract: { extends: "strict", leaseMs, replay: { marker: null, headers: [] } },
     effects: { sql: "select id, reference as operation from orders", on: "postgres" },
   });
@@ -73,4 +74,12 @@ test("the same lock violates a documented lease, and nothing else", async () => 
 test("a service that retries a refused statement passes", async () => {
   const { report, stdout } = await run("retries-inside", "retries-after-failure");
   expect(report.verdict, stdout).toBe("pass");
+});
+
+test.each([
+  ["lease", "pass"],
+  ["lease-without-fence", "fail"],
+])("a held statement waits for its paused replica, so %s gets the verdict %s", async (behaviour, verdict) => {
+  const { report, stdout } = await run(behaviour, "expired-lease", 1_000);
+  expect(report.verdict, stdout).toBe(verdict);
 });

@@ -1,11 +1,13 @@
 /**
- * An order service with correct keys, on PostgreSQL or MySQL. Its argument chooses how it behaves under faults:
+ * An order service on PostgreSQL or MySQL. Its argument chooses how it behaves under faults:
  *
  * - `dead-connections`: each connection that was cut costs one later request.
  * - `slow-reconnect`: it serves nothing for 5 s after a connection was cut.
  * - `never-recovers`: after that, every third request fails permanently.
  * - `shared-row`: each order locks one counter until its commit. `IDLE_MS` limits idle transactions.
  * - `retries-inside`: it commits a claim, then repeats the order until the database accepts it.
+ * - `lease`, `lease-without-fence`: a claim expires after 1 s, and the order is a single statement. Without the fence, a
+ *   request that lost its claim orders again.
  */
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
@@ -72,6 +74,22 @@ function order(key: string, reference: string, isSlow: boolean): Promise<unknown
   });
 }
 
+/** Null: another request has the claim. */
+async function orderWithLease(key: string, reference: string): Promise<unknown> {
+  const find = async () =>
+    (await postgres.query("select min(id) as id from orders where reference = $1 having count(*) > 0", [reference]))
+      .rows[0];
+  const { rowCount } = await postgres.query(
+    "insert into leases values ($1, now()) on conflict (name) do update set since = now() where leases.since < now() - interval '1 s'",
+    [key],
+  );
+  const found = await find();
+  if (found !== undefined || rowCount === 0) return found ?? null;
+  const name = behaviour === "lease" ? key : null;
+  await postgres.query(`insert into orders (name, reference) values ($1, $2) ${UNLESS_THERE}`, [name, reference]);
+  return find();
+}
+
 async function serve(key: string, reference: string, isSlow: boolean): Promise<unknown> {
   requests += 1;
   if (behaviour === "dead-connections" && dead > 0 && requests % 2 === 0) {
@@ -80,6 +98,7 @@ async function serve(key: string, reference: string, isSlow: boolean): Promise<u
   }
   if (behaviour === "slow-reconnect" && performance.now() < cutAt + 5_000) throw new Error("reconnecting");
   if (behaviour === "never-recovers" && dead > 0 && requests % 3 === 0) throw new Error("dead connection");
+  if (behaviour?.startsWith("lease")) return orderWithLease(key, reference);
   if (behaviour !== "retries-inside") return order(key, reference, isSlow);
   await transaction((query) => query(`insert into claims values ($1) ${UNLESS_THERE}`, [key]));
   for (;;) {
@@ -92,6 +111,7 @@ await transaction(async (query) => {
   if (mysql === null) await query("select pg_advisory_xact_lock(1)");
   await query("create table if not exists orders (id serial, name varchar(255) unique, reference text)");
   await query("create table if not exists claims (name varchar(255) primary key)");
+  await query("create table if not exists leases (name varchar(255) primary key, since timestamp)");
   await query("create table if not exists counter (name varchar(9) primary key, requests int)");
   await query(`insert into counter values ('all', 0) ${UNLESS_THERE}`);
 });
@@ -102,7 +122,9 @@ createServer(async (request, response) => {
   if (request.method === "GET") return send(200, {});
   try {
     const { reference } = (await json(request)) as { reference: string };
-    return send(201, await serve(String(request.headers["idempotency-key"]), reference, "x-slow" in request.headers));
+    const placed = await serve(String(request.headers["idempotency-key"]), reference, "x-slow" in request.headers);
+    if (placed === null) response.setHeader("retry-after", "1");
+    return send(placed === null ? 409 : 201, placed);
   } catch (error) {
     return send(500, { error: String(error) });
   }

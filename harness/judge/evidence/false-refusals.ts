@@ -7,6 +7,7 @@ import { type Answered, firstSuccess, isAnswered, isServerError } from "./answer
 import { faultReach } from "./fault-reach.ts";
 import { isFinalRefusal, refusalOf, validOperations } from "./final-refusal.ts";
 import { jobOf } from "./jobs.ts";
+import { isAfter } from "./key-group.ts";
 import { oncePerHistory } from "./once.ts";
 import type { ReferenceUse } from "./reference-use.ts";
 import { heldOf } from "./took-effect.ts";
@@ -36,7 +37,10 @@ export const falseRefusals = oncePerHistory((history): readonly FalseRefusal[] =
 function refusedBeside(history: History, use: ReferenceUse, success: Answered): FalseRefusal | null {
   const refusal = use.attempts.find(
     (one): one is Answered =>
-      isFinalRefusal(history, one) && one.completedAt > success.invokedAt && !mayLackRights(one, success),
+      isAnswered(one) &&
+      (isAfter(one, success) ? isLastWord(history, one) : isFinalRefusal(history, one)) &&
+      one.completedAt > success.invokedAt &&
+      !mayLackRights(one, success),
   );
   if (refusal === undefined || jobOf(history, success)?.ending === "failed") return null;
   const { extent, found } = groundTruthOf(history, use);

@@ -266,6 +266,24 @@ test("where a call may be open, who lost its key leaves it to a process that no 
   expect(check(sketch("charge"))).toEqual({ result: "pass", checked: 1 });
 });
 
+test("a failed request may keep its claim for a lease, unless the contract promises to release it", () => {
+  const resultOf = (failedBeforeEffect: "undocumented" | ["released"], last: number) =>
+    conflictOnlyWhileInFlight.check(
+      new HistorySketch()
+        .contract({
+          leaseMs: "undocumented",
+          stored: { validation: "undocumented", declined: "undocumented", failedBeforeEffect },
+        })
+        .attempt({ condition: "fails" }, 0, 10, answer(500))
+        .attempt({}, 20, 30, answer(409))
+        .attempt({ persistent: true }, 800, 810, answer(last))
+        .build(),
+    ).result;
+  expect(resultOf("undocumented", 201)).toBe("pass");
+  expect(resultOf("undocumented", 409)).toBe("fail");
+  expect(resultOf(["released"], 201)).toBe("fail");
+});
+
 test("agrees with a brute-force checker", () => {
   const late = fc.oneof(
     { weight: 3, arbitrary: fc.integer({ min: 0, max: 40 }) },
@@ -292,7 +310,13 @@ test("agrees with a brute-force checker", () => {
       const endOf = (one: Recorded): number => {
         const over = faultsOver(history, one);
         const isImpatient = one.attempt.endpoint === "charge" && one.completedAt - one.invokedAt >= 250_000;
+        const hasLease =
+          contract.leaseMs !== "undocumented" ||
+          withText(one).every((other) => !other.attempt.persistent) ||
+          withText(one).some((other) => succeeded(other) && other.invokedAt > one.completedAt);
+        const mayKeep = one.attempt.condition === "fails" && contract.stored.failedBeforeEffect === "undocumented";
         const mayHold =
+          (statusOf(one) >= 500 && mayKeep && hasLease) ||
           [502, 504].includes(statusOf(one)) ||
           (statusOf(one) === 503 && isImpatient) ||
           (statusOf(one) >= 500 && over.length > 0);

@@ -6,7 +6,7 @@ import { type Invariant, type Violation, verdictOf, violation } from "../../mode
 import { hasOutlivedLease } from "../../model/run/patience.ts";
 import { LEASE_MARGIN_MS } from "../../model/run/tolerances.ts";
 import { type Contract, patternsText } from "../../model/target/contract.ts";
-import { type Answered, endpointOf, isMismatch, name } from "../evidence/answers.ts";
+import { type Answered, endpointOf, isMismatch, isServerError, isSuccess, name } from "../evidence/answers.ts";
 import { isRefusedAsInvalid, type KeyUse, keyUses, withoutConflicts } from "../evidence/conflict.ts";
 import { explanationOf } from "../evidence/explanation.ts";
 import { faultReach, killedAt } from "../evidence/fault-reach.ts";
@@ -85,7 +85,8 @@ function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | 
   if (isTurnedDown(history, use, recorded)) return { from, until: completedAt };
   const fault = faultReach(history).lastTouching(recorded);
   const isDone = outcome.kind === "responded" && !mayStillHold(outcome.status, fault);
-  if (isDone && !mayHaveMissedProcessor(history, recorded)) return { from, until: completedAt };
+  if (isDone && !mayHaveMissedProcessor(history, recorded) && !mayAwaitItsLease(history, use, recorded))
+    return { from, until: completedAt };
   const { isDownstream, slowMs } = endpointOf(history, recorded);
   if (isDownstream) return { from, until: Infinity };
   // It may have waited in a disturbed target's queue, and begun when the fault was over; not if its process was dead.
@@ -96,6 +97,18 @@ function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | 
   // A holder who is alive and was asked to take his time may keep the key for all of it.
   const workMicros = recorded.attempt.condition === "slow" ? (slowMs ?? 0) * 1000 : 0;
   return { from, until: beganBefore + workMicros + leaseMicros(history.contract) };
+}
+
+/**
+ * After an error it is safe to keep the claim until its lease ends, unless the contract promises something else. A lease
+ * that is not documented must end while a client keeps retrying.
+ */
+function mayAwaitItsLease(history: History, { attempts }: KeyUse, failed: Recorded): boolean {
+  const { stored, leaseMs } = history.contract;
+  if (failed.attempt.condition !== "fails" || !isServerError(failed)) return false;
+  if (stored.failedBeforeEffect !== "undocumented") return false;
+  if (leaseMs !== "undocumented" || !attempts.some(({ attempt }) => attempt.persistent)) return true;
+  return attempts.some((one) => one.invokedAt > failed.completedAt && isSuccess(history, one));
 }
 
 function mayStillHold(status: number, fault: Span | null): boolean {

@@ -100,6 +100,12 @@ describe("a duplicate of a success", () => {
     expect(harmIn(raced(under({ inFlight: { answers } }), outcome))).toBe(harm);
   });
 
+  test("may get the 409 of a mismatch while the first request runs, but not after it", () => {
+    const sketch = () => under({ inFlight: { answers: "undocumented" }, mismatch: [409] });
+    expect(harmIn(raced(sketch(), answer(409)))).toBe("pass");
+    expect(harmIn(raced(sketch(), answer(201)).attempt({}, 30, 40, answer(409)))).toBe("wrong-answer");
+  });
+
   test("counts as a success with the code that means 'already done', and with no other", () => {
     const later = (value: string) =>
       under({ replay: { statuses: code(409, "done"), marker: null } })

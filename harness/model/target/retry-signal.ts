@@ -27,6 +27,7 @@ export function retrySignalOf(contract: Contract, refusal: Responded): RetrySign
   // The contract names the code that means "wait" under this status, and this is another one.
   if (!isListed && promised.some((one) => one.status === status)) return "final";
   if (USUAL_CONFLICTS.includes(status)) {
+    if (!isListed && matchesPromise(contract, contract.mismatch, refusal)) return "unclear";
     return ALREADY_DONE.test(body.text) && !/key|request/i.test(body.text) ? "unclear" : "retry";
   }
   if (!isListed) return "final";

@@ -1,6 +1,8 @@
 /** What worked elsewhere in the run. A repair may blame a difference between requests only if all is well without it. */
+
 import { grouped } from "../../core/grouped.ts";
 import { isSuccess, withinRetention } from "../../judge/evidence/answers.ts";
+import { falseRefusals } from "../../judge/evidence/false-refusals.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
@@ -16,6 +18,8 @@ export interface Controls {
   failsAlone(): boolean;
   /** Did a retry after a success add an effect without any fault? Then a fault is not needed to explain one. */
   repeatsWithoutFault(): boolean;
+  /** Was a retry of a success refused although no other request had used its key? */
+  refusesPlainRetries(): boolean;
 }
 
 export function controlsOf({ history: { scenarios }, invariants }: Judgement): Controls {
@@ -23,6 +27,7 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
   const violationsOf = (id: InvariantId) => invariants.find(({ invariant }) => invariant.id === id)?.violations ?? [];
   const groupsIn = (id: string) => scenarios.find(({ scenario }) => scenario.id === id)?.groups ?? [];
   let repeatsWithoutFault: boolean | undefined;
+  let refusesPlainRetries: boolean | undefined;
   let failsAlone: boolean | undefined;
   let confusesUnlikeKeys: boolean | undefined;
   return {
@@ -40,6 +45,14 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
     repeatsWithoutFault() {
       repeatsWithoutFault ??= scenarios.some(hasFaultFreeRepeat);
       return repeatsWithoutFault;
+    },
+    refusesPlainRetries() {
+      refusesPlainRetries ??= scenarios
+        .flatMap(falseRefusals)
+        .some(
+          ({ extent, earlier, refusal }) => extent === "acknowledged" && earlier !== null && isBefore(earlier, refusal),
+        );
+      return refusesPlainRetries;
     },
     failsAlone() {
       failsAlone ??= violationsOf("duplicates-cause-no-server-error").some(({ scenario, violation }) => {

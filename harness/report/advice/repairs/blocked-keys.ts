@@ -110,6 +110,8 @@ export const resumeAfterFailure: Repair = {
     const failed = witnesses.find((one) => isInDoubt(one) && isBefore(one, last));
     if (failed === undefined || successes.length > 0 || isInvalid(failed) || !isRejected(history, last)) return null;
     if (faults.length === 0 && failed.attempt.condition !== "fails") return null;
+    // The operation is complete, and its retry would be refused without the fault too.
+    if (incident.violation.harm === "wrong-answer" && incident.controls.refusesPlainRetries()) return null;
     return {
       facts: [
         `${name(failed)} was valid and failed under a fault.`,

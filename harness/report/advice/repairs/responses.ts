@@ -91,7 +91,7 @@ export const refusalKeepsRecord: Repair = {
   evidence(incident) {
     const { history, attempts, first, last, successes, controls } = incident;
     if (!successes.includes(first) || !isSameRequest(first, last) || !isRejected(history, last)) return null;
-    if (successes.some((one) => !isSameResponse(first, one))) return null;
+    if (controls.refusesPlainRetries() || successes.some((one) => !isSameResponse(first, one))) return null;
     const refused = attempts.find((one) => isBefore(one, last) && isSameResponse(one, last));
     const isElsewhere = attempts.some(({ attempt }) => attempt.replica !== first.attempt.replica);
     const control = controls.harmlessRetry(first.attempt.endpoint, isElsewhere);
