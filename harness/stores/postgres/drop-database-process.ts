@@ -43,14 +43,16 @@ async function dropThroughPoolers(database: string, url: string): Promise<void> 
 async function drop(database: string, url: string): Promise<void> {
   await using session = await openServerSession(url, { connectMs: CONNECT_MS });
   await endCreators(session, database);
+  const sql = `drop database if exists ${database} with (force)`;
   const end = performance.now() + OTHERS_MS;
   for (;;) {
     try {
-      await session.query(`drop database if exists ${database} with (force)`);
+      await session.query(sql);
       return;
     } catch (error) {
       const other = await sessionOfOthers(session, database);
-      if (other === null) throw error;
+      // The session that was in the way may have left since then.
+      if (other === null) return void (await session.query(sql));
       if (performance.now() > end)
         throw new Error(`${messageOf(error)}: ${other} is still connected`, { cause: error });
       // No new session gets in, not even that of a superuser.
