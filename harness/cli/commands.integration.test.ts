@@ -77,16 +77,16 @@ test("an event of an unknown type is mentioned and changes no verdict", async ()
 });
 
 test.each([
-  ["scenario", "exercises"],
-  ["run", "run"],
-])("a history whose %s event has no %s is a usage error, not a bug", async (type, field) => {
+  ["scenario", "exercises", "the history cannot be judged ("],
+  ["run", "run", "found no event that starts a run"],
+])("a history whose %s event has no %s is a usage error, not a bug", async (type, field, message) => {
   const lines = (await readFile(join(directory, "run", "history.ndjson"), "utf8")).trimEnd().split("\n");
   const index = lines.findIndex((line) => line.includes(`"type":"${type}"`));
   lines[index] = JSON.stringify({ ...(JSON.parse(lines[index] ?? "") as object), [field]: undefined });
   const file = join(directory, "edited.ndjson");
   await writeFile(file, lines.join("\n"));
   const { code, stderr } = await idemproof(["check", file]);
-  expect(stderr).toContain("edited.ndjson: the history cannot be judged (");
+  expect(stderr).toContain(`edited.ndjson: ${message}`);
   expect(stderr).not.toMatch(/^\s+at /m);
   expect(code).toBe(2);
 });

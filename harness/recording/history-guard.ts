@@ -73,7 +73,10 @@ export class HistoryGuard {
   }
 
   #checkRun(event: AnyEvent, number: number): void {
-    if (!(event.run instanceof Object)) return;
+    if (!(event.run instanceof Object)) {
+      if (this.#hasRun) return;
+      throw this.#noHistory();
+    }
     if (this.#hasRun || this.#hasEnd || this.#hasCutEvent) throw this.#secondRun(number);
     this.#hasRun = true;
     // In another format the same words may mean something else, and a verdict would be a guess.

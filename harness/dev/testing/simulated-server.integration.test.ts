@@ -115,14 +115,17 @@ function contractOf({ duplicates, invalid }: ServerChoices): ContractOverrides {
   };
 }
 
-/** The simulated server has no totals and no processor. Tests of their own show these invariants being violated. */
+/** The simulated server has no totals, processor, business rules, or pool. Tests of their own show these invariants being violated. */
 const NOT_SIMULATED = [
   "consumed-once",
   "acknowledged-message-has-its-effect",
   "poison-does-not-block",
   "totals-count-once",
+  "refusal-is-true",
   "one-downstream-operation",
   "no-blind-reexecution",
+  "service-recovers",
+  "unrelated-keys-are-unaffected",
 ];
 
 /** Reasons why a run of a correct server may be inconclusive. */
@@ -185,7 +188,7 @@ const accused: Readonly<Record<Defect, readonly [scenario: string, ...invariants
   "takeover-unconditional": ["expired-lease", "single-takeover", "at-most-one-effect"],
   "zombie-overwrites-answer": ["expired-lease", "zombie-is-fenced", "once-completed-always-completed"],
   "process-local-store": ["duplicates-at-once", "at-most-one-effect"],
-  "one-lock-for-all": ["expired-lease", "unrelated-keys-are-unaffected"],
+  "one-lock-for-all": ["expired-lease", "every-key-resolves"],
   "retention-too-short": ["expired-retention", "retention-is-kept"],
   "retention-without-end": ["expired-retention", "retention-is-kept"],
   "no-fingerprint": ["other-payload-after-completion", "no-replay-across-mismatch"],

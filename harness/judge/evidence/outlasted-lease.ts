@@ -69,7 +69,7 @@ function reportedLocks(history: History, freeze: FaultWindow): readonly LongLock
 }
 
 /**
- * A retry that began after the lease and timed out, if its operation got no final response during the freeze. A paused
+ * A retry that still waited after the lease and timed out, if its operation got no final response during the freeze. A paused
  * process cannot renew a lease; a process with one hanging request can.
  */
 function shownLocks(history: History, freeze: FaultWindow): readonly LongLock[] {
@@ -77,7 +77,12 @@ function shownLocks(history: History, freeze: FaultWindow): readonly LongLock[] 
   const served = servedBefore(history, retries, freeze.until);
   return retries
     .filter((one) => isTimeout(one) && !served.has(one.attempt.operation) && !mayBeSlowness(history, one))
-    .map((waiter) => ({ freeze, waiter, holder: null, ms: (waiter.invokedAt - freeze.struckAt) / 1000 }));
+    .map((waiter) => ({
+      freeze,
+      waiter,
+      holder: null,
+      ms: (Math.min(waiter.completedAt, freeze.until) - freeze.struckAt) / 1000,
+    }));
 }
 
 /** The operations that had a final response by then. */

@@ -94,6 +94,7 @@ async function untilBlocked(type: "advisory" | "relation"): Promise<void> {
 
 describe("creation", () => {
   test("replicas that create partitions at the same time create each of them once, without gaps", async () => {
+    const before = await database.pool.query("select clock_timestamp() as now");
     const created = await Promise.all(Array.from({ length: 16 }, (_, index) => createPartitions(poolOf(index), 1_000)));
     const found = await partitions();
     expect(created.reduce((sum, count) => sum + count, 0)).toBe(found.length);
@@ -103,7 +104,7 @@ describe("creation", () => {
     }
     const { rows } = await database.pool.query("select clock_timestamp() as now");
     expect(found[0]?.starts_at.getTime()).toBeLessThanOrEqual(rows[0].now.getTime());
-    expect(found.at(-1)?.ends_at.getTime()).toBeGreaterThanOrEqual(rows[0].now.getTime() + 2_000);
+    expect(found.at(-1)?.ends_at.getTime()).toBeGreaterThanOrEqual(before.rows[0].now.getTime() + 2_000);
   });
 
   test("after a change of the period, new partitions begin where the last one ends", async () => {
