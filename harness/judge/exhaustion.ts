@@ -4,7 +4,7 @@
  */
 import type { History, Recorded } from "../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
-import { excerpt } from "../model/target/operation.ts";
+import { excerpt, withoutIds } from "../model/target/operation.ts";
 import { namesTheKey, saysInProgress } from "../model/target/retry-signal.ts";
 import { type Answered, isAnswered, isMarkedReplay, isSuccess } from "./evidence/answers.ts";
 import { falseRefusals } from "./evidence/false-refusals.ts";
@@ -35,10 +35,7 @@ function mayBeAboutKey({ contract }: History, first: Answered): boolean {
 }
 
 function signatureOf({ attempt, outcome }: Answered): string {
-  const text = excerpt(outcome.body.text.replaceAll(attempt.reference, "#")).replaceAll(/[\w-]+/g, (word) =>
-    /\d/.test(word) ? "#" : word,
-  );
-  return `${outcome.status} ${text}`;
+  return `${outcome.status} ${excerpt(withoutIds(outcome.body.text.replaceAll(attempt.reference, "#")))}`;
 }
 
 export function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is Answered {

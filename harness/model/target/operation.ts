@@ -160,3 +160,8 @@ export function excerptAround(text: string, word: string): string {
   if (at + word.length <= EXCERPT_CHARACTERS) return excerpt(text);
   return `…${excerpt(text.slice(at - BEFORE_CHARACTERS))}`;
 }
+
+/** The text with `#` for each word that has a digit. Two responses that say the same about different operations become equal. */
+export function withoutIds(text: string): string {
+  return text.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? "#" : word));
+}

@@ -2,9 +2,11 @@
  * One defect breaks several invariants in several scenarios, and two defects can do the same harm. Violations are one
  * cause if they need one repair. A violation without a repair joins a cause that accounts for it, or stands alone.
  */
+
 import { grouped } from "../../core/grouped.ts";
 import { INVARIANT_IDS, type Violation } from "../../model/run/invariant.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
+import { withoutIds } from "../../model/target/operation.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import type { Repair } from "./repair.ts";
@@ -85,7 +87,7 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
     );
   if (harm !== lead.violation.harm && !areUnavailable) return false;
   // The same wrong response has one cause, whatever led to the retry.
-  if (harm === "wrong-answer" && lead.violation.actual === other.violation.actual) return true;
+  if (harm === "wrong-answer" && withoutIds(lead.violation.actual) === withoutIds(other.violation.actual)) return true;
   // What fails for a plain retry fails under every other trigger too.
   if (lead.trigger === "plain" || members.some(({ trigger }) => trigger === other.trigger)) return true;
   if (lead.trigger === "concurrent") return other.trigger === "stall" || other.trigger === "other-request";
