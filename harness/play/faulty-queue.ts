@@ -17,8 +17,10 @@ export interface Turn {
 
 export class FaultyQueue {
   readonly #waiting: Scenario[];
+  readonly #needsToxiproxy: (turn: Turn) => boolean;
 
-  constructor(scenarios: readonly Scenario[]) {
+  constructor(scenarios: readonly Scenario[], needsToxiproxy: (turn: Turn) => boolean) {
+    this.#needsToxiproxy = needsToxiproxy;
     this.#waiting = scenarios.filter(({ faulty }) => faulty).sort((one, other) => rankOf(one) - rankOf(other));
   }
 
@@ -28,7 +30,7 @@ export class FaultyQueue {
     yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE);
   }
 
-  /** The turns while Toxiproxy is fetched. Returns the stage with its links, unless the time was over first. */
+  /** The turns while Toxiproxy is fetched. Returns the stage with its links, if they are needed and come in time. */
   async *#untilLinked(stage: Stage, until: number, progress: Progress): AsyncGenerator<Turn, Stage> {
     const { lateLinks } = stage.running;
     if (lateLinks === undefined) return stage;
@@ -39,6 +41,7 @@ export class FaultyQueue {
     // `open` throws what went wrong.
     lateLinks.fetching.then(stop, stop);
     yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks);
+    if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
     if (isFetching) progress.step("the faults of the network wait for Toxiproxy");
     while (isFetching && performance.now() <= until) await sleep(LOOK_EVERY_MS, undefined, { signal: stage.signal });
     return isFetching ? stage : { ...stage, running: await lateLinks.open() };

@@ -2,7 +2,7 @@ import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
 import { expectedParts } from "./expected-parts.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
-import { planOf, sizeFor } from "./run-plan.ts";
+import { faultsIn, planOf, sizeFor, stepsIn } from "./run-plan.ts";
 
 export interface Outline {
   readonly target: string;
@@ -27,7 +27,7 @@ export function outlineOf(target: Target, scenarios: readonly Scenario[], size: 
     else {
       played.push(scenario.id);
       for (const { endpoint } of attemptsIn(plan)) add(requests, endpoint);
-      for (const fault of faultsIn(plan)) add(faults, fault);
+      for (const { fault } of faultsIn(plan)) add(faults, fault);
     }
   }
   return {
@@ -49,12 +49,4 @@ function attemptsIn(steps: readonly Step[]): readonly AttemptPlan[] {
     if (step.do === "orders") return step.cases.flatMap(({ pair }) => pair);
     return attemptsIn(stepsIn(step));
   });
-}
-
-function faultsIn(steps: readonly Step[]): readonly string[] {
-  return steps.flatMap((step) => [...(step.do === "during" ? [step.fault.fault] : []), ...faultsIn(stepsIn(step))]);
-}
-
-function stepsIn(step: Step): readonly Step[] {
-  return step.do === "during" ? step.steps : step.do === "while-struck" ? step.strikes : [];
 }

@@ -1,6 +1,7 @@
 /** What a run makes of a scenario: its steps, or why it is not run. */
+import type { FaultStep } from "../model/run/fault.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
-import type { Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import type { Plan, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
 import { planIfPossible } from "../plan/need.ts";
 import type { RunSize } from "./plan-context.ts";
 
@@ -9,7 +10,7 @@ const NOT_IN_CORE = "left out, because --quick runs only the core of the long sc
 export function planOf(scenario: Scenario, context: PlanContext): Plan {
   const plan = planIfPossible(scenario, context);
   const isLeftOut = context.isCoreOnly && scenario.isLong && !scenario.isCore?.(context);
-  return isLeftOut && Array.isArray(plan) ? { skip: NOT_IN_CORE } : plan;
+  return isLeftOut && !("skip" in plan) ? { skip: NOT_IN_CORE } : plan;
 }
 
 /**
@@ -31,4 +32,17 @@ const NEED_CONFLICTS: readonly InvariantId[] = [
 /** The invariants that must find something to check at this target. All invariants are checked in any case. */
 export function exercisesOf({ exercises }: Scenario, { holdsDuplicates }: RunSize): readonly InvariantId[] {
   return holdsDuplicates ? exercises.filter((id) => !NEED_CONFLICTS.includes(id)) : exercises;
+}
+
+/** Does the plan need Toxiproxy? */
+export function hasNetworkFault(plan: Plan): boolean {
+  return Array.isArray(plan) && faultsIn(plan).some((fault) => "link" in fault);
+}
+
+export function faultsIn(steps: readonly Step[]): readonly FaultStep[] {
+  return steps.flatMap((step) => [...(step.do === "during" ? [step.fault] : []), ...faultsIn(stepsIn(step))]);
+}
+
+export function stepsIn(step: Step): readonly Step[] {
+  return step.do === "during" ? step.steps : step.do === "while-struck" ? step.strikes : [];
 }

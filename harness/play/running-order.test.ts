@@ -43,6 +43,14 @@ test("a quick run has the core, and names what it left out", async () => {
   expect(await skipsOf([long, core])).toEqual({ long: expect.stringContaining("--quick"), core: null });
 });
 
+test("a quick run does not miss Toxiproxy for a scenario that it leaves out", async () => {
+  const linked = scenario("linked", { isLong: true, plan: () => ({ lacking: "no Toxiproxy" }) });
+  expect(await skipsOf([linked, scenario("plain")])).toEqual({
+    linked: expect.stringContaining("--quick"),
+    plain: null,
+  });
+});
+
 test("a scenario outside the core can be replayed with the settings of a quick run", async () => {
   expect(await skipsOf([long])).toEqual({ long: null });
 });

@@ -10,7 +10,7 @@ import { FaultyQueue, type Turn } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import { type Again, play } from "./play.ts";
 import type { Progress } from "./progress.ts";
-import { exercisesOf, planOf, sizeFor } from "./run-plan.ts";
+import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import type { Stage } from "./stage.ts";
 
 /** One of them is `calm`, unless every scenario is `faulty`. The others play the faulty scenarios. */
@@ -42,6 +42,8 @@ async function playWaiting(stages: Stages, waiting: Set<Scenario>, size: RunSize
   const until = size.scenariosUntil ?? Infinity;
   const calm = stages.find(({ name }) => name === "calm") ?? stages[0];
   const faulty = stages.filter(({ name }) => name !== "calm");
+  const planFor = ({ stage, scenario }: Turn): Plan =>
+    planOf(scenario, planContextOf(stage.target, stage.running, size, scenario));
   const playEach = async (turns: Iterable<Turn> | AsyncIterable<Turn>): Promise<void> => {
     const again: Again[] = [];
     let longestMs = 0;
@@ -51,7 +53,7 @@ async function playWaiting(stages: Stages, waiting: Set<Scenario>, size: RunSize
         skip(on, scenario, { reason: BUDGET_SPENT });
         continue;
       }
-      const plan = planOf(scenario, planContextOf(on.target, on.running, size, scenario));
+      const plan = planFor({ stage: on, scenario });
       if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
       const from = performance.now();
       const missed = await playOne(on, { ...scenario, exercises: exercisesOf(scenario, size) }, plan);
@@ -62,7 +64,7 @@ async function playWaiting(stages: Stages, waiting: Set<Scenario>, size: RunSize
     // The machine has less to do by now.
     for (const playAgain of again) await playAgain();
   };
-  const queue = new FaultyQueue(scenarios);
+  const queue = new FaultyQueue(scenarios, (turn) => hasNetworkFault(planFor(turn)));
   const background = scenarios.filter((scenario) => scenario.isBackground && !scenario.faulty);
   const others = scenarios.filter((scenario) => !scenario.isBackground && !scenario.faulty);
   const calmLanes = [...background.map((one) => [one]), others];

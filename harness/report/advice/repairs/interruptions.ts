@@ -2,6 +2,7 @@
 
 import { counted } from "../../../core/counted.ts";
 import { isAnswered, isMarkedReplay, isRejected, name } from "../../../judge/evidence/answers.ts";
+import { isVariation } from "../../../judge/evidence/told-apart.ts";
 import { bodyOf, isBefore, isInDoubt, isInvalid, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
@@ -123,7 +124,9 @@ export const refusalLeavesNothing: Repair = {
     "an invalid request was refused without a fault, and there are more effects than the valid requests can have made",
   evidence(incident) {
     const { attempts, history, effects, faults } = incident;
-    const refused = attempts.find((one) => isInvalid(one) && isRejected(history, one));
+    const refused = attempts.find(
+      (one) => (isInvalid(one) || (one === incident.first && isVariation(one.attempt))) && isRejected(history, one),
+    );
     const fresh = freshSuccesses(incident);
     if (refused === undefined || faults.length > 0 || attempts.some(isInDoubt)) return null;
     if (fresh.some((one) => isBefore(one, refused))) return null;
