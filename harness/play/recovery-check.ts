@@ -2,7 +2,9 @@
  * Ends a scenario that injected faults with fresh operations on each replica. One check at the end of the run would not
  * do: a later scenario restarts the replicas, which hides what an earlier fault broke.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { settleAll } from "../core/settle-all.ts";
 import { isFinal, isThrottled, isToldToWait, retryAfterMs } from "../model/run/patience.ts";
 import { isAboutTheCaller, lateFailures, type Probe, recoversWithinMs } from "../model/run/recovery.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
@@ -38,15 +40,16 @@ const broken = new WeakSet<Stage["books"]>();
 /** `cut`: for each replica, how many connections the scenario has cut. */
 export async function checkRecovery(parts: Parts, cut: readonly number[]): Promise<void> {
   const { stage, scenario, sender } = parts;
-  for (const replica of stage.running.urls.keys()) {
-    if (broken.has(stage.books) || sender.callers.size === 0) return;
+  if (broken.has(stage.books) || sender.callers.size === 0) return;
+  const checks = stage.running.urls.map(async (_, replica) => {
     const deadConnections = cut[replica] ?? 0;
     const { sent, hasRecovered } = await probe(parts, replica, deadConnections);
     const check = { replica, attempts: sent.map(({ id }) => id), hasRecovered, deadConnections };
     stage.journal.record({ type: "recovery", at: stage.now(), scenario, check });
     if (hasRecovered) await retry(parts, sent.filter(hasFailed));
     else broken.add(stage.books);
-  }
+  });
+  await settleAll(checks);
 }
 
 async function probe(parts: Parts, replica: number, deadConnections: number) {
