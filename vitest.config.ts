@@ -6,11 +6,14 @@ import { closingReporter } from "./harness/dev/ci/reporter.ts";
 
 /** Where whole labs are brought up: begun last, one of these files would keep two cores waiting for it. */
 const LONGEST = /\/harness\/(api|cli|bench|lab|stores|dev\/benchmarks)\/|misbehaving|simulated-server/;
+/** A whole run of the reference needs both cores, or its scenarios outlast the retention. */
+const LAST = /zoo\.integration/;
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLong = ({ moduleId }: TestSpecification): boolean => LONGEST.test(moduleId);
-    return files.toSorted((one, other) => Number(isLong(other)) - Number(isLong(one)));
+    const rankOf = ({ moduleId }: TestSpecification): number =>
+      LAST.test(moduleId) ? 2 : LONGEST.test(moduleId) ? 0 : 1;
+    return files.toSorted((one, other) => rankOf(one) - rankOf(other));
   }
 }
 

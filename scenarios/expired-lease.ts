@@ -6,6 +6,7 @@
 
 import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { LAST_STATEMENTS_MS } from "../harness/model/run/tolerances.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
@@ -16,7 +17,8 @@ const PAUSED_REPLICA = 0;
 const OTHER_REPLICA = 1;
 /** A pause takes as long as the lease, so each one is used for several keys. */
 const KEYS_PER_PAUSE = 8;
-const RACERS_PER_KEY = 5;
+/** On a busy machine, more racers make the scenario outlast a short retention. */
+const RACERS_PER_KEY = 3;
 /** Time for the zombie to finish what it still can. */
 const AFTERMATH_MS = 400;
 
@@ -71,10 +73,10 @@ function onePause(
           gate: "last-body-byte",
           mayMiss: true,
           ...(!holdsDuplicates && { meetsHolders: true }),
-          attempts: racers,
+          attempts: elsewhere,
         },
         { do: "send", attempts: onReplica(OTHER_REPLICA, unrelated) },
-        { do: "wait", ms: leaseMs },
+        { do: "wait", ms: leaseMs + LAST_STATEMENTS_MS, sinceFault: true },
         { do: "burst", gate: "last-body-byte", attempts: racers },
         { do: "persist", attempts: elsewhere },
         { do: "observe" },

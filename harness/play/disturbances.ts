@@ -12,6 +12,7 @@ export class Disturbances {
   #struckRequests = 0;
   /** What was sent before this may still be lost to a fault. */
   #healedAt: Micros = -Infinity;
+  #begunAt: Micros = 0;
 
   constructor(now: () => Micros) {
     this.#now = now;
@@ -19,6 +20,11 @@ export class Disturbances {
 
   get areAtWork(): boolean {
     return this.#begun.length > 0;
+  }
+
+  /** How long ago the last one was injected. */
+  get ageMs(): number {
+    return (this.#now() - this.#begunAt) / 1000;
   }
 
   get hasAnyEnded(): boolean {
@@ -38,6 +44,7 @@ export class Disturbances {
 
   begin(disturbance: Disturbance): void {
     this.#begun.push(disturbance);
+    this.#begunAt = this.#now();
   }
 
   /** The innermost one is healed. */

@@ -143,9 +143,10 @@ class Player {
         return;
       case "while-struck":
         return this.#faults.whileStruck(step);
-      case "wait":
-        await sleep(step.ms, undefined, { signal: this.#stage.signal });
-        return;
+      case "wait": {
+        const ms = step.sinceFault ? Math.max(0, step.ms - this.#disturbances.ageMs) : step.ms;
+        return sleep(ms, undefined, { signal: this.#stage.signal });
+      }
       case "until-struck":
         return this.#disturbances.struck();
       case "observe":

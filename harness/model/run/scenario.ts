@@ -196,7 +196,8 @@ export type Step =
    * strikes when the first operations would soon outlive their retention, after which a retry proves nothing.
    */
   | { readonly do: "while-struck"; readonly strikes: readonly During[]; readonly inTime?: readonly Step[] }
-  | { readonly do: "wait"; readonly ms: number }
+  /** `sinceFault`: the time counts from the last injection, so that the steps since then are a part of it. */
+  | { readonly do: "wait"; readonly ms: number; readonly sinceFault?: true }
   /**
    * Waits until every fault around this step has struck. A fault that never strikes ends the wait after a time limit.
    */
