@@ -30,9 +30,9 @@ const target = defineTarget({
     order: { request: { method: "POST", path: "/orders", body: { items: [{ id: 1 }] } }, success: [201], outcome: [] },
   },
 } as const);
-// @ts-expect-error: a status is a number
 defineTarget({
   name: "shop",
+  // @ts-expect-error: a status is a number
   operations: { order: { request: { method: "POST", path: "/" }, success: ["201"], outcome: [] } },
 });
 // @ts-expect-error: there is no such verdict
