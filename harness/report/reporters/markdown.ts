@@ -1,6 +1,5 @@
 /** The report for pull requests and job summaries. */
 
-import { excusedLines } from "../excused.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
@@ -8,6 +7,7 @@ import { knownLines } from "./known-text.ts";
 import { cell } from "./markdown-cell.ts";
 import { printable } from "./printable.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
+import { remarksOf, remarkText } from "./remarks.ts";
 import { limitText, permitText, toldCauses } from "./told-causes.ts";
 
 const MARKS: Record<Report["verdict"], string> = { pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖" };
@@ -23,7 +23,9 @@ export function markdownReport(given: Report): string {
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
     ...knownLines(report).map((line) => `- ${cell(line)}`),
     ...openScenarios(report),
-    ...excusedLines(report).map((line) => `- ${cell(line)}`),
+    ...remarksOf(report)
+      .map(remarkText)
+      .map((line) => `- ${cell(line)}`),
     ...report.notes.map((note) => `- note: ${cell(note)}`),
     "",
     ...race(report.race),

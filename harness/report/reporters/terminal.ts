@@ -4,7 +4,6 @@
  */
 import pc from "picocolors";
 import { variableOf } from "../curl.ts";
-import { excusedLines } from "../excused.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
@@ -13,6 +12,7 @@ import { knownLines } from "./known-text.ts";
 import { orderTitle, sideBySide } from "./order-text.ts";
 import { printable } from "./printable.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
+import { remarksOf, remarkText } from "./remarks.ts";
 import { limitText, permitText, toldCauses } from "./told-causes.ts";
 
 type Colors = ReturnType<typeof pc.createColors>;
@@ -61,7 +61,7 @@ function head(report: Report, colors: Colors): string[] {
     );
   }
   if (race) lines.push(raceLine(race));
-  lines.push(...excusedLines(report));
+  lines.push(...remarksOf(report).map(remarkText));
   for (const note of notes) lines.push(colors.yellow(`note: ${note}`));
   return [...lines, ""];
 }

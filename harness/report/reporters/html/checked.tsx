@@ -1,8 +1,8 @@
 /** What was checked, what was not, and what would add it. Folded, since most readers come for the failure. */
 import type { VNode } from "preact";
-import { excusedLines } from "../../excused.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
+import { remarksOf, remarkText } from "../remarks.ts";
 import { Scrollable } from "./scrollable.tsx";
 
 const NOTES_MAX = 50;
@@ -23,9 +23,11 @@ export function Checked({ report }: { report: Report }): VNode {
   return (
     <section id="checked" aria-labelledby="checked-says">
       <h2 id="checked-says">{`${held} invariants held, ${open} not checked`}</h2>
-      {excusedLines(report).map((line) => (
-        <p key={line}>{line}</p>
-      ))}
+      {remarksOf(report)
+        .map(remarkText)
+        .map((line) => (
+          <p key={line}>{line}</p>
+        ))}
       {notes.length > 0 && (
         <details>
           <summary>{counted(notes.length, "note")}</summary>

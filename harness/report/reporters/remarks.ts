@@ -1,0 +1,32 @@
+/** What a run says beside its verdict. The terminal, Markdown, and HTML all print this list, and escape it. */
+import { excusedLines } from "../excused.ts";
+import type { Report } from "../report.ts";
+
+export interface Remark {
+  /**
+   * - `warning`: the user should decide or change something.
+   * - `partial`: a part of a check was left out.
+   * - `coverage`: how much was checked, such as a measured size.
+   * - `detail`: the terminal prints it only with `--verbose`.
+   */
+  readonly kind: "warning" | "partial" | "coverage" | "detail";
+  /** One line. */
+  readonly text: string;
+  /** Each is one line of the target file, or a flag, that settles it. */
+  readonly fixes?: readonly string[];
+}
+
+const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
+  // A pass has 25 lines. Return one remark for the whole run, not one for each scenario.
+  (report) => excusedLines(report).map((text) => ({ kind: "detail", text })),
+];
+
+export function remarksOf(report: Report): readonly Remark[] {
+  return SOURCES.flatMap((source) => source(report));
+}
+
+const PREFIXES = { warning: "warning: ", partial: "partly checked: ", coverage: "", detail: "" };
+
+export function remarkText({ kind, text, fixes = [] }: Remark): string {
+  return `${PREFIXES[kind]}${text}${fixes.length === 0 ? "" : ` → ${fixes.join("  or  ")}`}`;
+}
