@@ -19,6 +19,7 @@ import { klarnaOm } from "./klarna-om.ts";
 import { mangopay } from "./mangopay.ts";
 import { modernTreasury } from "./modern-treasury.ts";
 import { mollie } from "./mollie.ts";
+import { neutral } from "./neutral.ts";
 import { openBankingUk } from "./open-banking-uk.ts";
 import { paypalOrdersV2 } from "./paypal-orders-v2.ts";
 import { plaidTransfers } from "./plaid-transfers.ts";
@@ -69,4 +70,5 @@ export const contracts: readonly Contract[] = [
   truelayer,
   wiseTransfers,
   webhook,
+  neutral,
 ];

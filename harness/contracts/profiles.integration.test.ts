@@ -56,6 +56,11 @@ const IETF: Page = {
 const forgets: Partial<Page> = { keeps: () => false };
 
 const pages: Readonly<Record<string, Published>> = {
+  neutral: {
+    page: { header: "Idempotency-Key", replay: (first) => ({ ...settled(first), status: 200 }) },
+    broken: forgets,
+    caughtBy: "at-most-one-effect",
+  },
   "ietf-07": { page: IETF, broken: forgets, caughtBy: "at-most-one-effect" },
   // Fingerprints are optional, and the answer to a retry is only consistent with the first.
   "ietf-09": {

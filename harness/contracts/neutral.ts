@@ -1,0 +1,12 @@
+/** Promises nothing beyond "no harm", which is judged for every target. `init` starts here and adds what it observes. */
+import { profile } from "./profile.ts";
+
+export const neutral = profile({
+  id: "neutral",
+  title: "No harm, and no other promise",
+  source: "docs/contracts.md",
+  asOf: "2026-12-25",
+  key: { placement: { header: "Idempotency-Key" }, format: "uuid" },
+  // Many services respond with 201 to the first request, and with 200 to a retry.
+  replay: { body: "current-state", statuses: [200] },
+});
