@@ -4,6 +4,7 @@ import type { Judgement } from "../judge/judge.ts";
 import { together } from "../judge/reconciliation.ts";
 import { failuresOf, reportedLimits } from "./causes.ts";
 import { excusedIn } from "./excused.ts";
+import { watchedIn } from "./make-watched.ts";
 import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
 import { reportedOrders } from "./reported-order.ts";
@@ -38,6 +39,7 @@ export function reportOf(judgement: Judgement): Report {
     durationMs: history.durationMs,
     attempts: history.attempts,
     books: { effects: false, records: false, downstream: false, ...run?.books },
+    ...watchedIn(judgement),
     notes: [
       ...(run?.notes ?? []),
       ...history.notes,

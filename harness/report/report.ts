@@ -7,6 +7,7 @@ import { recipeSchema } from "../model/run/recipe.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { TRIGGERS } from "./trigger.ts";
+import { warningSchema, watchedSchema } from "./watched.ts";
 
 /** Further violations of an invariant are only counted, unless they lead a cause. */
 export const VIOLATIONS_LISTED_MAX = 10;
@@ -166,6 +167,10 @@ export const reportSchema = z.strictObject({
     /** Left out by releases that did not know totals. */
     totals: z.boolean().optional(),
   }),
+  /** Left out by older releases, and for clients. */
+  watched: watchedSchema.optional(),
+  /** Findings that do not change the verdict until the target file settles them. */
+  warnings: z.array(warningSchema).optional(),
   /** Lines of the history that could not be used, and remarks of scenarios. */
   notes: z.array(z.string()),
   excused: z

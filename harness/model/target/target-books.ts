@@ -33,6 +33,8 @@ const states = {
   completed: z.array(z.string()).default(["completed"]).describe("The states of a finished key record"),
 };
 
+const tableNames = z.array(z.string().min(1)).optional();
+
 /** `on` is the schema of the databases that a query can run on. */
 export function booksOn(on: z.ZodType<string | string[], string | string[]>) {
   const sql = z.strictObject({
@@ -45,6 +47,23 @@ export function booksOn(on: z.ZodType<string | string[], string | string[]>) {
       .optional()
       .describe(
         "Where to read what really happened: one row for each effect. The column `operation` holds the text that the request had as ${operation}",
+      ),
+    tables: z
+      .strictObject({
+        count: tableNames.describe(
+          "Tables, or columns such as `accounts.balance`, whose writes are effects: a repeated or missing write fails the run",
+        ),
+        ignore: tableNames.describe("Tables or columns whose writes are no effects, such as a request log"),
+        on: on
+          .optional()
+          .describe(
+            "The PostgreSQL databases to watch. Default: those that Idemproof starts, and those of `effects` and `totals`",
+          ),
+        watch: z.boolean().optional().describe("`false`: do not read the change stream"),
+      })
+      .optional()
+      .describe(
+        "On PostgreSQL, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. This corrects what it learns",
       ),
     totals: z
       .union([sql, http, program])

@@ -1,0 +1,23 @@
+/** What a run watched for effects, and where its evidence was too weak for a verdict. */
+import { z } from "zod";
+
+export const watchedSchema = z.strictObject({
+  /** The tables whose change stream was judged. Empty if no operation has an effect in any of them. */
+  tables: z.array(z.string()),
+  /** The dependencies whose calls were recorded. */
+  dependencies: z.array(z.string()),
+  /** Which of `effects` and `totals` the target file has. */
+  queries: z.array(z.string()),
+  /** What was not watched, and why, in sentences. */
+  omitted: z.array(z.string()),
+  /** What one fault-free operation writes, and how each write is judged. */
+  footprints: z
+    .array(z.strictObject({ operation: z.string(), name: z.string(), role: z.string(), seen: z.string() }))
+    .optional(),
+});
+
+export const warningSchema = z.strictObject({
+  message: z.string(),
+  /** Each line of the target file settles the warning in one way. `when` reads like "if it is a log". */
+  choices: z.array(z.strictObject({ when: z.string(), line: z.string() })),
+});
