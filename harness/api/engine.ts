@@ -22,6 +22,7 @@ import { type CopiesOptions, type Labs, openLabs } from "../play/copies.ts";
 import { type End, endingOf, watchLosses } from "../play/ending.ts";
 import { keyFormOf, withContract } from "../play/key-quotes.ts";
 import { readBooks } from "../play/last-reading.ts";
+import { learnSetups } from "../play/learn-setups.ts";
 import { learnStatements } from "../play/learn-statements.ts";
 import { watchMachine } from "../play/machine-watch.ts";
 import { checkPlainRequests } from "../play/readiness.ts";
@@ -95,6 +96,7 @@ async function record(path: string, { target, scenarios, labs, secrets }: Settin
   const { contract, notes } = await keyFormOf(planned[0]);
   const stages = withContract(planned, contract);
   const [first] = stages;
+  await learnSetups(stages);
   const looked = await checkPlainRequests(first);
   const found = { ...looked, notes: [...notes, ...looked.notes] };
   for (const { running } of stages) for (const gate of running.gates) gate.stopLearning();

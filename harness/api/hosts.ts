@@ -2,16 +2,26 @@
 import { Failure } from "../core/fail.ts";
 import type { TargetFile } from "../model/target/target.ts";
 
-export function checkHosts(file: Pick<TargetFile, "name" | "urls" | "http2">, allowed: readonly string[]): void {
-  const urls = [...(file.urls ?? []), ...(Array.isArray(file.http2) ? file.http2 : [])];
-  const outside = urls
-    .map((url) => new URL(url).hostname)
-    .filter((host) => !isLoopback(host) && !allowed.includes(host));
-  if (outside.length === 0) return;
-  const hosts = [...new Set(outside)];
-  throw new Failure(
-    "usage",
-    `${file.name} is not on this machine (${hosts.join(", ")}). It would receive bursts of duplicates and really execute its operations. If you may test it, add ${hosts.map((host) => `--allow-host ${host}`).join(" ")}`,
+type Hosts = Pick<TargetFile, "name" | "urls" | "http2"> & Partial<Pick<TargetFile, "callers">>;
+
+export function checkHosts(file: Hosts, allowed: readonly string[]): void {
+  const refuse = (urls: readonly string[], reason: (hosts: string) => string): void => {
+    const all = new Set(urls.map((url) => new URL(url).hostname));
+    const hosts = [...all].filter((host) => !isLoopback(host) && !allowed.includes(host));
+    if (hosts.length === 0) return;
+    throw new Failure(
+      "usage",
+      `${reason(hosts.join(", "))}, add ${hosts.map((host) => `--allow-host ${host}`).join(" ")}`,
+    );
+  };
+  refuse(
+    [...(file.urls ?? []), ...(Array.isArray(file.http2) ? file.http2 : [])],
+    (hosts) =>
+      `${file.name} is not on this machine (${hosts}). It would receive bursts of duplicates and really execute its operations. If you may test it`,
+  );
+  refuse(
+    Object.values(file.callers ?? {}).flatMap(({ login }) => login?.request.url ?? []),
+    (hosts) => `the login server of ${file.name} is not on this machine (${hosts}). If it may receive the credentials`,
   );
 }
 

@@ -65,6 +65,12 @@ export const OUTCOME = endpointNeed(
   "the target file names no outcome fields that could be changed",
 );
 
+export const SETUP = endpointNeed(
+  "`operations.*.setup`",
+  ({ hasSetup }) => hasSetup === true,
+  "no operation acts on a resource of its own, such as a payment (operations.<name>.setup)",
+);
+
 export const INVALID = endpointNeed(
   "`operations.*.invalid`",
   ({ hasInvalid }) => hasInvalid,

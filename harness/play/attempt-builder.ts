@@ -4,10 +4,10 @@ import type { AttemptPlan } from "../model/run/scenario.ts";
 import { type Contract, fittedKey } from "../model/target/contract.ts";
 import { signatureOf } from "../model/target/delivery.ts";
 import type { Attempt, HttpRequest } from "../model/target/operation.ts";
-import { fingerprintOf } from "../model/target/operation.ts";
+import { fingerprintOf, OTHER_RESOURCE } from "../model/target/operation.ts";
 import { renderBody, withKeyInBody } from "../model/target/payload.ts";
 import { formText } from "../model/target/payload-form.ts";
-import { filledPath } from "../model/target/payload-format.ts";
+import { filledPath, type Values } from "../model/target/payload-format.ts";
 import { withHashesAt } from "../model/target/personal-data.ts";
 import { withRequest } from "../model/target/request-variant.ts";
 import { redacted } from "../model/target/secrets.ts";
@@ -62,6 +62,18 @@ export class AttemptBuilder {
     this.#headers = new AttemptHeaders(stage.target, stage.secrets, stage.sessions);
   }
 
+  /** Runs the `setup` of these operations, unless it has run. Call it before `build`, outside of faults. */
+  prepare(plans: readonly AttemptPlan[]): Promise<void> {
+    const wanted = plans
+      .filter((plan) => this.hasSetup(plan))
+      .map((plan) => ({ reference: this.#referenceOf(plan), endpoint: plan.endpoint, caller: plan.caller }));
+    return this.#stage.sessions.setups.prepare(wanted);
+  }
+
+  hasSetup({ endpoint }: AttemptPlan): boolean {
+    return this.#stage.target.file.operations[endpoint]?.setup !== undefined;
+  }
+
   build(plan: AttemptPlan, isPersistent = false): BuiltAttempt {
     const { file, contract } = this.#stage.target;
     const described = file.operations[plan.endpoint];
@@ -71,11 +83,11 @@ export class AttemptBuilder {
     const operation = plan.large ? withRequest(described, described.large) : described;
     this.#sent.add(plan.operation);
     const names = this.namesOf(plan.operation);
-    const reference = plan.reference === undefined ? names.reference : this.namesOf(plan.reference).reference;
+    const reference = this.#referenceOf(plan);
     const payload = plan.payload ?? { kind: "original" };
     const key = this.#key(plan, names);
     const query = plan.withQuery && operation.query ? operation.query : "";
-    const values = this.#stage.sessions.valuesOf(plan.caller);
+    const values = { ...this.#stage.sessions.valuesOf(plan.caller), ...this.#setupValues(plan, reference) };
     const event = "eventOf" in payload ? file.operations[payload.eventOf] : undefined;
     const text = renderBody(event ?? operation, event ? { kind: "original" } : payload, reference, values);
     const { placement } = contract.key;
@@ -84,6 +96,7 @@ export class AttemptBuilder {
       key,
       phases: this.#phases.get(plan.operation) ?? [],
       hasBody: text !== "",
+      values: operation.setup && values,
     });
     const json = key !== null && "body" in placement ? withKeyInBody(text, placement.body, key) : text;
     const written = operation.request.form === undefined ? (one: string) => one : formText;
@@ -118,7 +131,7 @@ export class AttemptBuilder {
       endpoint: plan.endpoint,
       key: recordedKey(key, placement),
       caller: plan.caller,
-      query,
+      query: plan.onOtherResource ? OTHER_RESOURCE : query,
       replica: plan.replica ?? this.#nextReplica(),
       payload,
       fingerprint: fingerprintOf(payload, reference),
@@ -187,6 +200,21 @@ export class AttemptBuilder {
     this.#tries.clear();
     this.#sent = new SentNames();
     this.#phases.clear();
+  }
+
+  /**
+   * With a `setup`, a marker stands for a resource. Operations never share one, since the first may use it up. But another
+   * payload under a used key goes to the resource of that key, or the two requests would differ in more than the payload.
+   */
+  #referenceOf(plan: AttemptPlan): string {
+    const keyOwner = plan.payload && /^\$\{uuid:([^}]+)\}$/.exec(plan.key ?? "")?.[1];
+    return this.namesOf((this.hasSetup(plan) ? keyOwner : plan.reference) ?? plan.operation).reference;
+  }
+
+  #setupValues(plan: AttemptPlan, reference: string): Values {
+    const values = this.hasSetup(plan) ? this.#stage.sessions.setups.valuesOf(reference) : {};
+    if (values === undefined) throw new Error(`${plan.operation} was built before its setup: call prepare first`);
+    return values;
   }
 
   #tryOf(name: string): number {

@@ -3,11 +3,11 @@
  * else is worked out once: a bench sends thousands of requests a second.
  */
 
-import { filledIn } from "../core/placeholder.ts";
+import { filledIn, namesIn } from "../core/placeholder.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
 import { eventHeadersIn } from "../model/target/fan-out.ts";
 import type { Headers } from "../model/target/operation.ts";
-import { contentTypeOf } from "../model/target/payload-format.ts";
+import { contentTypeOf, type Values } from "../model/target/payload-format.ts";
 import { redacted, redactedHeaders } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 
@@ -24,6 +24,8 @@ export interface HeaderFacts {
   /** The phases at which a fault may strike the operation. */
   readonly phases: readonly string[];
   readonly hasBody: boolean;
+  /** The values of its `setup`, if the operation has one. */
+  readonly values?: Values | undefined;
 }
 
 interface Sessions {
@@ -58,7 +60,7 @@ export class AttemptHeaders {
   }
 
   of(facts: HeaderFacts): SentAndRecorded {
-    const { sent, recorded, keyHeader, isKeyHidden } = this.#template(facts);
+    const { sent, recorded, keyHeader, isKeyHidden } = facts.values ? this.#newTemplate(facts) : this.#template(facts);
     const { key } = facts;
     if (keyHeader === null || key === null) return { sent, recorded };
     const { placement } = this.#target.contract.key;
@@ -86,7 +88,7 @@ export class AttemptHeaders {
     return template;
   }
 
-  #newTemplate({ plan, key, phases, hasBody }: HeaderFacts): Template {
+  #newTemplate({ plan, key, phases, hasBody, values }: HeaderFacts): Template {
     const { file, contract } = this.#target;
     const operation = file.operations[plan.endpoint];
     const own = this.#sessions.headersOf(plan.caller, plan.credential);
@@ -98,6 +100,7 @@ export class AttemptHeaders {
       ...eventHeadersIn(lowerCased(file.operations[eventOf(plan)]?.request.headers)),
       ...lowerCased(plan.large ? operation?.large?.headers : undefined),
       ...lowerCased(own),
+      ...lowerCased(values && withPlaceholders(operation?.request.headers), values),
       ...(name === null ? {} : { [name]: KEY }),
       ...lowerCased(plan.condition ? operation?.[plan.condition]?.headers : undefined),
       ...(phases.length === 0 ? {} : withPhases(operation?.failpoints?.headers, phases)),
@@ -107,6 +110,11 @@ export class AttemptHeaders {
     const keyHeader = name !== null && sent[name] === KEY ? name : null;
     return { sent, recorded, keyHeader, isKeyHidden: keyHeader !== null && recorded[keyHeader] !== KEY };
   }
+}
+
+/** They replace those of the caller, because a `setup` may make an account with a token of its own. */
+function withPlaceholders(headers: Headers = {}): Headers {
+  return Object.fromEntries(Object.entries(headers).filter(([, value]) => namesIn(value).length > 0));
 }
 
 /** The endpoint whose request the attempt carries. */
@@ -137,8 +145,12 @@ function withPhases(headers: Headers | undefined, phases: readonly string[]): He
   return Object.fromEntries(filled);
 }
 
-export function lowerCased(headers: Headers | undefined): Headers {
+/** `values` come from responses, so characters that could end a header are percent-encoded. */
+export function lowerCased(headers: Headers | undefined, values: Values = {}): Headers {
+  const texts = Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name, String(value).replace(/[^ -~]+/g, encodeURIComponent)]),
+  );
   return Object.fromEntries(
-    Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), filledIn(value, {})]),
+    Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), filledIn(value, texts)]),
   );
 }

@@ -1,12 +1,14 @@
 /** The token of one caller at one copy of the target, and its renewal. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../core/fail.ts";
 import { filledIn } from "../core/placeholder.ts";
-import type { Login } from "../model/target/caller.ts";
-import type { Headers } from "../model/target/operation.ts";
+import { BEARER_HEADER, type Login } from "../model/target/caller.ts";
+import { excerpt, type Headers, type Responded } from "../model/target/operation.ts";
 import { keepToken } from "../model/target/secrets.ts";
 import { asLogin } from "../model/target/tokens.ts";
 import { type AskOptions, answerValue, ask, requestOf } from "./caller-request.ts";
+import { cookiesIn } from "./cookies.ts";
 
 /** A token is renewed after this share of its life. A request may be on its way for the rest of it. */
 const RENEW_AFTER = 0.5;
@@ -16,6 +18,8 @@ const RENEW_MS_MAX = 2 ** 31 - 1;
 /** Signed tokens often hold a time in whole seconds, so they differ only after a second. */
 const CHANGE_TRIES = 6;
 const BETWEEN_TRIES_MS = 250;
+/** Shorter cookies beside the session are settings, such as a language. */
+const SECRET_COOKIE_MIN = 16;
 
 export class CallerLogin {
   readonly #place: string;
@@ -73,11 +77,34 @@ export class CallerLogin {
     return false;
   }
 
+  #send(replica: URL | undefined): Promise<Responded> {
+    const { request, cookie } = this.#login;
+    const other = request.url === undefined ? null : new URL(request.url);
+    const path = other === null ? (request.path ?? "/") : other.pathname + other.search;
+    const options = {
+      ...this.#options,
+      url: other === null ? replica : new URL("/", other),
+      takesRedirect: cookie !== undefined,
+    };
+    return ask(this.#place, requestOf({ ...request, path }, {}, {}), options);
+  }
+
   async #logIn(url: URL | undefined): Promise<void> {
-    const { request, token: field, expires, header } = this.#login;
-    const answer = await ask(this.#place, requestOf(request, {}, {}), { ...this.#options, url });
-    const token = String(answerValue(answer, field, `${this.#place}.token`));
+    const { token: field, cookie, expires, header } = this.#login;
+    const response = await this.#send(url);
+    const answer = response.body.text;
+    const cookies = cookiesIn(cookie === undefined ? {} : response.headers);
+    const token =
+      cookie === undefined ? String(answerValue(answer, field, `${this.#place}.token`)) : cookies.get(cookie);
+    if (token === undefined) {
+      const found = cookies.size === 0 ? "no cookie" : `the cookies ${excerpt([...cookies.keys()].join(", "))}`;
+      throw new Failure(
+        "not-ready",
+        `${this.#place}.cookie: the login got ${response.status} with ${found}, expected ${cookie}: check the name and the credentials`,
+      );
+    }
     keepToken(token, answer);
+    for (const value of cookies.values()) if (value.length >= SECRET_COOKIE_MIN) keepToken(value);
     if (!/^[ -~]+$/.test(token)) {
       throw new Failure(
         "not-ready",
@@ -85,7 +112,9 @@ export class CallerLogin {
       );
     }
     const [name = "", ...value] = header.split(":");
-    this.headers = { [name.toLowerCase()]: filledIn(value.join(":").trim(), { token }) };
+    const own = { [name.toLowerCase()]: filledIn(value.join(":").trim(), { token }) };
+    const all = [...cookies].map((pair) => pair.join("=")).join("; ");
+    this.headers = cookie === undefined ? own : { cookie: all, ...(header !== BEARER_HEADER && own) };
     this.#onToken();
     const seconds = expires === undefined ? Number.NaN : Number(answerValue(answer, expires, `${this.#place}.expires`));
     if (!(seconds > 0)) return;

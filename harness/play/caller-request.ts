@@ -5,25 +5,34 @@ import { Failure } from "../core/fail.ts";
 import { fieldIn } from "../core/field.ts";
 import { parseJson, pointerTo } from "../core/json.ts";
 import { retryAfterMs } from "../model/run/patience.ts";
-import type { CallerRequest } from "../model/target/caller.ts";
-import { excerpt, type Headers, type HttpRequest } from "../model/target/operation.ts";
+import { excerpt, type Headers, type HttpRequest, type Outcome, type Responded } from "../model/target/operation.ts";
 import { formText } from "../model/target/payload-form.ts";
 import { contentTypeOf, filledBody, filledPath, type Values } from "../model/target/payload-format.ts";
 import { redacted } from "../model/target/secrets.ts";
+import type { SetupRequest } from "../model/target/setup.ts";
 import { lowerCased } from "./attempt-headers.ts";
 
 /** A service that has just begun, or whose connections were cut, may fail at first. */
 const TRIES = 4;
+/** How often a request obeys a rate limit. */
+const THROTTLED_TRIES = 30;
 
 export interface AskOptions {
   readonly url: URL | undefined;
   readonly secrets: readonly string[];
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  /** How often a request that fails is sent. */
+  readonly tries?: number;
+  /** A login form redirects when it succeeds. */
+  readonly takesRedirect?: boolean;
 }
 
+/** The request may succeed later. */
+export class TemporaryFailure extends Failure {}
+
 /** The request's own headers replace those of `others`. */
-export function requestOf(request: CallerRequest, others: Headers, values: Values): HttpRequest {
+export function requestOf(request: SetupRequest, others: Headers, values: Values): HttpRequest {
   const { method, path, headers, body = "", form } = request;
   const content = form ?? body;
   const text = filledBody(typeof content === "string" ? content : JSON.stringify(content), values);
@@ -33,31 +42,41 @@ export function requestOf(request: CallerRequest, others: Headers, values: Value
     headers: {
       ...(text !== "" && { "content-type": contentTypeOf(request) }),
       ...lowerCased(others),
-      ...lowerCased(headers),
+      ...lowerCased(headers, values),
     },
     body: form === undefined ? text : formText(text),
   };
 }
 
-/** The body of a 2xx. Throws a `not-ready` failure that begins with `place`, the request's key in the target file. */
-export async function ask(place: string, request: HttpRequest, options: AskOptions, send = sendOnce): Promise<string> {
+/** A 2xx. Throws a `not-ready` failure that begins with `place`, the request's key in the target file. */
+export async function ask(
+  place: string,
+  request: HttpRequest,
+  options: AskOptions,
+  send = sendOnce,
+): Promise<Responded> {
   const { url, timeoutMs, signal, secrets } = options;
   if (url === undefined) throw new Error("the target has no URL");
   for (let tries = 1; ; tries += 1) {
     const outcome = await send(url, request, { timeoutMs, signal });
     const isAnswer = outcome.kind === "responded";
-    if (isAnswer && outcome.status >= 200 && outcome.status < 300) return outcome.body.text;
-    if (tries === TRIES || (outcome.kind === "indeterminate" && outcome.reason === "timeout")) {
+    if (isAnswer && outcome.status >= 200 && outcome.status < (options.takesRedirect ? 400 : 300)) return outcome;
+    const triesMax = isAnswer && outcome.status === 429 ? THROTTLED_TRIES : (options.tries ?? TRIES);
+    if (tries >= triesMax || (outcome.kind === "indeterminate" && outcome.reason === "timeout")) {
       const got = isAnswer
         ? `${outcome.status} ${excerpt(redacted(outcome.body.text, secrets))}`
         : lossInWords(outcome, timeoutMs);
-      throw new Failure(
+      throw new (isTemporary(outcome) ? TemporaryFailure : Failure)(
         "not-ready",
         `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx`,
       );
     }
     await sleep(retryAfterMs(outcome), undefined, { signal });
   }
+}
+
+function isTemporary(outcome: Outcome): boolean {
+  return outcome.kind !== "responded" || outcome.status >= 500 || outcome.status === 409;
 }
 
 /** Its failure shows only the names in the answer: any value may be the token. */

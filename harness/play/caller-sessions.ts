@@ -3,17 +3,17 @@
  * each has sessions of its own.
  */
 
-import { randomUUID } from "node:crypto";
 import { type SendOptions, sendOnce } from "../burst/send-once.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
 import type { Login } from "../model/target/caller.ts";
-import { fittedKey } from "../model/target/contract.ts";
 import type { Headers, HttpRequest, Outcome } from "../model/target/operation.ts";
 import type { Values } from "../model/target/payload-format.ts";
+import type { Setup } from "../model/target/setup.ts";
 import type { Target } from "../model/target/target.ts";
-import { quoted } from "./attempt-headers.ts";
 import { CallerLogin } from "./caller-login.ts";
-import { type AskOptions, answerValue, ask, requestOf } from "./caller-request.ts";
+import type { AskOptions } from "./caller-request.ts";
+import { OperationSetups } from "./operation-setups.ts";
+import { runSteps, type SetupCall } from "./setup-steps.ts";
 
 /** How often one request is sent again with a new token. A short-lived one may expire on its way. */
 export const RENEWALS_MAX = 4;
@@ -30,9 +30,12 @@ export class CallerSessions {
   readonly #values = new Map<string, Values>();
   /** Grows with each new token. */
   version = 0;
+  readonly setups: OperationSetups;
 
   constructor(options: SessionOptions) {
     this.#options = options;
+    const { target, signal, running, url } = options;
+    this.setups = new OperationSetups({ target, signal, urls: running?.urls ?? [url], setUp: this.setUp.bind(this) });
   }
 
   /** Throws a `Failure` that says which request failed and what it got. */
@@ -45,20 +48,19 @@ export class CallerSessions {
     for (const [caller, { login }] of callers) if (login !== undefined) await this.#logIn(caller, login);
     for (const gate of running?.gates ?? []) gate.stopLearning();
     for (const [caller, { setup = {} }] of callers) {
-      for (const [name, { request, value }] of Object.entries(setup)) {
-        const place = `callers.${caller}.setup.${name}`;
-        const { key, headers } = newKey(this.#options.target);
-        const written = requestOf(
-          request,
-          { ...headers, ...this.headersOf(caller) },
-          { key, ...this.valuesOf(caller) },
-        );
-        // A request with credentials of its own, such as those of an administrator, keeps them.
-        const send = this.loginOf(caller)?.isIn(written.headers) ? this.send.bind(this, caller) : sendOnce;
-        const answer = await ask(place, written, this.#options, send);
-        this.#values.set(caller, { ...this.valuesOf(caller), [name]: answerValue(answer, value, `${place}.value`) });
-      }
+      this.#values.set(caller, await this.setUp(caller, setup, { place: `callers.${caller}.setup` }));
     }
+  }
+
+  /** Sends the steps as this caller. Resolves to their values. */
+  setUp(caller: string, steps: Setup, how: SetupCall, given: Values = {}): Promise<Values> {
+    return runSteps(steps, {
+      ...this.#options,
+      ...how,
+      given: { ...this.valuesOf(caller), ...given },
+      callerHeaders: () => this.headersOf(caller),
+      senderFor: (headers) => (this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null),
+    });
   }
 
   async #logIn(caller: string, login: Login): Promise<void> {
@@ -138,11 +140,4 @@ export class CallerSessions {
 
 export function refusesToken(outcome: Outcome): boolean {
   return outcome.kind === "responded" && outcome.status === 401;
-}
-
-/** Many targets require a key for every write, also for those of `setup`. */
-function newKey({ contract }: Target): { readonly key: string; readonly headers: Headers } {
-  const { placement } = contract.key;
-  const key = fittedKey(randomUUID(), contract);
-  return { key, headers: "header" in placement ? { [placement.header]: placement.quoted ? quoted(key) : key } : {} };
 }

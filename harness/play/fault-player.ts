@@ -1,4 +1,5 @@
 /** Plays the steps of a plan that inject a fault, and numbers the faults of a scenario. */
+
 import type { FaultStep, OrderFault } from "../model/run/fault.ts";
 import type { Step } from "../model/run/scenario.ts";
 import type { Attempt, Micros } from "../model/target/operation.ts";
@@ -6,7 +7,9 @@ import type { AttemptBuilder } from "./attempt-builder.ts";
 import type { Disturbances } from "./disturbances.ts";
 import { LockWatch } from "./lock-watch.ts";
 import { Disturbance, type DisturbanceOptions } from "./placed-fault.ts";
+import { attemptsIn } from "./planned-attempts.ts";
 import { checkRecovery } from "./recovery-check.ts";
+import { RecoveryOperations } from "./recovery-operations.ts";
 import type { Sender } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 
@@ -28,6 +31,7 @@ interface Parts {
 export class FaultPlayer {
   readonly #parts: Parts;
   readonly #locks: LockWatch;
+  readonly #operations: RecoveryOperations;
   #count = 0;
   /** For each replica, the most connections that one fault has cut. */
   #cut: readonly number[] = [];
@@ -35,12 +39,21 @@ export class FaultPlayer {
   constructor(parts: Parts) {
     this.#parts = parts;
     this.#locks = new LockWatch(parts.stage, parts.scenario);
+    this.#operations = new RecoveryOperations(parts.builder);
+  }
+
+  /** Sets up all operations before the first fault. */
+  async prepare(steps: readonly Step[]): Promise<void> {
+    const plans = attemptsIn(steps);
+    await this.#parts.builder.prepare(plans);
+    if (this.#parts.stage.name !== "calm") await this.#operations.setUpSpare(plans);
   }
 
   /** For the end of the scenario. */
   async checkRecovery(): Promise<void> {
     const { stage, disturbances } = this.#parts;
-    if (stage.name !== "calm" && disturbances.hasAnyEnded) await checkRecovery(this.#parts, this.#cut);
+    if (stage.name !== "calm" && disturbances.hasAnyEnded)
+      await checkRecovery({ ...this.#parts, operations: this.#operations }, this.#cut);
   }
 
   async whileStruck({ strikes, inTime = [] }: Extract<Step, { do: "while-struck" }>): Promise<void> {

@@ -32,7 +32,14 @@ export function linkIn({ running, sessions }: Stage, pending: Pending, attempt: 
   const link =
     pending.path === undefined
       ? job
-      : joinPath(base, filledPath(pending.path, { ...sessions.valuesOf(attempt.caller), job }));
+      : joinPath(
+          base,
+          filledPath(pending.path, {
+            ...sessions.valuesOf(attempt.caller),
+            ...sessions.setups.valuesOf(attempt.reference),
+            job,
+          }),
+        );
   return { attempt, pending, path: pathOf(link, joinPath(base, attempt.request.path)) };
 }
 

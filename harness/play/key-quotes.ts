@@ -50,9 +50,11 @@ export function withContract([first, ...others]: Stages, contract: Contract): St
   return [changed(first), ...others.map(changed)];
 }
 
-function answerTo(stage: Stage, contract: Contract, endpoint: string, caller: string): Promise<Outcome> {
+async function answerTo(stage: Stage, contract: Contract, endpoint: string, caller: string): Promise<Outcome> {
   const builder = new AttemptBuilder({ ...stage, target: { ...stage.target, contract } }, `key-form-${contract.id}`);
-  return sendAttempt(stage, builder.build({ operation: endpoint, endpoint, caller }));
+  const plan = { operation: endpoint, endpoint, caller };
+  await builder.prepare([plan]);
+  return sendAttempt(stage, builder.build(plan));
 }
 
 function isRefusal(contract: Contract, outcome: Outcome): outcome is Extract<Outcome, { kind: "responded" }> {

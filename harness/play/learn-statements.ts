@@ -2,6 +2,7 @@
  * Sends one request of each operation that has no failpoints, and the same request again, and remembers their statements.
  * Faults can then be placed between them.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   type Moments,
@@ -13,6 +14,7 @@ import {
 import { readStatement } from "../gate/statement.ts";
 import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
 import { assumedLeaseMs, isFinal, isToldToWait } from "../model/run/patience.ts";
+import type { AttemptPlan } from "../model/run/scenario.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import type { TargetOperation } from "../model/target/target.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
@@ -148,6 +150,7 @@ class Lesson {
 
   /** The request hangs at this phase, and never goes on. */
   async #hang(operation: string, phase: string, meanwhile: () => Promise<void>): Promise<void> {
+    await this.#builder.prepare([this.#planOf(operation)]);
     const { uuid: key } = this.#builder.namesOf(this.#nameOf(operation));
     let heal = (): void => undefined;
     heal = this.#statements.arm({ key, phase, pass: 1 }, async () => {
@@ -176,6 +179,7 @@ class Lesson {
   }
 
   async #send(operation: string): Promise<readonly SeenStatement[]> {
+    await this.#builder.prepare([this.#planOf(operation)]);
     const { uuid: key, reference } = this.#builder.namesOf(this.#nameOf(operation));
     const sender = { key, reference, endpoint: this.#endpoint };
     return this.#statements.statementsOf(sender, async () => {
@@ -183,11 +187,13 @@ class Lesson {
     });
   }
 
+  #planOf(operation: string): AttemptPlan {
+    const [caller = ""] = Object.keys(this.#stage.target.file.callers);
+    return { operation: this.#nameOf(operation), endpoint: this.#endpoint, caller, replica: REPLICA };
+  }
+
   #request(operation: string, timeoutMs = this.#stage.timeoutMs): Promise<Outcome> {
-    const { target } = this.#stage;
-    const [caller = ""] = Object.keys(target.file.callers);
-    const plan = { operation: this.#nameOf(operation), endpoint: this.#endpoint, caller, replica: REPLICA };
-    const built = this.#builder.build(plan);
+    const built = this.#builder.build(this.#planOf(operation));
     this.#statements.expect(built.attempt);
     return sendAttempt({ ...this.#stage, timeoutMs }, built);
   }

@@ -28,6 +28,8 @@ const CUT_SHORT_COUNT = 4;
 export interface OrderTools {
   readonly stage: Stage;
   readonly scenario: string;
+  /** Runs the `setup` of operations. No statement may be held meanwhile. */
+  readonly prepare: (plans: readonly AttemptPlan[]) => Promise<void>;
   readonly build: (plan: AttemptPlan) => BuiltAttempt;
   readonly send: (built: BuiltAttempt) => Promise<Completion | undefined>;
   /** Does work that cuts connections of the target. */
@@ -180,10 +182,15 @@ export class OrderCasePlayer {
       await sleep(this.readyInMs, undefined, { signal: this.#tools.stage.signal });
       return this.#orphans.shift() ?? null;
     }
-    this.#operations += 1;
-    const number = this.#operations;
+    const number = await this.#newOperation();
     if (this.#case.start === "finished") await this.#tools.send(this.#build(this.#case.pair[0], number, 0));
     return number;
+  }
+
+  async #newOperation(): Promise<number> {
+    this.#operations += 1;
+    await this.#tools.prepare(this.#case.pair.map((plan) => renamed(plan, this.#operations)));
+    return this.#operations;
   }
 
   async #makeOrphans(): Promise<void> {
@@ -198,8 +205,7 @@ export class OrderCasePlayer {
 
   async #makeOrphan(): Promise<void> {
     const { stage, recordFault, whileCutting } = this.#tools;
-    this.#operations += 1;
-    const built = this.#build(this.#case.pair[0], this.#operations, 0);
+    const built = this.#build(this.#case.pair[0], await this.#newOperation(), 0);
     const request = { ...this.#request(built, 0), ...(this.#isKeyVisible ? {} : { keyNames: [] }) };
     const from = stage.now();
     const loss = await whileCutting(() => loseHolder(request, stage.signal));

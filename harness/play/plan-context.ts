@@ -131,6 +131,7 @@ function endpointOf(
     delivery: wayOf(file, name),
     ...(file.deliveries && { subscribers: otherSubscribers(file.deliveries, name) }),
     hasBody: operation.request.body !== undefined,
+    hasSetup: operation.setup !== undefined,
     query: operation.query ?? null,
     slowMs: operation.slow?.ms ?? statements?.slowMsOf(name) ?? null,
     canFail: operation.fails !== undefined || (statements?.canFail(name) ?? false),

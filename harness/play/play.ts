@@ -92,6 +92,7 @@ class Player {
   async playAll(steps: readonly Step[]): Promise<void> {
     this.#stage.running.supervision?.follow(this.#watch);
     try {
+      await this.#faults.prepare(steps);
       await this.play(steps);
       await this.join();
       await this.#faults.checkRecovery();
@@ -169,6 +170,7 @@ class Player {
     return playOrders(step, {
       stage: this.#stage,
       scenario: this.#scenario,
+      prepare: (plans) => this.#builder.prepare(plans),
       build: (plan) => this.#builder.build(plan),
       send: async (built) => (await this.#sender.send([built], "none"))[0],
       whileCutting: async (work) => {
@@ -202,7 +204,8 @@ class Player {
     const { gate, mayMiss, meetsHolders } = step;
     const plans = this.#chosen(step);
     if (plans.length === 0) return;
-    const canRepeat = this.#builder.isFresh(plans);
+    const lacksSetup = this.#disturbances.areAtWork && plans.some((plan) => this.#builder.hasSetup(plan));
+    const canRepeat = this.#builder.isFresh(plans) && !lacksSetup;
     for (let tries = 1; ; tries += 1) {
       const built = plans.map((plan) => this.#builder.build(plan));
       const landed = await this.#sender.send(built, gate);
@@ -219,6 +222,7 @@ class Player {
       }
       this.#stage.signal.throwIfAborted();
       this.#builder.renew(plans);
+      await this.#builder.prepare(plans);
     }
   }
 

@@ -126,6 +126,7 @@ async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<
   const [[endpoint, operation] = []] = Object.entries(file.operations);
   const [caller] = Object.keys(file.callers);
   if (endpoint === undefined || operation === undefined || caller === undefined) return true;
+  if (operation.setup !== undefined) return false;
   const plan: AttemptPlan = { operation: "again", reference: `${endpoint}-${caller}`, endpoint, caller };
   const { attempt, outcome } = await sendPatiently(stage, builder, plan);
   // A job that fails or hangs here may do so because its reference is taken.
@@ -227,6 +228,7 @@ async function sendPatiently(
 }
 
 async function send(stage: Stage, builder: AttemptBuilder, plan: AttemptPlan): Promise<Sent> {
+  await builder.prepare([plan]);
   const built = builder.build(plan);
   const from = performance.now();
   const outcome = await sendAttempt(stage, built);

@@ -10,6 +10,7 @@ import { isAboutTheCaller, lateFailures, type Probe, recoversWithinMs } from "..
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import { AFTERMATH_MS, LATE_FAILURES_MIN, RECOVERED_STREAK, RECOVERED_STREAK_MAX } from "../model/run/tolerances.ts";
 import type { AttemptBuilder } from "./attempt-builder.ts";
+import type { RecoveryOperations } from "./recovery-operations.ts";
 import { isAcknowledged, type Sender } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 
@@ -25,6 +26,7 @@ interface Parts {
   readonly scenario: string;
   readonly builder: AttemptBuilder;
   readonly sender: Sender;
+  readonly operations: RecoveryOperations;
   play(steps: readonly Step[]): Promise<void>;
 }
 
@@ -50,6 +52,7 @@ export async function checkRecovery(parts: Parts, cut: readonly number[]): Promi
     else broken.add(stage.books);
   });
   await settleAll(checks);
+  if (parts.operations.failure !== null && !broken.has(stage.books)) throw parts.operations.failure;
 }
 
 async function probe(parts: Parts, replica: number, deadConnections: number) {
@@ -77,13 +80,23 @@ async function probe(parts: Parts, replica: number, deadConnections: number) {
   return { sent, hasRecovered: false };
 }
 
-async function send({ stage, builder, sender }: Parts, replica: number, first: number, count: number): Promise<Sent[]> {
+async function send(
+  { stage, builder, sender, operations }: Parts,
+  replica: number,
+  first: number,
+  count: number,
+): Promise<Sent[]> {
   await stage.running.supervision?.settled();
   sender.checkProcesses();
   const callers = [...sender.callers];
   const wave = Array.from({ length: count }, async (_, index): Promise<Sent[]> => {
     const [endpoint = "", caller = ""] = callers[(first + index) % callers.length] ?? [];
-    const plan = { operation: `recovery-${replica}-${first + index + 1}`, endpoint, caller, replica };
+    const plan = await operations.ready({
+      operation: `recovery-${replica}-${first + index + 1}`,
+      endpoint,
+      caller,
+      replica,
+    });
     const built = builder.build(plan);
     const invokedAt = stage.now();
     return (await sender.send([built], "none")).map(({ outcome }) => {

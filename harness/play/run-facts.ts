@@ -38,6 +38,7 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
         invalidStatus: operation.invalidStatus,
         ...(operation.refused && { refused: operation.refused }),
         ...(operation.pending && { pending: operation.pending }),
+        ...(operation.setup && { hasSetup: true }),
         answer: operation.answer ?? null,
         slowMs: operation.slow?.ms ?? running.statements?.slowMsOf(name) ?? null,
         writes: (running.statements?.writes.get(name) ?? []).map((write) => ({

@@ -1,15 +1,18 @@
 /** Everything a plan is played on: the running target, its books, the clock and the journal. */
+
 import { randomBytes } from "node:crypto";
 import type { RunningTarget } from "../lab/running-target.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Target } from "../model/target/target.ts";
-import { BooksProbe } from "../probes/books.ts";
+import { type BooksOptions, BooksProbe } from "../probes/books.ts";
 import type { Journal } from "../recording/journal.ts";
 import { sqlAt } from "../stores/list.ts";
 import { CallerSessions } from "./caller-sessions.ts";
+import type { OperationSetups } from "./operation-setups.ts";
 import { BackgroundClients } from "./patient-client.ts";
 import { SentNames } from "./sent-names.ts";
+import { SetupRows } from "./setup-rows.ts";
 
 export interface Stage {
   readonly name: StageName;
@@ -28,6 +31,9 @@ export interface Stage {
   readonly keys: SentNames;
   /** Who the callers are in this copy of the target. */
   readonly sessions: CallerSessions;
+  /** What the operations act on, and how the ground truth shows it. */
+  readonly setups: OperationSetups;
+  readonly setupRows: SetupRows;
   /** Clients that still wait for a key after their scenario. */
   readonly background: BackgroundClients;
 }
@@ -38,21 +44,42 @@ export function newRunId(): string {
 }
 
 /** The one way to make a stage: it adds the books of the target and an empty list of sent keys. */
-export function openStage(parts: Omit<Stage, "books" | "keys" | "background" | "sessions">): Stage {
+export function openStage(
+  parts: Omit<Stage, "books" | "keys" | "background" | "sessions" | "setups" | "setupRows">,
+): Stage {
   const { target, running, secrets, signal, runId, timeoutMs } = parts;
   const keys = new SentNames();
+  const sessions = new CallerSessions({ target, running, url: running.urls[0], secrets, timeoutMs, signal });
+  const { setups } = sessions;
+  const setupRows = new SetupRows(setups);
   const books = new BooksProbe({
+    ...sourcesOf(parts),
+    processor: running.processor,
+    ofOperations: (source, rows) => setupRows.ofOperations(source, rows),
+    isOurs: (reference) => reference.startsWith(runId),
+    isOurKey: (key) => keys.has(key),
+  });
+  return { ...parts, books, keys, sessions, setups, setupRows, background: new BackgroundClients() };
+}
+
+/** Reads `effects` and `totals` as their sources return them. */
+export function allRowsOf(stage: Stage): BooksProbe {
+  return new BooksProbe({ ...sourcesOf(stage), isOurs: () => true, isOurKey: () => false });
+}
+
+function sourcesOf({
+  target,
+  running,
+  secrets,
+  signal,
+}: Pick<Stage, "target" | "running" | "secrets" | "signal">): Omit<BooksOptions, "isOurs" | "isOurKey"> {
+  return {
     file: target.file,
     urls: running.urls,
     directory: target.directory,
     databases: running.databases,
     sqlAt,
-    processor: running.processor,
     secrets,
     signal,
-    isOurs: (reference) => reference.startsWith(runId),
-    isOurKey: (key) => keys.has(key),
-  });
-  const sessions = new CallerSessions({ target, running, url: running.urls[0], secrets, timeoutMs, signal });
-  return { ...parts, books, keys, sessions, background: new BackgroundClients() };
+  };
 }

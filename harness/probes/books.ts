@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
 import type { Account } from "../model/run/account.ts";
-import type { Books, KeyRecord } from "../model/run/event.ts";
+import type { Books, Effect, KeyRecord } from "../model/run/event.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { BOOKS, type BookName, checkedRows, effectOf, recordOf } from "./book-rows.ts";
@@ -41,6 +41,8 @@ export interface BooksOptions {
   readonly secrets: readonly string[];
   /** Aborted when the run is to stop. Readings then reject. */
   readonly signal: AbortSignal;
+  /** Gives rows the markers of their operations. Default: they have them. */
+  readonly ofOperations?: (source: "effects" | "totals", rows: readonly Effect[]) => readonly Effect[];
   readonly isOurs: (reference: string) => boolean;
   readonly isOurKey: (key: string) => boolean;
 }
@@ -138,7 +140,7 @@ export class BooksProbe {
   }
 
   async #own(timeoutMs: number): Promise<Pick<Books, BookName>> {
-    const { file, isOurs, isOurKey, secrets } = this.#options;
+    const { file, isOurs, isOurKey, secrets, ofOperations = (_, rows) => rows } = this.#options;
     const readings = await this.#readings(timeoutMs);
     const rowsOf = (name: BookName): readonly Row[] | null => {
       const reading = readings.get(name);
@@ -148,9 +150,9 @@ export class BooksProbe {
     const records = file.records === undefined ? null : (rowsOf("records")?.map(recordOf) ?? null);
     const totals = rowsOf("totals")?.map((row) => effectOf(row, secrets));
     return {
-      effects: effects?.filter(({ operation }) => isOurs(operation)) ?? null,
+      effects: effects && ofOperations("effects", effects).filter(({ operation }) => isOurs(operation)),
       records: records?.filter(({ key }) => isOurKey(key)) ?? null,
-      ...(totals && { totals: totals.filter(({ operation }) => isOurs(operation)) }),
+      ...(totals && { totals: ofOperations("totals", totals).filter(({ operation }) => isOurs(operation)) }),
     };
   }
 

@@ -36,10 +36,10 @@ export function operationRules(file: Json, operation: Json): readonly Mistake[] 
   ];
 }
 
-/** The books name an effect by the text that the request had as `${operation}`. */
+/** The books name an effect by the text that the request had as `${operation}`, or by a value from `setup`. */
 function reference(file: Json, operation: Json): readonly Mistake[] {
   const request = operation["request"];
-  if (file["effects"] === undefined || !isMap(request)) return [];
+  if (file["effects"] === undefined || !isMap(request) || operation["setup"] !== undefined) return [];
   const text = JSON.stringify([request["path"], request["body"]]);
   if (text.includes("${operation}")) return [];
   const [other] = namesIn(text);
@@ -52,7 +52,7 @@ function reference(file: Json, operation: Json): readonly Mistake[] {
 function baselineReference(file: Json, operation: Json): readonly Mistake[] {
   const path = valueIn(operation, ["baseline", "path"]);
   const body = JSON.stringify(valueIn(operation, ["request", "body"]) ?? "");
-  if (file["effects"] === undefined || typeof path !== "string") return [];
+  if (file["effects"] === undefined || typeof path !== "string" || operation["setup"] !== undefined) return [];
   if (`${path}${body}`.includes("${operation}")) return [];
   const problem = `found ${found(path)}, expected \${operation} in it as in request.path, since the body has none`;
   return [{ path: ["baseline", "path"], problem }];

@@ -18,26 +18,34 @@ export function unknownInHeaders(file: Json): readonly Mistake[] {
   );
   const books = ["effects", "records"].flatMap((name) => textsIn(file, [name, "headers"]));
   return [...callers, ...operations, ...books].flatMap(({ path, text }) => {
-    const known = path[2] === "failpoints" ? ["phases"] : [];
+    const known = path[2] === "failpoints" ? ["phases"] : namesForHeaders(file, path);
     return unknownIn(text, known).map((name) => ({ path, problem: problemOf(name, known) }));
   });
 }
 
+function namesForHeaders(file: Json, [section, operation = "", part]: Path): readonly string[] {
+  const own = section === "operations" && part === "request" ? stepsOf(file, operation) : [];
+  return own.length === 0 ? [] : [...stepsOfCallers(file), ...own];
+}
+
+function stepsOf(file: unknown, operation: Path[number]): readonly string[] {
+  return Object.keys(mapIn(file, ["operations", operation, "setup"]));
+}
+
+function stepsOfCallers(file: unknown): readonly string[] {
+  return Object.keys(mapIn(file, ["callers"])).flatMap((name) => Object.keys(mapIn(file, ["callers", name, "setup"])));
+}
+
 /** In a body or a path the text may be meant, so this is only a warning. */
 export function unknownInBodies(file: unknown): readonly string[] {
-  const callers = Object.keys(mapIn(file, ["callers"]));
-  const known = [
-    "operation",
-    "key",
-    ...callers.flatMap((name) => Object.keys(mapIn(file, ["callers", name, "setup"]))),
-  ];
-  return Object.keys(mapIn(file, ["operations"])).flatMap((operation) =>
-    ["path", "body"].flatMap((part) =>
-      textsIn(file, ["operations", operation, "request", part]).flatMap(({ path, text }) =>
+  return Object.keys(mapIn(file, ["operations"])).flatMap((operation) => {
+    const known = ["operation", "key", ...stepsOfCallers(file), ...stepsOf(file, operation)];
+    return [["request", "path"], ["request", "body"], ["setup"]].flatMap((part) =>
+      textsIn(file, ["operations", operation, ...part]).flatMap(({ path, text }) =>
         unknownIn(text, known).map((name) => lineOf({ path, problem: problemOf(name, known) })),
       ),
-    ),
-  );
+    );
+  });
 }
 
 function unknownIn(text: string, known: readonly string[]): readonly string[] {

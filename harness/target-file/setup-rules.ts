@@ -1,41 +1,75 @@
-/** Rules for the names that `setup` gives to the requests of a caller. */
+/** Rules for the steps of `setup` and the names that they give, for callers and for operations. */
 import { namesIn } from "../core/placeholder.ts";
-import { type Json, mapIn } from "./file-value.ts";
+import { isMap, type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 
 const TAKEN: readonly string[] = ["operation", "key"];
 
 export function setupRules(file: Json): readonly Mistake[] {
-  const callers = Object.keys(mapIn(file, ["callers"]));
-  const namesOf = (caller: string): readonly string[] => Object.keys(mapIn(file, ["callers", caller, "setup"]));
-  const made = callers.flatMap(namesOf).filter((name) => !TAKEN.includes(name));
-  const usedIn = (part: Json): readonly string[] => namesIn(JSON.stringify(part)).filter((name) => made.includes(name));
-  const needed = usedIn(mapIn(file, ["operations"]));
-  return callers.flatMap((caller) => {
-    const own = namesOf(caller);
-    const missing = needed
-      .filter((name) => !own.includes(name))
-      .map((name) => ({
-        path: ["callers", caller],
-        isName: true,
-        problem: `found no setup.${name}, expected it: every caller sends the operation that has \${${name}}`,
-      }));
-    const misplaced = own.flatMap((name, index) => {
-      const path = ["callers", caller, "setup", name];
-      if (TAKEN.includes(name))
-        return {
-          path,
-          isName: true,
-          problem: `found the name ${name}, expected another one: the harness fills in \${${name}}`,
-        };
-      return usedIn(mapIn(file, path))
-        .filter((used) => !own.slice(0, index).includes(used))
-        .map((used) => ({
-          path,
-          isName: true,
-          problem: `found \${${used}}, expected setup.${used} before this request`,
-        }));
-    });
-    return [...missing, ...misplaced];
+  const callers = Object.keys(mapIn(file, ["callers"])).map((name) => ["callers", name]);
+  const operations = Object.keys(mapIn(file, ["operations"])).map((name) => ["operations", name]);
+  const ofCallers = callers.flatMap((caller) => stepsOf(file, caller));
+  const needed = operations.flatMap((operation) =>
+    usedAt(file, operation).filter((name) => ofCallers.includes(name) && !stepsOf(file, operation).includes(name)),
+  );
+  return [
+    ...callers.flatMap((caller) => [
+      ...missing(file, caller, needed),
+      ...stepRules(file, caller, ofCallers, needed),
+      ...loginAddress(file, caller),
+    ]),
+    ...operations.flatMap((operation) => stepRules(file, operation, stepsOf(file, operation), [])),
+  ];
+}
+
+function stepsOf(file: Json, owner: Path): readonly string[] {
+  return Object.keys(mapIn(file, [...owner, "setup"]));
+}
+
+function usedAt(file: Json, path: Path): readonly string[] {
+  return [...new Set(namesIn(JSON.stringify(mapIn(file, path))))].filter((name) => !TAKEN.includes(name));
+}
+
+function missing(file: Json, caller: Path, needed: readonly string[]): readonly Mistake[] {
+  return [...new Set(needed)]
+    .filter((name) => !stepsOf(file, caller).includes(name))
+    .map((name) => ({
+      path: caller,
+      isName: true,
+      problem: `found no setup.${name}, expected it: every caller sends the operation that has \${${name}}`,
+    }));
+}
+
+/** `made`: names that only an earlier step can give. `needed`: names that requests outside of `owner` use. */
+function stepRules(file: Json, owner: Path, made: readonly string[], needed: readonly string[]): readonly Mistake[] {
+  const steps = stepsOf(file, owner);
+  const used = [...needed, ...usedAt(file, owner)];
+  return steps.flatMap((name, index) => {
+    const path = [...owner, "setup", name];
+    const early = usedAt(file, path).filter((one) => made.includes(one) && !steps.slice(0, index).includes(one));
+    const problems = [
+      problemOf(name, mapIn(file, path), used.includes(name)),
+      ...early.map((one) => `found \${${one}}, expected setup.${one} before this request`),
+    ];
+    return problems.flatMap((problem) => (problem === null ? [] : { path, isName: true, problem }));
   });
+}
+
+function problemOf(name: string, step: Json, isUsed: boolean): string | null {
+  if (TAKEN.includes(name)) return `found the name ${name}, expected another one: the harness fills in \${${name}}`;
+  const sources = ["value", "header"].filter((key) => step[key] !== undefined).length;
+  if (sources > 1) return "found value and header, expected one of them";
+  if (sources === 0) return isUsed ? `found no value, expected one such as /id: a request has \${${name}}` : null;
+  if (!name.includes("-")) return null;
+  return `found the name ${name}, expected ${name.replaceAll("-", "_")}: the name of a value has no dash`;
+}
+
+function loginAddress(file: Json, caller: Path): readonly Mistake[] {
+  const path = [...caller, "login", "request"];
+  const request = valueIn(file, path);
+  if (!isMap(request) || "path" in request !== "url" in request) return [];
+  const found = "path" in request ? "path and url" : "no path";
+  return [
+    { path, isName: true, problem: `found ${found}, expected a path of the target, or the url of another server` },
+  ];
 }

@@ -6,7 +6,7 @@
 
 import type { KeyGroup } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import type { Attempt } from "../../model/target/operation.ts";
+import { type Attempt, OTHER_RESOURCE } from "../../model/target/operation.ts";
 import { oncePerHistory } from "./once.ts";
 
 /** The key as the target tells keys apart: where case is undocumented, it may not count. */
@@ -33,7 +33,7 @@ export function keyIdentity(
     keyText(contract, key),
     isSeparate(scope.caller) ? caller : null,
     isSeparate(scope.endpoint) ? endpoint : null,
-    isSeparate(scope.query) ? query : null,
+    isSeparate(scope.query) && query !== OTHER_RESOURCE ? query : "",
   ]);
 }
 
@@ -51,7 +51,7 @@ export function surelyOneKey({ scope }: Contract, [first, ...others]: readonly A
     key,
     maySeparate(scope.caller) ? caller : null,
     maySeparate(scope.endpoint) ? endpoint : null,
-    maySeparate(scope.query) ? query : null,
+    maySeparate(scope.query) || query === OTHER_RESOURCE ? query : null,
   ]);
 }
 
@@ -62,7 +62,7 @@ function maySeparate(treatment: Contract["scope"]["caller"]): boolean {
 /** Groups with an ordinary key that, by the contract's promise, no other group shares. */
 export const ownGroups = oncePerHistory(({ contract, groups }): readonly KeyGroup[] => {
   const ordinary = groups.filter(({ kinds }) => kinds.every(({ malformed }) => malformed === null));
-  if (separatesEverything(contract)) return ordinary;
+  if (separatesEverything(contract, groups)) return ordinary;
   const count = new Map<string, number>();
   for (const group of groups) {
     const identity = keyIdentity(contract, group);
@@ -71,7 +71,9 @@ export const ownGroups = oncePerHistory(({ contract, groups }): readonly KeyGrou
   return ordinary.filter((group) => count.get(keyIdentity(contract, group)) === 1);
 });
 
-export function separatesEverything({ key, scope }: Contract): boolean {
+export function separatesEverything({ key, scope }: Contract, groups: readonly KeyGroup[]): boolean {
+  // No contract says whether a key belongs to one resource.
+  if (groups.some(({ query }) => query === OTHER_RESOURCE)) return false;
   return (
     key.caseSensitive === true && isSeparate(scope.caller) && isSeparate(scope.endpoint) && isSeparate(scope.query)
   );

@@ -65,7 +65,7 @@ function attemptsOf(operations: readonly OperationRecord[]): readonly Recorded[]
 
 /** References whose requests may rightly get the answer of another that was sent with their key. */
 export const mayShowOthers = oncePerHistory(({ contract, groups }): ReadonlySet<string> => {
-  if (refusesOtherPayloads(contract) && separatesEverything(contract)) return new Set();
+  if (refusesOtherPayloads(contract) && separatesEverything(contract, groups)) return new Set();
   const byKey = new Map<string, { groups: number; readonly references: Set<string> }>();
   for (const group of groups) {
     const key = keyIdentity(contract, group);

@@ -57,11 +57,11 @@ function plainTotalsOf(history: History, { operations, attempts }: ReferenceUse)
   const valid = attempts.filter((one) => one.attempt.payload.kind !== "invalid" || !isRejected(history, one));
   const [first] = valid;
   if (first === undefined || operations.length > 1) return null;
-  const { totals } = history.run.endpoints[first.attempt.endpoint] ?? {};
+  const { totals, hasSetup } = history.run.endpoints[first.attempt.endpoint] ?? {};
   const isPlain = valid.every(
     ({ attempt }) =>
       attempt.payload.kind === "spelling" ||
-      (attempt.payload.kind === "original" && requestWithoutNames(attempt) === totals?.request),
+      (attempt.payload.kind === "original" && (hasSetup || requestWithoutNames(attempt) === totals?.request)),
   );
   return totals !== undefined && isPlain ? totals.columns : null;
 }

@@ -13,7 +13,7 @@ import {
   violation,
 } from "../../model/run/invariant.ts";
 import { type Contract, patternsText, type Treatment } from "../../model/target/contract.ts";
-import { excerpt, excerptAround } from "../../model/target/operation.ts";
+import { excerpt, excerptAround, OTHER_RESOURCE } from "../../model/target/operation.ts";
 import { saySame } from "../evidence/answer-difference.ts";
 import {
   type Answered,
@@ -27,6 +27,7 @@ import {
   name,
   withinRetention,
 } from "../evidence/answers.ts";
+import { promisesEffect } from "../evidence/jobs.ts";
 import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/key-group.ts";
 import { hasOwnEffect, showsResponseOf } from "../evidence/own-effect.ts";
 import { TellingBodies } from "../evidence/telling-bodies.ts";
@@ -96,6 +97,12 @@ function pairsOf(history: History, uses: readonly (readonly KeyGroup[])[]): read
     return groups.flatMap((other): Pair[] => {
       const dimension = other.key === first.key ? onlyDifference(first, other) : null;
       if (dimension === null) return [];
+      if (isOnTwoResources({ first, other })) {
+        const allowed = onlyKeyCounts(history.contract) ? [...WITHOUT_HARM, "shared" as const] : WITHOUT_HARM;
+        return [
+          { owner, first, other, dimension, allowed, isSilent: true, lone: loneOf(history, groups, first, other) },
+        ];
+      }
       const promised = history.contract.scope[dimension];
       const isSilent = promised === "undocumented";
       // Many services ignore a query that they do not know.
@@ -106,6 +113,14 @@ function pairsOf(history: History, uses: readonly (readonly KeyGroup[])[]): read
       return [{ owner, first, other, dimension, allowed, isSilent, lone: loneOf(history, groups, first, other) }];
     });
   });
+}
+
+function isOnTwoResources({ first, other }: Pick<Pair, "first" | "other">): boolean {
+  return first.query === OTHER_RESOURCE || other.query === OTHER_RESOURCE;
+}
+
+function onlyKeyCounts({ scope }: Contract): boolean {
+  return scope.endpoint !== "undocumented" && scope.endpoint.includes("shared");
 }
 
 function earliest(history: History, groups: readonly KeyGroup[]): KeyGroup | null {
@@ -158,7 +173,10 @@ function judged(
   let checked = 0;
   for (const recorded of attempts) {
     if (!isAnswered(recorded) || saysNothing(recorded)) continue;
-    if (pair.isSilent && !isAccepted(history, recorded)) continue;
+    if (pair.isSilent && !isAccepted(history, recorded)) {
+      if (isOnTwoResources(pair)) checked += 1;
+      continue;
+    }
     if (!isAfter(recorded, owner) && !hasMetOtherScope(history, pair, recorded)) continue;
     const found = isAccepted(history, recorded)
       ? successFault(history, pair, recorded, telling)
@@ -202,14 +220,14 @@ function successFault(history: History, pair: Pair, answered: Answered, telling:
   if (!pair.allowed.includes("separate")) return { message: `${sentence} and was a success`, actual };
   const sign = signOfReplay(history, pair, answered, telling);
   if (sign === null) return "right";
-  const permit = `contract.scope.${pair.dimension}: [shared]`;
+  const permit = `contract.scope.${isOnTwoResources(pair) ? "endpoint" : pair.dimension}: [shared]`;
   return { message: `${sentence} and got its answer: ${sign}`, actual, harm: "wrong-answer", permit };
 }
 
 /** Why a success is the owner's answer and not one of its own, or null. */
 function signOfReplay(
   history: History,
-  { owner, lone }: Pair,
+  { owner, lone, ...groups }: Pair,
   answered: Answered,
   telling: TellingBodies,
 ): string | null {
@@ -221,6 +239,9 @@ function signOfReplay(
     return "it is marked as a replay, and it was the first of its own scope";
   }
   if (hasOwnEffect(history, answered)) return null;
+  if (isOnTwoResources(groups) && history.effects.known && promisesEffect(history, answered)) {
+    return "its own resource has no effect";
+  }
   // Some publishers answer every retry with one error, such as 409. It shows no caller's result.
   const isResult = owner.outcome.status < 400;
   if (isResult && telling.tellsExecutionsApart(owner) && saySame(owner.outcome.body, answered.outcome.body)) {
@@ -245,6 +266,7 @@ function errorFault(history: History, pair: Pair, answered: Answered): "right" |
 }
 
 function sentenceOf({ owner, first, other, dimension }: Pair, answered: Answered): string {
+  if (isOnTwoResources({ first, other })) return `${name(answered)} used the key of ${name(owner)} on another resource`;
   const what = dimension === "query" && other.query === "" ? "no query" : `${dimension} ${other[dimension]}`;
   const before = dimension === "query" && first.query === "" ? "without one" : `with ${dimension} ${first[dimension]}`;
   return `${name(answered)} used the key of ${name(owner)}, sent ${before}, with ${what}`;

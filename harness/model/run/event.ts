@@ -66,6 +66,8 @@ export interface EndpointFacts {
   readonly writes?: readonly PlainWrite[];
   /** How long the handler takes if it is asked to be slow. Null: it cannot be asked. */
   readonly slowMs: number | null;
+  /** Each operation acts on a resource of its own, so their requests differ in more than marker and key. */
+  readonly hasSetup?: true;
   /** The operation calls the processor. */
   readonly isDownstream?: boolean;
   /** The operation without its key layer, for comparison in a bench. */

@@ -135,6 +135,8 @@ export interface Endpoint {
   /** Only for a delivery: the other endpoints that may get its events. */
   readonly subscribers?: readonly Subscriber[];
   readonly hasBody: boolean;
+  /** Each operation acts on a resource of its own, which `setup` makes. */
+  readonly hasSetup?: boolean;
   readonly query: string | null;
   readonly slowMs: number | null;
   readonly canFail: boolean;
@@ -229,6 +231,8 @@ export interface AttemptPlan {
   readonly reference?: string;
   readonly payload?: Payload;
   readonly withQuery?: boolean;
+  /** Its key belongs to an operation on another resource. */
+  readonly onOtherResource?: true;
   /** Default: replicas take turns. */
   readonly replica?: number;
   readonly condition?: Condition;

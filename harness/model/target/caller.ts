@@ -1,17 +1,29 @@
 /** The callers of a target: who they are, how they log in, and what must exist before their first operation. */
-import { z } from "zod";
-import { field, headers, jsonObject, path, text } from "./schema-text.ts";
 
-const callerRequest = z.strictObject({
-  method: z.enum(["GET", "POST", "PUT", "PATCH"]).default("POST").describe("The method of the request"),
-  path: path.describe("The path of the request"),
-  headers: headers.optional().describe("Headers of the request"),
-  body: z.union([z.string(), jsonObject]).optional().describe("JSON, or the whole body as text"),
-  form: jsonObject.optional().describe("The body as the fields of a form, instead of `body`"),
+import { z } from "zod";
+import { field, headers, path, text } from "./schema-text.ts";
+import { setup, setupRequest } from "./setup.ts";
+
+export const BEARER_HEADER = "authorization: Bearer ${token}";
+
+const loginRequest = setupRequest.extend({
+  path: path.optional().describe("The path of the request"),
+  url: z
+    .url({ protocol: /^https?$/ })
+    .meta({ title: "a URL such as http://localhost:8080/token" })
+    .optional()
+    .describe("The URL of another server, instead of `path`. A host outside loopback needs `--allow-host`"),
 });
 
 const login = z.strictObject({
-  request: callerRequest.describe("The request that returns a token"),
+  request: loginRequest.describe("The request that returns a token"),
+  cookie: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "The name of the session cookie, instead of `token`. Requests get all cookies of the login. In a `header` of your own, ${token} is the value of this cookie",
+    ),
   token: field.default("/access_token").describe("Where the token stands in the answer"),
   expires: field
     .optional()
@@ -19,19 +31,9 @@ const login = z.strictObject({
       "Where the answer says for how many seconds the token is valid, such as /expires_in. It is renewed in time, and after a 401",
     ),
   header: text(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+:.*\$\{token\}/, "a header with ${token}")
-    .default("authorization: Bearer ${token}")
+    .default(BEARER_HEADER)
     .describe("The header that carries the token"),
 });
-
-const setup = z
-  .record(
-    text(/^[A-Za-z_]\w*$/, "a name such as account"),
-    z.strictObject({
-      request: callerRequest.describe("The request that makes it"),
-      value: field.describe("Where the value stands in the answer"),
-    }),
-  )
-  .meta({ title: "a map of requests" });
 
 export const caller = z.strictObject({
   headers: headers
@@ -52,5 +54,4 @@ export const caller = z.strictObject({
     .describe("Further credentials of the same account, such as a second token. A key belongs to the account"),
 });
 
-export type CallerRequest = z.output<typeof callerRequest>;
 export type Login = z.output<typeof login>;

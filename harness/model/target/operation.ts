@@ -51,6 +51,9 @@ export interface HttpRequest {
   readonly body: string;
 }
 
+/** In place of a query: the request uses a key on another resource. No real query contains `#`. */
+export const OTHER_RESOURCE = "#other-resource";
+
 export interface Attempt {
   readonly id: string;
   readonly scenario: string;
@@ -62,7 +65,7 @@ export interface Attempt {
   /** Null: sent without a key. */
   readonly key: string | null;
   readonly caller: string;
-  /** The query string that makes this another request, or "". */
+  /** The query string that makes this another request, `OTHER_RESOURCE`, or "". */
   readonly query: string;
   readonly replica: number;
   readonly payload: Payload;

@@ -5,6 +5,7 @@
  */
 
 import { parseJson } from "../../core/json.ts";
+import { namesIn } from "../../core/placeholder.ts";
 import type { Login } from "./caller.ts";
 import type { Headers, Outcome } from "./operation.ts";
 import { withHashesAt, withoutSeen } from "./personal-data.ts";
@@ -41,6 +42,16 @@ export function keepToken(token: string, answer = ""): void {
   for (const one of new Set(found.flatMap(spellings))) noteTokenNews({ token: one });
 }
 
+/** Does a request of an operation send this value of a `setup` as a credential? */
+export function isCredential({ operations }: TargetFile, name: string): boolean {
+  return Object.values(operations)
+    .flatMap((operation) => [operation, ...Object.values(operation.setup ?? {})])
+    .flatMap(({ request }) => Object.entries(request.headers ?? {}))
+    .some(
+      ([header, value]) => SECRET_HEADER.test(header) && !PUBLIC_HEADER.test(header) && namesIn(value).includes(name),
+    );
+}
+
 function secretFields(document: unknown): readonly string[] {
   if (typeof document !== "object" || document === null) return [];
   return Object.entries(document).flatMap(([name, value]) =>
@@ -48,9 +59,13 @@ function secretFields(document: unknown): readonly string[] {
   );
 }
 
-function secretsOfLogin({ request: { headers, form, body } }: Login): readonly string[] {
+function secretsOfLogin({ request: { headers, form, body, url = "" } }: Login): readonly string[] {
   const fields = typeof body === "string" ? (parseJson(body) ?? Object.fromEntries(new URLSearchParams(body))) : body;
-  return [...valuesOf(headers, (name) => SECRET_HEADER.test(name)), ...secretFields(form ?? fields)];
+  return [
+    ...valuesOf(headers, (name) => SECRET_HEADER.test(name)),
+    ...secretFields(form ?? fields),
+    ...passwordIn(url),
+  ];
 }
 
 /** For messages that are printed outside a run. */
@@ -96,12 +111,12 @@ function rawSecrets(file: TargetFile): readonly string[] {
       if ("http" in source) return valuesOf(source.headers, (name) => !PUBLIC_HEADER.test(name));
       return "on" in source ? [source.on].flat().flatMap(passwordIn) : [];
     }),
-    ...Object.values(callers).flatMap(({ login, setup = {} }) => [
-      ...(login === undefined ? [] : secretsOfLogin(login)),
-      ...Object.values(setup).flatMap(({ request }) =>
+    ...Object.values(callers).flatMap(({ login }) => (login === undefined ? [] : secretsOfLogin(login))),
+    ...[...Object.values(callers), ...Object.values(operations)]
+      .flatMap(({ setup = {} }) => Object.values(setup))
+      .flatMap(({ request }) =>
         valuesOf(request.headers, (name) => SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name)),
       ),
-    ]),
     ...urls.flatMap(passwordIn),
   ];
 }

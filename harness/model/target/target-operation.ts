@@ -1,9 +1,11 @@
 /** `operations` in a target file: what a client sends, and its other spellings and conditions. */
+
 import { z } from "zod";
 import { answers, status, statuses } from "./contract.ts";
 import { signSchema } from "./delivery.ts";
 import { pending } from "./job.ts";
 import { field, headers, json, jsonObject, path, text } from "./schema-text.ts";
+import { setup } from "./setup.ts";
 
 /** Fields that replace those of the body, or the whole body as text for spellings that YAML would not preserve. */
 export const variation = z
@@ -23,6 +25,11 @@ export const slow = condition.extend({
 export const operationName = { pattern: "^[a-z0-9-]+$", title: "a name of lower-case letters, digits and dashes" };
 
 export const operation = z.strictObject({
+  setup: setup
+    .optional()
+    .describe(
+      "Requests that run anew for each operation, outside of faults and measurements. They make what it acts on: ${payment} in the path, headers, or body becomes the value of `setup.payment`",
+    ),
   request: z
     .strictObject({
       method: z.enum(["POST", "PUT", "PATCH", "DELETE"]).describe("The method of the request"),
@@ -39,7 +46,7 @@ export const operation = z.strictObject({
         ),
     })
     .describe("The request that a client sends for this operation"),
-  success: z.array(status).min(1).describe("Statuses that acknowledge the operation"),
+  success: z.array(status).min(1).default([200, 201, 202, 204]).describe("Statuses that acknowledge the operation"),
   pending: pending
     .optional()
     .describe("For an operation that finishes after its answer: how to find its job, and when the job has ended"),

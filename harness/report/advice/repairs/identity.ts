@@ -1,7 +1,7 @@
 /** Repairs for a service that takes different requests for one, or one request for different ones. */
 import { isMismatch, isRejected, name } from "../../../judge/evidence/answers.ts";
 import type { Recorded } from "../../../model/run/history.ts";
-import { excerpt } from "../../../model/target/operation.ts";
+import { excerpt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
 import { changedFields, isRounded } from "../../request-difference.ts";
 import { isBefore, isSameResponse, overlap } from "../attempts.ts";
 import { executions, type Pair } from "../executions.ts";
@@ -74,7 +74,21 @@ export const scopeByEndpoint: Repair = {
   requires:
     "a request with a key from another endpoint or query got that response or a mismatch, or a success without an effect",
   evidence: (incident) =>
-    sharedScope(incident, ({ attempt }) => `to ${attempt.endpoint}${attempt.query && ` with ${attempt.query}`}`),
+    sharedScope(incident, ({ attempt: { endpoint, query } }) =>
+      query === "" || query === OTHER_RESOURCE ? `to ${endpoint}` : `to ${endpoint} with ${query}`,
+    ),
+};
+
+export const scopeByResource: Repair = {
+  id: "scope-by-resource",
+  title: "make the resource part of the request that a key stands for",
+  code: "fingerprint = sha256(method, path with its ids, canonical body)",
+  text: "A route such as /payments/:id/capture is the same for every payment. Put the id into the fingerprint or into the scope of the key.",
+  requires: "a used key on another resource got a success, with the first response or without an effect",
+  evidence: (incident) =>
+    sharedScope(incident, ({ attempt }) =>
+      attempt.query === OTHER_RESOURCE ? "on the second resource" : "on the first resource",
+    ),
 };
 
 function sharedScope(incident: Incident, scopeOf: (one: Recorded) => string): Evidence | null {

@@ -20,7 +20,14 @@ import {
   shareKeys,
   stripInternalHeaders,
 } from "./forgotten-keys.ts";
-import { canonicalPayloads, compareExactNumbers, comparePayloads, scopeByCaller, scopeByEndpoint } from "./identity.ts";
+import {
+  canonicalPayloads,
+  compareExactNumbers,
+  comparePayloads,
+  scopeByCaller,
+  scopeByEndpoint,
+  scopeByResource,
+} from "./identity.ts";
 import {
   commitKeyWithEffect,
   confirmAfterCommit,
@@ -61,7 +68,7 @@ const DUPLICATED = [
   commitKeyWithEffect,
   findEarlierEffect,
 ];
-const SCOPES = [scopeByCaller, scopeByEndpoint];
+const SCOPES = [scopeByCaller, scopeByEndpoint, scopeByResource];
 const PAYLOADS = [compareExactNumbers, comparePayloads];
 const KEYS = [caseSensitiveKeys, storeWholeKeys, separateKeySuffixes];
 const LOST = [

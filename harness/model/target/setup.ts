@@ -1,0 +1,34 @@
+/** `setup` in a target file: requests that make what a caller or an operation needs, such as an account or a payment. */
+import { z } from "zod";
+import { field, headers, jsonObject, path, text } from "./schema-text.ts";
+
+export const setupRequest = z.strictObject({
+  method: z.enum(["GET", "POST", "PUT", "PATCH", "DELETE"]).default("POST").describe("The method of the request"),
+  path: path.describe("The path of the request"),
+  headers: headers.optional().describe("Headers of the request"),
+  body: z.union([z.string(), jsonObject]).optional().describe("JSON, or the whole body as text"),
+  form: jsonObject.optional().describe("The body as the fields of a form, instead of `body`"),
+});
+
+export const setup = z
+  .record(
+    text(/^[A-Za-z_][\w-]*$/, "a name such as account"),
+    z.strictObject({
+      request: setupRequest.describe("The request that makes it"),
+      value: field.optional().describe("Where the value is in the body of the response. A step needs no value"),
+      header: z
+        .string()
+        .min(1)
+        .optional()
+        .describe("The response header with the value, instead of `value`. `location` gives the last part of its path"),
+    }),
+  )
+  .meta({ title: "a map of requests" });
+
+export type SetupRequest = z.output<typeof setupRequest>;
+export type Setup = z.output<typeof setup>;
+
+/** The steps that give a value, in their order. */
+export function valueNamesOf(steps: Setup = {}): readonly string[] {
+  return Object.entries(steps).flatMap(([name, { value, header }]) => ((value ?? header) === undefined ? [] : name));
+}

@@ -1,0 +1,46 @@
+/**
+ * The operation uses up what its `setup` made: the last funds, the last item, or an open payment. A service that checks
+ * this before it looks up the key refuses the duplicate of an operation that succeeded.
+ */
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { copies, times } from "../harness/plan/attempts.ts";
+import { gateOf } from "../harness/plan/bursts.ts";
+import { SETUP } from "../harness/plan/needs.ts";
+
+const scenario: Scenario = {
+  id: "resource-used-up",
+  title: "The operation uses up its resource",
+  requirement: "A duplicate of an operation that took the last funds, stock, or quota gets its response, not a refusal",
+  exercises: ["refusal-is-true", "at-most-one-effect"],
+  needs: [SETUP],
+
+  plan(context) {
+    const { endpoints, callers, samples, bursts, replicas } = context;
+    const size = bursts[1] ?? bursts[0];
+    return endpoints
+      .filter(({ hasSetup }) => hasSetup)
+      .flatMap(({ name: endpoint, slowMs }) =>
+        times(samples, (sample): readonly Step[] => {
+          const alone: AttemptPlan = { operation: `${endpoint}-s${sample}`, endpoint, caller: callers[0] };
+          const racing = { ...alone, operation: `${alone.operation}-race` };
+          return [
+            { do: "send", attempts: copies(1 + replicas, alone) },
+            { do: "burst", gate: gateOf(context, sample), attempts: copies(size, racing) },
+            { do: "persist", attempts: [racing] },
+            ...(slowMs !== null && sample === 1 ? inFlight({ ...alone, operation: `${endpoint}-slow` }) : []),
+          ];
+        }).flat(),
+      );
+  },
+};
+
+/** The duplicate finds no finished key, waits for the lock on the resource, and then finds it used up. */
+function inFlight(attempt: AttemptPlan): readonly Step[] {
+  return [
+    { do: "start", attempts: [{ ...attempt, condition: "slow" }] },
+    { do: "persist", attempts: [attempt] },
+    { do: "join" },
+  ];
+}
+
+export default scenario;
