@@ -1,4 +1,5 @@
 /** Builds the service. `serve.ts` lets it listen. */
+import { registerPayments } from "./payments/routes.ts";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import type { Pool } from "pg";
 import { authenticate } from "./auth.ts";
@@ -101,6 +102,7 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
   const workMs = ({ headers }: FastifyRequest): number => options.workMs + (lab ? labWorkMs(headers) : 0);
   const note = ({ headers }: FastifyRequest): string => (lab ? labNote(headers) : "");
   registerOrders(app, { pool, workMs, way: options.way, note });
+  registerPayments(app, { workMs });
   if (processor !== null) registerCharges(app, { pool, workMs, reconcileTries });
   if (lab) registerBaseline(app, { pool, workMs, processor });
   app.get("/health", async () => {

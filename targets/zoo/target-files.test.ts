@@ -112,6 +112,8 @@ test.each(zooFiles.filter(isReceiver))(
 
 /** Their defects are in other stores. Each has the file of the correct target, with its own name and command. */
 const OF_STORES: Readonly<Record<string, string>> = {
+  "scope-without-resource": "../reference/capture.yaml",
+  "state-checked-before-key": "../reference/capture.yaml",
   "affected-rows-misread": "mysql",
   "cache-decides": "redis-before-postgres",
   "collation-folds-keys": "mysql",

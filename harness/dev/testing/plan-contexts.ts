@@ -50,6 +50,7 @@ const order: Endpoint = {
 const charge: Endpoint = {
   ...order,
   name: "create-charge",
+  hasSetup: true,
   delivery: null,
   phases: [
     "before-claim",

@@ -58,6 +58,7 @@ const idempotencyPlugin: FastifyPluginAsync<IdempotencyOptions> = async (app, op
     const route = request.routeOptions.config.idempotency;
     if (route === undefined) return undefined;
     const steps = stepsOf(request);
+    await steps.admit(pool, request);
     const key = steps.keyOf(request.headers);
     const { fields, invalid } = fieldsOf(route, request.body as Json | undefined);
     const keyed = { reply, steps, identity: { scope: steps.scopeOf(request), key }, fields };

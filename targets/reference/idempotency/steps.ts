@@ -26,6 +26,8 @@ export type Way = "two-transactions" | "one-transaction";
 
 /** A target of the zoo replaces one step, and is wrong in that one way. */
 export interface Steps extends DownstreamSteps {
+  /** Runs before the key is looked up. It must not refuse a request for anything that the operation itself changes. */
+  admit(pool: Pool, request: FastifyRequest): Promise<void>;
   keyOf(headers: FastifyRequest["headers"]): string;
   scopeOf(request: FastifyRequest): string;
   fingerprintOf(fields: Json, version: FingerprintVersion): string;
@@ -50,6 +52,7 @@ export interface Steps extends DownstreamSteps {
 }
 
 export const ownSteps: Steps = {
+  admit: () => Promise.resolve(),
   keyOf,
   scopeOf,
   fingerprintOf,
