@@ -48,6 +48,12 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
       `${file.name}: found \`pending\` in ${name}, expected an operation that is done when it is answered: a bench does not follow jobs. Choose another one with --operation`,
     );
   }
+  if (operation.setup !== undefined) {
+    throw new Failure(
+      "usage",
+      `${file.name}: found \`setup\` in ${name}, expected an operation that needs none: its requests would disturb the measurement. Choose another one with --operation`,
+    );
+  }
   const hasBaseline = operation.baseline !== undefined || file.start?.baseline !== undefined;
   const baseline = hasBaseline ? `${name} (baseline)` : null;
   const large = operation.large === undefined ? null : `${name} (large)`;
