@@ -8,7 +8,7 @@ lab's database and the lab's processor. A [promise of the contract](contracts.md
 scenario that tests this promise or waits for the end of the retention.
 
 A target that the lab starts with \`\${postgres}\`, \`\${mysql}\`, or \`\${redis}\` needs no \`slow\`, \`fails\`, and \`failpoints\`, except at
-phases around a call to the processor: [the lab holds its statements](targets.md#without-failpoints).`;
+phases around a call to the processor: [the lab holds its statements](faults.md#without-failpoints).`;
 
 const QUICK = `A quick run has every short scenario with fewer repetitions, and a fixed core of the long ones. The seed never
 chooses a check. The report names the scenarios that were left out.
