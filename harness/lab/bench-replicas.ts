@@ -36,7 +36,7 @@ function baselineStart({ baseline, ...start }: TargetStart): TargetStart {
 
 async function startAgain(
   keeper: Keeper,
-  { prepare: _, ...start }: TargetStart,
+  start: TargetStart,
   shared: Omit<ReplicaOptions, "start">,
   folder: string,
 ): Promise<readonly Replica[]> {

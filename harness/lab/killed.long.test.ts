@@ -166,7 +166,7 @@ describe.concurrent("a harness that is interrupted", () => {
 
   test.each<[string, string, object]>([
     ["initdb runs", "starting PostgreSQL", {}],
-    ["prepare hangs", "starting the replicas", { prepare: "sleep 1000" }],
+    ["prepare hangs", "running start.prepare", { prepare: "sleep 1000" }],
     ["the target is not ready", "starting the replicas", { command: misbehaving("silent", "start"), readyMs: 60_000 }],
     ["the plain request has no answer", HISTORY_IS_OPEN, { command: misbehaving("silent") }],
   ])("while %s", async (name, words, parts) => {

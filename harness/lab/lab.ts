@@ -15,6 +15,7 @@ import type { Links } from "./links.ts";
 import { LockWaits } from "./lock-waits.ts";
 import { checkLab } from "./platform.ts";
 import { powersOver } from "./powers.ts";
+import { Preparation } from "./preparation.ts";
 import { Keeper } from "./process/keeper.ts";
 import { Supervision } from "./process/supervision.ts";
 import type { Replica } from "./replica.ts";
@@ -22,8 +23,15 @@ import { startReplicas } from "./replicas.ts";
 import { replicaRoutes, withLinks } from "./routes.ts";
 import { alreadyRunning, type RunningTarget } from "./running-target.ts";
 import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
+import { namedPorts, usedNames, withUrlParts } from "./start-names.ts";
+import { runStep } from "./start-step.ts";
 import { StatementFailpoints } from "./statement-failpoints.ts";
 import type { TargetStart } from "./target-command.ts";
+
+interface OpenOptions extends LabOptions {
+  /** Shared by the environments of one run. */
+  readonly preparation?: Preparation;
+}
 
 export class Lab implements AsyncDisposable {
   readonly #keeper: Keeper | null;
@@ -36,7 +44,7 @@ export class Lab implements AsyncDisposable {
     this.#links = links;
   }
 
-  static async open(target: Target, options: LabOptions): Promise<Lab> {
+  static async open(target: Target, options: OpenOptions): Promise<Lab> {
     const { file } = target;
     if (file.start === undefined && databasesOf(file, options.stores).length === 0 && !options.usesLinks) {
       return new Lab(null, alreadyRunning(file), null);
@@ -69,13 +77,14 @@ interface Started {
   readonly links: Links | null;
 }
 
-async function startAll(keeper: Keeper, target: Target, options: LabOptions): Promise<Started> {
+async function startAll(keeper: Keeper, target: Target, options: OpenOptions): Promise<Started> {
   const { file } = target;
   const servers = await startServers(keeper, file, options);
   options.signal.throwIfAborted();
   const given = {
     ...alreadyRunning(file),
     databases: urlsOf(servers.databases),
+    names: withUrlParts(namesOf(servers)),
     lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),
     labEnded: servers.ended,
   };
@@ -90,10 +99,13 @@ async function startTarget(
   start: TargetStart,
   given: RunningTarget,
   servers: Servers,
-  options: LabOptions,
+  options: OpenOptions,
 ): Promise<RunningTarget> {
-  options.onStep(`starting the replicas of ${file.name}`);
-  const names = namesOf(servers);
+  const names = {
+    ...namesOf(servers),
+    ...(await namedPorts(start, "sharedPort")),
+    ...(usedNames(start).has("scratch") && { scratch: await keeper.makeDirectory("idemproof-scratch-") }),
+  };
   const linked = await replicaRoutes(servers, start.replicas);
   const { gates, routes } = options.usesGate
     ? await gatedRoutes(linked, servers.databases, start.replicas)
@@ -110,14 +122,20 @@ async function startTarget(
     }),
     isConsuming: (replica: number) => servers.broker?.isConsuming(replica) ?? false,
     signal: options.signal,
+    onStep: options.onStep,
     takesAnyAnswer: options.takesAnyAnswer ?? false,
   };
+  const { preparation = new Preparation() } = options;
+  await preparation.apply(keeper, { ...shared, start, file, databases: servers.databases });
+  options.onStep(`starting the replicas of ${file.name}`);
   const replicas = await startReplicas(keeper, { ...shared, start });
+  await runStep(keeper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
   for (const gate of gates) gate.learnBackground();
   const paused = new Set<number>();
   const baseline = options.isBench ? await startBaseline(keeper, start, shared) : [];
   return {
     ...given,
+    names: withUrlParts(names),
     urls: replicas.map(({ url }) => url),
     http2Urls: replicas.flatMap(({ http2Url }) => (http2Url === null ? [] : [http2Url])),
     gates,

@@ -4,10 +4,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
 import { filledIn } from "../core/placeholder.ts";
 import type { Variables } from "../model/run/powers.ts";
-import type { HttpRequest, Outcome } from "../model/target/operation.ts";
+import { excerpt, type HttpRequest, type Outcome } from "../model/target/operation.ts";
+import { redacted } from "../model/target/secrets.ts";
+import { withConfigFiles } from "./config-files.ts";
 import { accepts, freePort } from "./port.ts";
 import type { Keeper, KeptProcess } from "./process/keeper.ts";
 import type { StartCommand } from "./process/keeper-messages.ts";
+import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
+import { namedPorts } from "./start-names.ts";
 import { type Readiness, startOnFreePort, untilReady } from "./start-on-free-port.ts";
 import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
 
@@ -19,6 +23,8 @@ const STOP_MS = 5_000;
 export interface Replica {
   readonly url: URL;
   readonly http2Url: URL | null;
+  /** What each `${name}` stands for in this replica. */
+  readonly names: Names;
   /** The process that runs now. */
   readonly process: KeptProcess;
   /** A fault has ended the replica and has not started it again yet. */
@@ -53,14 +59,23 @@ export interface ReplicaOptions extends CommandOptions {
   /** Whether a replica takes messages from a queue. */
   readonly isConsuming?: (replica: number) => boolean;
   readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
 }
 
 export function startReplica(keeper: Keeper, options: ReplicaOptions, number: number): Promise<Replica> {
   return startOnFreePort({
     ...readinessOf(options, number),
+    onProblem: readinessNews(`replica ${number}`, options.onStep),
     start: async (port) => {
-      const http2Port = options.hasHttp2 ? await freePort() : null;
-      const replica = new StartedReplica(keeper, options, number, port, http2Port);
+      const names = await withConfigFiles(keeper, options.start, {
+        ...options.names,
+        ...options.namesOfReplica?.(number),
+        ...(await namedPorts(options.start, "port")),
+        port: String(port),
+        replica: String(number),
+        http2Port: options.hasHttp2 ? String(await freePort()) : "",
+      });
+      const replica = new StartedReplica(keeper, options, number, names);
       await replica.start();
       return replica;
     },
@@ -75,33 +90,28 @@ function readinessOf({ start, signal }: ReplicaOptions, number: number): Readine
 class StartedReplica implements Replica {
   readonly url: URL;
   readonly http2Url: URL | null;
+  readonly names: Names;
   isKilled = false;
   isComingBack = false;
   onEnd: (() => void) | null = null;
   readonly #keeper: Keeper;
   readonly #options: ReplicaOptions;
   readonly #number: number;
-  readonly #names: Names;
   readonly #command: StartCommand;
   #process: KeptProcess | null = null;
   /** The variables of the last start, beside its own. */
   #added: Variables = {};
 
-  constructor(keeper: Keeper, options: ReplicaOptions, number: number, port: number, http2Port: number | null) {
+  constructor(keeper: Keeper, options: ReplicaOptions, number: number, names: Names) {
     this.#keeper = keeper;
     this.#options = options;
     this.#number = number;
-    this.#names = {
-      ...options.names,
-      ...options.namesOfReplica?.(number),
-      port: String(port),
-      replica: String(number),
-      http2Port: String(http2Port ?? ""),
-    };
+    this.names = names;
+    const { port, http2Port } = names;
     const log = join(options.logs, `replica-${number}.log`);
-    this.#command = targetCommand(options, options.start.command, this.#names, log);
+    this.#command = targetCommand(options, options.start.command, names, log);
     this.url = new URL(`http://127.0.0.1:${port}`);
-    this.http2Url = http2Port === null ? null : new URL(`http://127.0.0.1:${http2Port}`);
+    this.http2Url = http2Port === "" ? null : new URL(`http://127.0.0.1:${http2Port}`);
   }
 
   get process(): KeptProcess {
@@ -110,7 +120,7 @@ class StartedReplica implements Replica {
   }
 
   async start(env: Variables = {}): Promise<void> {
-    const added = Object.entries(env).map(([name, text]) => [name, filledIn(text, this.#names)]);
+    const added = Object.entries(env).map(([name, text]) => [name, filledIn(text, this.names)]);
     const all = { ...this.#command.env, ...Object.fromEntries(added) };
     this.#added = env;
     const process = await this.#keeper.start({ ...this.#command, env: all });
@@ -122,7 +132,7 @@ class StartedReplica implements Replica {
 
   /** Throws while the ready path does not answer with a 2xx, or nothing listens on the second port. */
   async check(): Promise<void> {
-    const { start, isConsuming, takesAnyAnswer = false } = this.#options;
+    const { start, secrets, isConsuming, takesAnyAnswer = false } = this.#options;
     const { ready } = start;
     if (ready === undefined) {
       if (isConsuming?.(this.#number)) return;
@@ -133,7 +143,10 @@ class StartedReplica implements Replica {
       throw new Error(`${ready} got ${lossInWords(outcome, READY_REQUEST_MS)}, expected a 2xx`);
     }
     const { status } = outcome;
-    if (!takesAnyAnswer && (status < 200 || status > 299)) throw new Error(`${ready} got ${status}, expected a 2xx`);
+    if (!takesAnyAnswer && (status < 200 || status > 299)) {
+      const body = excerpt(redacted(outcome.body.text, secrets));
+      throw new NotReadyResponse(`${ready} got ${status}, expected a 2xx${body && ` (body: ${JSON.stringify(body)})`}`);
+    }
     if (this.http2Url === null || (await accepts(Number(this.http2Url.port)))) return;
     throw new Error(`${ready} is answered, but nothing listens at \${http2Port} (${this.http2Url.port})`);
   }

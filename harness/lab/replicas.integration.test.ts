@@ -181,7 +181,7 @@ describe.concurrent("a lab", () => {
     [
       "whose preparation hangs",
       { prepare: "echo half done; sleep 1000", prepareMs: 500 },
-      /^start\.prepare \(.*\) was not done within 500 ms; its last lines:\n {4}half done$/,
+      /^start\.prepare \(.*\) was not done within 500 ms \(start\.prepareMs\); its last lines:\n {4}half done$/,
     ],
     [
       "whose preparation prints a secret",
@@ -199,7 +199,7 @@ describe.concurrent("a lab", () => {
   });
 
   test("does not wait for the other replicas when one has failed", async () => {
-    const command = "if [ ${replica} = 1 ]; then exit 5; fi; sleep 1000 # ${port}";
+    const command = `case \${replica} in 0) ${misbehaving("none")};; 1) exit 5;; esac; sleep 1000`;
     const began = performance.now();
     expect(await failureOf({ start: { command, replicas: 3, readyMs: 60_000 } })).toContain(
       "replica 1 ended with exit code 5",

@@ -18,15 +18,17 @@ export interface RestartableServer {
   readonly restart: () => Promise<void>;
   /** The same, but what `start` resolves to takes the place of the server. */
   readonly replaceBy: (start: () => Promise<KeptProcess>) => Promise<void>;
+  /** Ends the server with this signal, does the work, and starts the server again. */
+  readonly whileStopped: (signal: NodeJS.Signals, work: () => Promise<void>) => Promise<void>;
   readonly ended: () => string | null;
 }
 
 export function restartable(options: Restartable): RestartableServer {
   let current = options.process;
   let isRestarting = false;
-  const replaceBy: RestartableServer["replaceBy"] = async (start) => {
+  const replaceBy = async (start: Restartable["start"], signal: NodeJS.Signals = "SIGKILL"): Promise<void> => {
     isRestarting = true;
-    await current.signal("SIGKILL");
+    await current.signal(signal);
     await current.exited;
     current = await start();
     await untilReady(current, options.check, options);
@@ -35,6 +37,7 @@ export function restartable(options: Restartable): RestartableServer {
   return {
     restart: () => replaceBy(options.start),
     replaceBy,
+    whileStopped: (signal, work) => replaceBy(() => work().then(options.start), signal),
     ended: () => (isRestarting ? null : endInWords(options.name, current)),
   };
 }

@@ -26,6 +26,8 @@ export interface RunningTarget {
   readonly gates: readonly Gate[];
   /** The URLs of the lab's databases, by their names in the target file. */
   readonly databases: Readonly<Record<string, string>>;
+  /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
+  readonly names: Readonly<Record<string, string>>;
   /** Connects to the lab's databases, to ask which session blocks which. */
   readonly lockWaits: (signal: AbortSignal) => Promise<LockWaits>;
   readonly processor: Processor | null;
@@ -63,6 +65,7 @@ export function alreadyRunning(file: TargetFile): RunningTarget {
     clientLinks: [],
     gates: [],
     databases: {},
+    names: {},
     lockWaits: async () => new LockWaits(),
     processor: null,
     failpoints: null,

@@ -1,4 +1,4 @@
-import { namesIn } from "../core/placeholder.ts";
+import { namesIn, withoutParts } from "../core/placeholder.ts";
 import { settleAll } from "../core/settle-all.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { Broker } from "./broker/broker.ts";
@@ -10,6 +10,7 @@ import { type Network, NO_NETWORK, startNetwork } from "./network.ts";
 import type { Keeper } from "./process/keeper.ts";
 import { Processor } from "./processor/processor.ts";
 import type { RunningServer } from "./server.ts";
+import { usedNames } from "./start-names.ts";
 import { type LabStore, storeNamed } from "./store.ts";
 
 export interface Servers {
@@ -58,27 +59,26 @@ export function namesOf({ databases, processor, failpoints, broker }: Servers): 
   const others = Object.entries({ processor, failpoints, amqp: broker }).flatMap(([name, server]) =>
     server === null ? [] : [[name, server.url]],
   );
-  return { ...urlsOf(databases), ...Object.fromEntries(others) };
+  const passwords = databases.flatMap(({ name, server }) =>
+    server.password ? [[`${name}.password`, server.password]] : [],
+  );
+  return { ...Object.fromEntries(passwords), ...urlsOf(databases), ...Object.fromEntries(others) };
 }
 
 /** The names of the databases that a target file needs. The books may be in one that no command names. */
 export function databasesOf(file: TargetFile, stores: readonly LabStore[]): readonly string[] {
   const books = [file.effects, file.totals, file.records].flatMap((source) =>
-    source === undefined ? [] : "on" in source ? source.on : "command" in source ? namesIn(source.command) : [],
+    source === undefined
+      ? []
+      : "on" in source
+        ? source.on
+        : "command" in source
+          ? [...withoutParts(namesIn(source.command))]
+          : [],
   );
   return [...new Set([...namesInStart(file), ...books])].filter((name) => storeNamed(stores, name) !== undefined);
 }
 
 export function namesInStart({ start }: TargetFile): ReadonlySet<string> {
-  if (start === undefined) return new Set();
-  const texts = [
-    start.prepare ?? "",
-    start.command,
-    start.baseline?.command ?? "",
-    ...Object.values(start.beside),
-    ...Object.values(start.env),
-    ...Object.values(start.baseline?.env ?? {}),
-    ...Object.values(start.redeploy?.env ?? {}),
-  ];
-  return new Set(texts.flatMap(namesIn));
+  return start === undefined ? new Set() : usedNames(start);
 }

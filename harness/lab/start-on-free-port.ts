@@ -9,7 +9,8 @@ import { type KeptProcess, lastLines } from "./process/keeper.ts";
 
 /** Limit for servers that find every port taken. */
 const TRIES_MAX = 3;
-const BETWEEN_CHECKS_MS = 10;
+/** The pause grows with the wait, so that the checks take no processor time from a slow start. */
+const BETWEEN_CHECKS = { minMs: 10, maxMs: 200, shareOfWait: 0.02 };
 
 export interface Readiness {
   /** The server in messages, such as "PostgreSQL". */
@@ -18,6 +19,8 @@ export interface Readiness {
   /** Where the user can change `readyMs`, such as `start.readyMs`. */
   readonly readyMsKey?: string;
   readonly signal: AbortSignal;
+  /** Called after each check that failed. */
+  readonly onProblem?: (problem: unknown, log: string) => Promise<void>;
 }
 
 export interface ServerStart<Server> extends Readiness {
@@ -49,9 +52,9 @@ export async function startOnFreePort<Server extends { readonly process: KeptPro
 export async function untilReady(
   process: KeptProcess,
   check: () => Promise<void>,
-  { name, readyMs, readyMsKey, signal }: Readiness,
+  { name, readyMs, readyMsKey, signal, onProblem }: Readiness,
 ): Promise<void> {
-  const end = performance.now() + readyMs;
+  const began = performance.now();
   for (;;) {
     const problem = await unlessAborted(signal, problemOf(check));
     // The answer may come from another process that took the port first. Then this one ends.
@@ -61,11 +64,14 @@ export async function untilReady(
       const how = `${exitInWords(process.exit)}${hint}`;
       throw await notReady(`${name} ended with ${how} before it was ready`, process, problem);
     }
-    if (performance.now() > end) {
+    const waitedMs = performance.now() - began;
+    if (waitedMs > readyMs) {
       const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
       throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem);
     }
-    await sleep(BETWEEN_CHECKS_MS, undefined, { signal });
+    await onProblem?.(problem, process.log);
+    const { minMs, maxMs, shareOfWait } = BETWEEN_CHECKS;
+    await sleep(Math.min(maxMs, Math.max(minMs, waitedMs * shareOfWait)), undefined, { signal });
   }
 }
 
@@ -80,7 +86,7 @@ async function notReady(what: string, { log }: KeptProcess, cause: unknown): Pro
   const lines = await lastLines(log);
   const pooler = poolerHint(await readFile(log, "utf8").catch(() => ""));
   const race = TABLE_RACE.test(lines)
-    ? "\nReplicas that create tables at the same moment disturb each other: put the statements into start.prepare, which runs once before them"
+    ? "\nReplicas that create tables at the same moment disturb each other: put the statements into start.migrate, which runs once before them"
     : "";
   return new Failure("not-ready", `${what}${pooler}; its last lines:\n${lines}${race}`, { cause });
 }

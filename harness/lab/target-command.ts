@@ -1,5 +1,5 @@
 /** A command of a target file as the lab runs it. */
-import { filledIn, namesIn, REPLICA_NAMES } from "../core/placeholder.ts";
+import { filledIn, isReplicaName, namesIn } from "../core/placeholder.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { ownEnvironment } from "./process/keeper.ts";
 import type { StartCommand } from "./process/keeper-messages.ts";
@@ -34,8 +34,7 @@ export function targetCommand(
 
 /** `prepare` has no ports. The variables that would hold one are left out. */
 function environmentOf({ env }: TargetStart, names: Names): Readonly<Record<string, string>> {
-  const isKnown = (text: string): boolean =>
-    namesIn(text).every((name) => name in names || !REPLICA_NAMES.includes(name));
+  const isKnown = (text: string): boolean => namesIn(text).every((name) => name in names || !isReplicaName(name));
   const known = Object.entries(env).filter(([, text]) => isKnown(text));
   return Object.fromEntries(known.map(([name, text]) => [name, filledIn(text, names)]));
 }

@@ -3,7 +3,9 @@ import type { Backends } from "../lab/backend.ts";
 import { usesGivenBroker } from "../lab/broker/rabbitmq.ts";
 import { SharedRabbitmq } from "../lab/broker/shared-rabbitmq.ts";
 import { ClusterTemplate } from "../lab/cluster-template.ts";
+import { failingTogether } from "../lab/failing-together.ts";
 import { Lab } from "../lab/lab.ts";
+import { Preparation } from "../lab/preparation.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
@@ -48,13 +50,15 @@ export async function openLabs(
   target: Target,
   scenarios: readonly Scenario[],
   secrets: readonly string[],
-  { directory, backends, size, signal, progress }: CopiesOptions,
+  { directory, backends, size, signal: interrupted, progress }: CopiesOptions,
 ): Promise<Labs> {
   // Toxiproxy may still be on its way when the run is over.
   const over = new AbortController();
+  const { signal, orFail } = failingTogether(interrupted);
   const shared = {
     ...backends,
     template: new ClusterTemplate(),
+    preparation: new Preparation(),
     rabbitmq: new SharedRabbitmq(),
     logs: join(directory, "logs"),
     secrets,
@@ -70,6 +74,7 @@ export async function openLabs(
   for (const stage of stageNames(target, scenarios, size)) {
     // What is to run once before the replicas may not run twice at once.
     if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
+    if (signal.aborted) break;
     const lab = Lab.open(target, {
       ...shared,
       stores: STORES,
@@ -78,14 +83,13 @@ export async function openLabs(
       // The gate costs the calm copy time, so it is there only if it is needed.
       usesGate: stage === "calm" ? isGated : usesGate,
     });
-    opening.push(lab.then((opened) => [stage, opened]));
+    opening.push(orFail(lab).then((opened) => [stage, opened]));
   }
   const settled = await Promise.allSettled(opening);
   const labs = new Labs(new Map(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []))), over);
-  const failed = settled.find((one) => one.status === "rejected");
-  if (failed === undefined) return labs;
+  if (!signal.aborted) return labs;
   await labs[Symbol.asyncDispose]();
-  throw failed.reason;
+  throw signal.reason;
 }
 
 function faultyCopiesMax({ file }: Target, { takesTurns, orders }: RunSize): number {

@@ -78,7 +78,8 @@ function sourcesOf({
     urls: running.urls,
     directory: target.directory,
     databases: running.databases,
-    sqlAt,
+    names: running.names,
+    sqlAt: (url) => sqlAt(url, { directory: target.directory, names: running.names }),
     secrets,
     signal,
   };

@@ -34,6 +34,8 @@ export interface BooksOptions {
   readonly directory?: string;
   /** The URLs of the lab's databases by their names, for books with `on: postgres`. */
   readonly databases: Readonly<Record<string, string>>;
+  /** What each `${name}` in a command stands for. Default: the databases. */
+  readonly names?: Readonly<Record<string, string>>;
   /** How to query the database at a URL. */
   readonly sqlAt: (url: string) => { readonly query: QueryReader };
   /** The lab's processor, when the target uses it. */
@@ -158,7 +160,7 @@ export class BooksProbe {
 
   /** Books in one database are read as of one moment. */
   async #readings(timeoutMs: number): Promise<ReadonlyMap<BookName, Reading>> {
-    const { file, urls, databases, sqlAt, directory = ".", signal } = this.#options;
+    const { file, urls, databases, names = databases, sqlAt, directory = ".", signal } = this.#options;
     const readings = new Map<BookName, Reading>();
     const byUrl = new Map<string, { readonly name: BookName; readonly sql: string }[]>();
     const others: Promise<unknown>[] = [];
@@ -171,7 +173,7 @@ export class BooksProbe {
         continue;
       }
       if ("command" in source) {
-        const reading = readCommand(source.command, { directory, names: databases }, signal, timeoutMs);
+        const reading = readCommand(source.command, { directory, names }, signal, timeoutMs);
         others.push(named(name, reading).then((found) => readings.set(name, found)));
         continue;
       }

@@ -3,6 +3,7 @@ import { type Database, databasesIn, isMain } from "../lab/store.ts";
 import { mysql } from "./mysql/store.ts";
 import { postgres } from "./postgres/store.ts";
 import { redis } from "./redis/store.ts";
+import { type FileContext, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
 import type { SqlAccess, Store } from "./store.ts";
 
 /** Network faults and a bench's costs apply to one database: that of the first store here that supports them. */
@@ -18,7 +19,8 @@ export function storeAt(url: string): Store | undefined {
 }
 
 /** Throws for the URL of a store without SQL. */
-export function sqlAt(url: string): SqlAccess {
+export function sqlAt(url: string, context?: FileContext): SqlAccess {
+  if (url.startsWith(SQLITE_PREFIX)) return sqliteAccess(context);
   const sql = storeAt(url)?.sql;
   if (sql === undefined) throw new Error(`expected a ${SQL_SCHEMES} URL`);
   return sql;

@@ -42,7 +42,8 @@ export function withEnvironment(input: unknown, env: Readonly<Record<string, str
 /** Logs would show the command. */
 function isCommand(path: Path): boolean {
   if (path[0] === "command") return true;
-  return path[0] === "start" && (path[1] === "beside" || ["command", "prepare"].includes(String(path.at(-1))));
+  const isStep = ["install", "migrate", "prepare", "seed", "beside"].includes(String(path[1]));
+  return path[0] === "start" && (isStep || path.at(-1) === "command");
 }
 
 function wrong(name: string, value: string | undefined): string | null {

@@ -54,7 +54,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "effects without their database",
     { effects: "effects: { sql: select 1 }" },
-    "7:1: effects.on: found nothing, expected postgres or mysql for the lab's database, a postgres:// or mysql:// URL, or a list of these",
+    "7:1: effects.on: found nothing, expected postgres or mysql for the lab's database, a postgres:// or mysql:// URL, sqlite://<path>, or a list of these",
   ],
   [
     "books over HTTP without rows' columns",

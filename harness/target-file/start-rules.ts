@@ -1,20 +1,16 @@
 /** Rules for how the lab reaches a target: it starts the target, or the target is already running. */
-import { kindOf, namesIn, REPLICA_NAMES } from "../core/placeholder.ts";
-import { STORES } from "../stores/list.ts";
 import { withoutKeyLayer } from "./baseline-rule.ts";
 import { takesOnlyMessages } from "./deliveries.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
-import { nearestName, suggestion } from "./nearest-name.ts";
-import { namesGivenToReplicas, type StartText, startTexts } from "./start-texts.ts";
-
-const STORE_NAMES = STORES.map(({ id }) => id);
-const LAB_NAMES = [...REPLICA_NAMES, ...STORE_NAMES, "amqp", "processor", "failpoints"];
+import { nearestName } from "./nearest-name.ts";
+import { startNameRules } from "./start-names.ts";
+import { namesGivenToReplicas } from "./start-texts.ts";
 
 export function startRules(file: Json): readonly Mistake[] {
   return [
     ...startOrUrls(file),
-    ...startTexts(file).flatMap(unknownLabNames),
+    ...startNameRules(file),
     ...port(file),
     ...ready(file),
     ...http2Port(file),
@@ -30,21 +26,6 @@ function startOrUrls(file: Json): readonly Mistake[] {
   const amount = start === undefined ? "neither `start` nor `urls`" : "both `start` and `urls`";
   const expected = "`start` (the lab starts the target) or `urls` (it is already running)";
   return [{ path: start === undefined ? [] : ["urls"], problem: `found ${amount}, expected ${expected}` }];
-}
-
-/** The target would receive a `${…}` that the lab does not replace as it stands. */
-function unknownLabNames({ path, text, isCommand }: StartText): readonly Mistake[] {
-  const known = LAB_NAMES.map((name) => `\${${name}}`).join(", ");
-  return namesIn(text).flatMap((name): readonly Mistake[] => {
-    if (!LAB_NAMES.includes(name) && !STORE_NAMES.includes(kindOf(name))) {
-      const shell = isCommand ? `; for a variable of the shell write $${name}` : "";
-      const hint = `${suggestion(name, LAB_NAMES)}${shell}`;
-      return [{ path, problem: `found \${${name}}, which the lab does not provide, expected one of ${known}${hint}` }];
-    }
-    if (path[1] !== "prepare" || !REPLICA_NAMES.includes(name)) return [];
-    const problem = `found \${${name}}, which only replicas have, expected only names of databases such as \${postgres} here`;
-    return [{ path, problem }];
-  });
 }
 
 /** No request is sent to a target that only takes messages from queues. */

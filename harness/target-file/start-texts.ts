@@ -1,5 +1,5 @@
 /** The texts of a target file in which the lab replaces `${port}` and other names. */
-import { namesIn } from "../core/placeholder.ts";
+import { namesIn, withoutParts } from "../core/placeholder.ts";
 import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 
 export interface StartText {
@@ -10,19 +10,25 @@ export interface StartText {
 }
 
 const COMMANDS = [
+  ["start", "install"],
+  ["start", "migrate"],
+  ["start", "migrate", "command"],
   ["start", "prepare"],
+  ["start", "seed"],
   ["start", "command"],
   ["start", "baseline", "command"],
 ];
-const ENVIRONMENTS = [
+const MAPS_OF_TEXTS = [
+  ["start", "files"],
   ["start", "env"],
   ["start", "redeploy", "env"],
   ["start", "baseline", "env"],
 ];
 
 export function startTexts(file: Json): readonly StartText[] {
-  const variables = ENVIRONMENTS.flatMap((path) => Object.keys(mapIn(file, path)).map((name) => [...path, name]));
-  return [...textsAt(file, COMMANDS, true), ...textsAt(file, variables, false)];
+  const entriesOf = (path: Path): readonly Path[] => Object.keys(mapIn(file, path)).map((name) => [...path, name]);
+  const commands = [...COMMANDS, ...entriesOf(["start", "beside"])];
+  return [...textsAt(file, commands, true), ...textsAt(file, MAPS_OF_TEXTS.flatMap(entriesOf), false)];
 }
 
 function textsAt(file: Json, paths: readonly Path[], isCommand: boolean): readonly StartText[] {
@@ -32,8 +38,9 @@ function textsAt(file: Json, paths: readonly Path[], isCommand: boolean): readon
   });
 }
 
-/** The names of the lab that a replica learns by its command or its environment. */
+/** The names of the lab that a replica learns by its command, its variables, or its config files. */
 export function namesGivenToReplicas(file: Json): ReadonlySet<string> {
-  const texts = startTexts(file).filter(({ path }) => path[1] !== "prepare");
-  return new Set(texts.flatMap(({ text }) => namesIn(text)));
+  const others: Path = ["install", "migrate", "prepare", "seed", "beside"];
+  const texts = startTexts(file).filter(({ path }) => !others.includes(path[1] ?? ""));
+  return withoutParts(texts.flatMap(({ text }) => namesIn(text)));
 }

@@ -6,16 +6,16 @@ import { booksOn } from "../model/target/target-books.ts";
 import { SQL_SCHEMES, SQL_STORES } from "../stores/list.ts";
 
 const ids = SQL_STORES.map(({ id }) => id);
-const schemes = SQL_STORES.flatMap((store) => store.schemes);
+const schemes = [...SQL_STORES.flatMap((store) => store.schemes), "sqlite"];
 const byName = `${ids.join(" or ")} for the lab's database`;
 
 const database = text(
   new RegExp(`^((${ids.join("|")})(\\.\\w+)?|(${schemes.join("|")})://.+)$`),
-  `${byName}, or a ${SQL_SCHEMES} URL`,
+  `${byName}, a ${SQL_SCHEMES} URL, or sqlite://<path>`,
 );
 const on = z
   .union([database, z.array(database).min(1)])
-  .meta({ title: `${byName}, a ${SQL_SCHEMES} URL, or a list of these` })
+  .meta({ title: `${byName}, a ${SQL_SCHEMES} URL, sqlite://<path>, or a list of these` })
   .describe("The database to query, or a list of several. An effect that is in two of them counts twice");
 
 export const targetFileSchema = targetSchema.extend(booksOn(on)).meta(targetSchema.meta() ?? {});

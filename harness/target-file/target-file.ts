@@ -20,6 +20,7 @@ import { lineOf, type Mistake } from "./mistake.ts";
 import { withPendingStatuses } from "./pending-rules.ts";
 import { unknownInBodies } from "./placeholder-rules.ts";
 import { schemaMistakes } from "./schema-mistakes.ts";
+import { withTemplates } from "./start-templates.ts";
 import { targetFileSchema } from "./target-file-schema.ts";
 import { brokenRules } from "./target-rules.ts";
 import { type PlacedProblem, YamlSource } from "./yaml-source.ts";
@@ -68,7 +69,9 @@ function check(
 ): DescribedTarget | { readonly mistakes: readonly Mistake[] } {
   const other = otherKindOf(input);
   if (other !== null) return { mistakes: [{ path: [], problem: other }] };
-  const filled = withEnvironment(withLongContract(input), process.env);
+  const templated = withTemplates(input, directory);
+  if (templated.mistakes.length > 0) return { mistakes: templated.mistakes };
+  const filled = withEnvironment(withLongContract(templated.value), process.env);
   const { secrets, mistakes: missing } = filled;
   const value = withForms(filled.value);
   keepSecret(secrets);

@@ -25,7 +25,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "a variable of the shell, written as a name of the lab",
     { start: "start: { command: 'node ${HOME}/s.js ${port} ${postgres}', ready: GET / }" },
-    "2:19: start.command: found ${HOME}, which the lab does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; for a variable of the shell write $HOME",
+    "2:19: start.command: found ${HOME}, which the lab does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; for a variable of the shell write $HOME",
   ],
   [
     "a name that only replicas have, in prepare",

@@ -59,6 +59,7 @@ export async function startReference(logs: string): Promise<LoadServer> {
       directory,
       logs,
       hasHttp2: false,
+      onStep: () => undefined,
       names: { postgres: postgres.url },
     });
     if (replica === undefined) throw new Error("one replica was started");

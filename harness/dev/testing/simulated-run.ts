@@ -78,6 +78,7 @@ function runningOf({ file }: Target): RunningTarget {
     urls: (file.urls ?? []).map((url) => new URL(url)),
     http2Urls: [],
     databases: {},
+    names: {},
     lockWaits: async () => new LockWaits(),
     supervision: null,
     powers: { pause: nothing, resume: nothing },

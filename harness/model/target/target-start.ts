@@ -12,22 +12,58 @@ export const variables = z
   .meta({ title: "a map of variables" });
 const command = z.string().min(1);
 
+const migrate = z.strictObject({
+  command: command.describe("The command"),
+  inputs: z
+    .array(z.string().min(1))
+    .min(1)
+    .optional()
+    .describe(
+      "The files and folders that decide the result, such as migrations and a lock file. Later runs reuse the result while they are unchanged",
+    ),
+});
+
+const files = z
+  .record(
+    text(/^(\.?\w[\w.-]*\/)*\.?\w[\w.-]*$/, "a relative file name such as app.toml"),
+    z.union([z.string(), z.strictObject({ template: z.string().min(1).describe("The file that holds the text") })]),
+  )
+  .meta({ title: "a map of files" });
+
 export const start = z.strictObject({
   directory: z
     .string()
     .optional()
     .describe("The folder in which the commands run, relative to this file. Default: the folder of this file"),
-  prepare: z
-    .string()
-    .min(1)
+  install: command.optional().describe("A command that runs first, once for each run, such as a build"),
+  migrate: z
+    .union([command, migrate])
     .optional()
-    .describe("A command that runs once before the replicas start, such as a migration"),
-  prepareMs: z.int().min(100).max(3_600_000).default(300_000).describe("How long `prepare` may take, in milliseconds"),
+    .describe("A command that fills the stores and ${scratch}. It runs once, and each environment gets a clone"),
+  prepare: command
+    .optional()
+    .describe("A command that runs in each environment, after `migrate` and before the replicas"),
+  seed: command
+    .optional()
+    .describe(
+      "A command that runs in each environment when the replicas are ready. It gets the ports of the first one",
+    ),
+  prepareMs: z
+    .int()
+    .min(100)
+    .max(3_600_000)
+    .default(300_000)
+    .describe("How long each of `install`, `migrate`, `prepare`, and `seed` may take, in milliseconds"),
+  files: files
+    .optional()
+    .describe(
+      "Config files: a map from names to texts, or to `{ template: path }`. They can use the names of `env`, and are written to the folder ${files}",
+    ),
   command: command.describe("The command that runs one replica in the foreground"),
   env: variables
     .default({})
     .describe(
-      "Environment variables. The lab replaces ${port}, ${http2Port}, ${replica}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, and ${failpoints}",
+      "Environment variables. The lab replaces ${port}, ${port.NAME}, ${sharedPort.NAME}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, its parts such as ${postgres.host}, ${mysql}, ${redis}, ${amqp}, ${processor}, and ${failpoints}",
     ),
   beside: z
     .record(text(/^[a-z0-9-]+$/, "a name of lower-case letters, digits and dashes"), z.string().min(1))
@@ -67,3 +103,14 @@ export const start = z.strictObject({
     .default(20_000)
     .describe("How long a replica may take until it is ready, in milliseconds"),
 });
+
+type Start = z.output<typeof start>;
+
+export function migrationOf(given: Start): z.output<typeof migrate> | undefined {
+  return typeof given.migrate === "string" ? { command: given.migrate } : given.migrate;
+}
+
+/** The texts of `files`. The reader of target files has replaced each `template` with its text. */
+export function templatesOf(given: Start): Readonly<Record<string, string>> {
+  return (given.files ?? {}) as Record<string, string>;
+}

@@ -51,12 +51,18 @@ const MYSQL: Flavour = {
   settings: [`--innodb-redo-log-capacity=${LOG_SIZE}`, "--mysqlx=OFF", "--performance-schema=OFF"],
 };
 
-/** Returns what starts the server on a port, or null if this machine has none. */
+interface InstalledServer {
+  readonly data: string;
+  readonly madeFrom: readonly unknown[];
+  run(port: number): Promise<KeptProcess>;
+}
+
+/** Null if this machine has none. */
 export async function installedServer(
   keeper: Keeper,
   log: string,
   { secrets, signal }: ServerOptions,
-): Promise<((port: number) => Promise<KeptProcess>) | null> {
+): Promise<InstalledServer | null> {
   const found = await findServer();
   if (found === null) return null;
   const { flavour, folder, version } = found;
@@ -77,7 +83,11 @@ export async function installedServer(
   await unlessAborted(signal, new ClusterTemplate().fill({ keeper, data, madeFrom, initialise, tar }));
   // The length of the socket's path is limited, so it is relative to the data.
   const settings = [...SETTINGS, ...flavour.settings, ...asRoot, `--datadir=${data}`, "--socket=socket"];
-  return (port) => run(`${folder}${flavour.file}`, ["--no-defaults", ...settings, `--port=${port}`]);
+  return {
+    data,
+    madeFrom,
+    run: (port) => run(`${folder}${flavour.file}`, ["--no-defaults", ...settings, `--port=${port}`]),
+  };
 }
 
 async function findServer(): Promise<{

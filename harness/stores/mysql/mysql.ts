@@ -7,6 +7,7 @@ import { type Keeper, type KeptProcess, ownEnvironment } from "../../lab/process
 import { outputOf } from "../../lab/program.ts";
 import { restartable } from "../../lab/restartable.ts";
 import type { RunningServer, ServerOptions } from "../../lab/server.ts";
+import { folderSnapshots } from "../../lab/snapshots.ts";
 import { startOnFreePort } from "../../lab/start-on-free-port.ts";
 import { databaseOnServer } from "./existing-server.ts";
 import { installedServer } from "./installed.ts";
@@ -22,7 +23,9 @@ const DATABASE = "idemproof";
 export async function startMysql(keeper: Keeper, logs: string, options: ServerOptions): Promise<RunningServer> {
   const url = await givenUrl({ variable: VARIABLE, title: "MySQL", protocols: ["mysql"], port: 3306 });
   if (url !== null) return { url: await databaseOnServer(url, keeper, logs, options), ended: () => null };
-  const run = await starter(keeper, logs, options);
+  const log = join(logs, "mysql.log");
+  const installed = await installedServer(keeper, log, options);
+  const run = installed?.run ?? (await containerStarter(keeper, logs, log, options));
   const { port, process } = await startOnFreePort({
     name: "MySQL",
     start: async (port) => ({ port, process: await run(port) }),
@@ -30,7 +33,7 @@ export async function startMysql(keeper: Keeper, logs: string, options: ServerOp
     readyMs: READY_MS,
     signal: options.signal,
   });
-  const { restart, ended } = restartable({
+  const { restart, whileStopped, ended } = restartable({
     name: "MySQL",
     process,
     start: () => run(port),
@@ -38,15 +41,19 @@ export async function startMysql(keeper: Keeper, logs: string, options: ServerOp
     readyMs: READY_MS,
     signal: options.signal,
   });
-  return { url: `mysql://root@127.0.0.1:${port}/${DATABASE}`, ended, store: { restart } };
+  const snapshots =
+    installed && folderSnapshots(keeper, { ...installed, log, whileStopped: (work) => whileStopped("SIGTERM", work) });
+  return {
+    url: `mysql://root@127.0.0.1:${port}/${DATABASE}`,
+    ended,
+    store: { restart },
+    ...(snapshots && { snapshots }),
+  };
 }
 
 type Run = (port: number) => Promise<KeptProcess>;
 
-async function starter(keeper: Keeper, logs: string, options: ServerOptions): Promise<Run> {
-  const log = join(logs, "mysql.log");
-  const installed = await installedServer(keeper, log, options);
-  if (installed !== null) return installed;
+async function containerStarter(keeper: Keeper, logs: string, log: string, options: ServerOptions): Promise<Run> {
   if ((await outputOf("docker", ["image", "inspect", IMAGE])) !== null) {
     return (port) => startContainer(keeper, port, logs, log, options);
   }

@@ -8,10 +8,11 @@ import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { unlessAborted } from "../../lab/abort.ts";
 import { type ClusterMaker, ClusterTemplate } from "../../lab/cluster-template.ts";
-import { endInWords } from "../../lab/exit-in-words.ts";
 import { checkPostgres } from "../../lab/platform.ts";
 import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "../../lab/process/keeper.ts";
 import type { Owner } from "../../lab/process/keeper-messages.ts";
+import { restartable } from "../../lab/restartable.ts";
+import { folderSnapshots } from "../../lab/snapshots.ts";
 import { startOnFreePort } from "../../lab/start-on-free-port.ts";
 import { postgresBinaries, postgresOwner } from "./binaries.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
@@ -38,15 +39,23 @@ export async function embeddedPostgres(
   const cluster = await unlessAborted(signal, prepareCluster(keeper, logs, secrets));
   await unlessAborted(signal, template.fill({ ...cluster, initialise: () => initialise(cluster, signal) }));
   const args = ["-D", cluster.data, ...argumentsFor({ ...EMBEDDED_SETTINGS, ...settings })];
+  const run = (port: number): Promise<KeptProcess> => cluster.run("postgres", [...args, "-p", String(port)]);
+  const readiness = { name: "PostgreSQL", readyMs: READY_MS, signal };
   const { port, process } = await startOnFreePort({
-    name: "PostgreSQL",
-    start: async (port) => ({ port, process: await cluster.run("postgres", [...args, "-p", String(port)]) }),
+    ...readiness,
+    start: async (port) => ({ port, process: await run(port) }),
     check: ({ port }) => createDatabase(port, cluster),
-    readyMs: READY_MS,
-    signal,
   });
+  const { whileStopped, ended } = restartable({
+    ...readiness,
+    process,
+    start: () => run(port),
+    check: () => createDatabase(port, cluster),
+  });
+  // SIGINT is the fast shutdown: it ends the sessions and writes a checkpoint.
+  const snapshots = folderSnapshots(keeper, { ...cluster, whileStopped: (work) => whileStopped("SIGINT", work) });
   const url = `postgres://postgres@127.0.0.1:${port}/idemproof`;
-  return { url, mayBeKilled: true, ended: () => endInWords("PostgreSQL", process) };
+  return { url, password: "unused", mayBeKilled: true, ended, snapshots };
 }
 
 async function prepareCluster(keeper: Keeper, logs: string, secrets: readonly string[]): Promise<Cluster> {
@@ -90,5 +99,6 @@ async function createDatabase(port: number, { data }: Cluster): Promise<void> {
   // The server of another lab may have taken the port first.
   const { rows } = await session.query<{ data_directory: string }>("show data_directory");
   if (rows[0]?.data_directory !== data) throw new Error("another PostgreSQL listens on the port");
-  await session.query("create database idemproof");
+  const found = await session.query("select from pg_database where datname = 'idemproof'");
+  if (found.rows.length === 0) await session.query("create database idemproof");
 }

@@ -11,6 +11,7 @@ import type { RunningServer, ServerOptions } from "../../lab/server.ts";
 import { startOnFreePort } from "../../lab/start-on-free-port.ts";
 import { evictionOf } from "./faults.ts";
 import { fallBehind } from "./replica.ts";
+import { checkLoaded, redisSnapshots } from "./snapshots.ts";
 
 const READY_MS = 10_000;
 const IMAGE = "redis:7-alpine";
@@ -32,9 +33,10 @@ export async function startRedis(keeper: Keeper, logs: string, options: ServerOp
           file: program.file,
           args: [...settingsFor(port), "--bind", "127.0.0.1", ...settings],
         });
+  const folder = await keeper.makeDirectory("idemproof-redis-");
   const { port, process: started } = await startOnFreePort({
     name: "Redis",
-    start: async (port) => ({ port, process: await start(port) }),
+    start: async (port) => ({ port, process: await start(port, ["--dir", folder]) }),
     check: ({ port }) => checkListening(port),
     readyMs: READY_MS,
     signal: options.signal,
@@ -44,13 +46,15 @@ export async function startRedis(keeper: Keeper, logs: string, options: ServerOp
     name: "Redis",
     process: started,
     start: () => start(port),
-    check: () => checkListening(port),
+    check: () => checkLoaded(url),
     readyMs: READY_MS,
     signal: options.signal,
   });
   const replica = { port, primary, start, readyMs: READY_MS, signal: options.signal };
+  const reload = (): Promise<void> => primary.replaceBy(() => start(port, ["--dir", folder]));
   return {
     url,
+    ...(program && { snapshots: redisSnapshots({ url, version: program.version, folder, reload }) }),
     ended: primary.ended,
     store: {
       restart: primary.restart,
@@ -62,6 +66,7 @@ export async function startRedis(keeper: Keeper, logs: string, options: ServerOp
 
 interface InstalledServer {
   readonly file: string;
+  readonly version: string;
   /** It can listen at another port without a restart. */
   readonly canMove: boolean;
 }
@@ -69,7 +74,7 @@ interface InstalledServer {
 async function installedServer(): Promise<InstalledServer | null> {
   for (const file of PROGRAMS) {
     const version = await outputOf(file, ["--version"]);
-    if (version !== null) return { file, canMove: Number(/\bv=(\d+)/.exec(version)?.[1]) >= MOVES_FROM };
+    if (version !== null) return { file, version, canMove: Number(/\bv=(\d+)/.exec(version)?.[1]) >= MOVES_FROM };
   }
   return null;
 }

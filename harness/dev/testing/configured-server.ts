@@ -1,0 +1,17 @@
+/**
+ * A service that starts as real applications do. It reads a JSON config file, has an admin port, and ends if another
+ * replica is setting up the data folder. It responds with its config.
+ */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const text = readFileSync(process.argv[2] ?? "", "utf8");
+const { port, admin, data } = JSON.parse(text) as { port: number; admin: number; data: string };
+if (!existsSync(join(data, "done"))) {
+  mkdirSync(join(data, "lock"));
+  await sleep(500);
+  writeFileSync(join(data, "done"), "");
+}
+for (const one of [admin, port]) createServer((_, response) => response.end(text)).listen(one, "127.0.0.1");

@@ -1,0 +1,27 @@
+/** A migration may store an address or a path of its own environment. Every clone would then use that environment. */
+import { createReadStream } from "node:fs";
+import type { Names } from "../target-command.ts";
+
+/** Longer than any address or path, so that one which spans two chunks is found. */
+const OVERLAP_CHARACTERS = 4096;
+
+/** The first name whose address or path occurs in the file, or null. Compressed or encrypted values stay hidden. */
+export async function addressStoredIn(file: string, names: Names): Promise<string | null> {
+  const addresses = Object.entries(names).flatMap(([name, value]) =>
+    spellingsOf(name, value).map((text) => ({ name, text })),
+  );
+  let window = "";
+  for await (const chunk of createReadStream(file, { encoding: "latin1", highWaterMark: 1024 * 1024 })) {
+    window = window.slice(-OVERLAP_CHARACTERS) + chunk;
+    const found = addresses.find(({ text }) => window.includes(text));
+    if (found !== undefined) return found.name;
+  }
+  return null;
+}
+
+function spellingsOf(name: string, value: string): readonly string[] {
+  // The last part of these paths is random, and needs no escapes in any format.
+  if (name === "scratch" || name === "files") return value.split("/").slice(-1);
+  const isPort = name.endsWith(".port") || name.startsWith("sharedPort.");
+  return isPort && value !== "" ? [`127.0.0.1:${value}`, `localhost:${value}`] : [];
+}

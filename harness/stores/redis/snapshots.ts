@@ -1,0 +1,36 @@
+/** Snapshots as RDB files. Only the first process and a restored one know the folder: a restart still loses all keys. */
+import { copyFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Snapshots } from "../../lab/snapshots.ts";
+import { ask } from "./faults.ts";
+
+interface SavingServer {
+  readonly url: string;
+  readonly version: string;
+  /** Where the server writes and reads its RDB file. */
+  readonly folder: string;
+  /** Starts it again from that folder. */
+  reload(): Promise<void>;
+}
+
+export function redisSnapshots({ url, version, folder, reload }: SavingServer): Snapshots {
+  const dump = join(folder, "dump.rdb");
+  return {
+    madeFrom: [version],
+    async save(file) {
+      // Without compression, so that a stored address can be found.
+      const response = await ask(url, ["CONFIG SET rdbcompression no", "SAVE"]);
+      if (/^-/m.test(response)) throw new Error(`Redis did not save its keys: ${response}`);
+      await copyFile(dump, file);
+    },
+    async restore(file) {
+      await copyFile(file, dump);
+      await reload();
+    },
+  };
+}
+
+/** Redis listens before it has read its RDB file. */
+export async function checkLoaded(url: string): Promise<void> {
+  if ((await ask(url, ["DBSIZE"])).startsWith("-LOADING")) throw new Error("Redis is loading its keys");
+}

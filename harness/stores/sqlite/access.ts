@@ -1,0 +1,41 @@
+/** SQLite has no server and no wire protocol, so it is not in the list of stores. Its file can hold the ground truth. */
+import { resolve } from "node:path";
+import { stepsOf } from "../../core/json.ts";
+import { filledIn } from "../../core/placeholder.ts";
+import type { SqlAccess } from "../store.ts";
+import { sqlText } from "../written-row.ts";
+
+/** The path of the file follows it, without percent-encoding. */
+export const SQLITE_PREFIX = "sqlite://";
+
+/** What a path in a target file is relative to, and the values of the names in it. */
+export interface FileContext {
+  readonly directory: string;
+  readonly names: Readonly<Record<string, string>>;
+}
+
+const quoted = (name: string): string => `'"' || replace(${name}, '"', '""') || '"'`;
+
+const syntax: SqlAccess["syntax"] = {
+  columns: `
+    select ${quoted("t.name")} as owner, ${quoted("c.name")} as name, lower(c.type) as type
+    from sqlite_schema t, pragma_table_info(t.name) c
+    where t.type = 'table' and t.rootpage > 0 and t.name not like 'sqlite%' order by 1, c.cid`,
+  transaction: "null",
+  key: '"key"',
+  asText: (column) => `cast(${column} as text)`,
+  inJson: (column, pointer) => {
+    const steps = stepsOf(pointer).map((step) => (/^\d+$/.test(step) ? `[${step}]` : `.${JSON.stringify(step)}`));
+    return `json_extract(${column}, ${sqlText(`$${steps.join("")}`)})`;
+  },
+};
+
+export function sqliteAccess({ directory, names }: FileContext = { directory: ".", names: {} }): SqlAccess {
+  return {
+    syntax,
+    async query(url, ...args) {
+      const path = resolve(directory, filledIn(url.slice(SQLITE_PREFIX.length), names));
+      return (await import("./query.ts")).readSqlite(path, ...args);
+    },
+  };
+}

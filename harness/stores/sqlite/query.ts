@@ -1,0 +1,32 @@
+/** Reads a SQLite file that is in use. The driver blocks its thread, so it runs in a process that a timeout can end. */
+import { fork } from "node:child_process";
+import { existsSync } from "node:fs";
+import { QueryFailed } from "../../probes/query-failed.ts";
+import type { Reading } from "../../probes/reading.ts";
+import type { QueryJob, QueryResult } from "./query-process.ts";
+
+export async function readSqlite(
+  path: string,
+  queries: readonly string[],
+  signal: AbortSignal,
+  timeoutMs: number,
+): Promise<readonly Reading[]> {
+  if (!existsSync(path)) throw new Error(`found no file ${path}, expected the target's SQLite database: check \`on\``);
+  const result = await resultOf({ path, queries, timeoutMs }, signal);
+  if ("readings" in result) return result.readings;
+  throw new QueryFailed(result.index, result.error);
+}
+
+function resultOf(job: QueryJob, signal: AbortSignal): Promise<QueryResult> {
+  const { timeoutMs: timeout } = job;
+  const program = new URL("./query-process.js", import.meta.url);
+  const child = fork(program, { execArgv: [], stdio: "ignore", signal, timeout, killSignal: "SIGKILL" });
+  return new Promise((resolve, reject) => {
+    child.once("message", (result) => resolve(result as QueryResult));
+    child.on("error", reject);
+    child.once("close", () => {
+      reject(new Error(child.killed ? `SQLite gave no result within ${timeout} ms` : "the SQLite driver crashed"));
+    });
+    child.send(job);
+  });
+}
