@@ -12,7 +12,7 @@ import { urlOf } from "../lab/backend.ts";
 import type { Lab } from "../lab/lab.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
 import { watchWallClock } from "../lab/wall-clock.ts";
-import type { StageName } from "../model/run/event.ts";
+import type { Event, StageName } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import type { Recipe } from "../model/run/recipe.ts";
 import type { Scenario } from "../model/run/scenario.ts";
@@ -40,6 +40,9 @@ export interface RunOptions extends CopiesOptions {
   readonly command: string;
   /** How one violation of it is replayed; without one, none can be. */
   readonly recipe?: Recipe;
+  /** Runs instead of the scenarios, which then only say what to start. */
+  readonly play?: typeof playAll;
+  readonly onEvent?: (event: Event) => void;
   /** Called with the verdict while everything still runs. The lab is taken down when it has resolved. */
   readonly whileUp?: (judgement: Judgement, copies: Copies) => Promise<void>;
 }
@@ -86,7 +89,7 @@ interface Setting {
 /** Plays the scenarios and writes the history, with the books at its end. */
 async function record(path: string, { target, scenarios, labs, secrets }: Setting, options: RunOptions): Promise<void> {
   const clockSetMs = watchWallClock();
-  await using journal = new Journal(path);
+  await using journal = new Journal(path, options.onEvent);
   const planned = setStages(target, labs, journal, secrets, options);
   // Before the first request, a replica sends only what it sends by itself.
   const { gates } = planned[0].running;
@@ -156,10 +159,10 @@ function setStages(
 async function playToTheEnd(
   stages: Stages,
   scenarios: readonly Scenario[],
-  { size, progress, signal }: RunOptions,
+  { size, progress, signal, play = playAll }: RunOptions,
 ): Promise<End> {
   try {
-    await playAll(stages, scenarios, size, progress);
+    await play(stages, scenarios, size, progress);
     return { ending: "done", message: null };
   } catch (error) {
     if (signal.aborted) return { ending: "interrupted", message: null };

@@ -2,10 +2,18 @@
 import { call } from "./call/call.ts";
 import { checkedPath, checkedTarget } from "./call/checked-arguments.ts";
 import { checkedOptions } from "./call/checked-options.ts";
-import type { CheckOptions, ExploreOptions, Report, RunOptions, Target } from "./public-types.ts";
+import type { CheckOptions, ExploreOptions, FuzzOptions, Report, RunOptions, Target } from "./public-types.ts";
 
 export { IdemproofError } from "./idemproof-error.ts";
-export type { CheckOptions, ExploreOptions, Progress, Report, RunOptions, Target } from "./public-types.ts";
+export type {
+  CheckOptions,
+  ExploreOptions,
+  FuzzOptions,
+  Progress,
+  Report,
+  RunOptions,
+  Target,
+} from "./public-types.ts";
 
 /**
  * Runs the scenarios against a target, judges what happened, and writes the reports. `target` is an object, a target
@@ -19,6 +27,11 @@ export async function run(target: string | URL | Target, options: RunOptions = {
 /** Like `run`, but runs every interleaving of the statements that two requests send to the database. Needs `start`. */
 export async function explore(target: string | URL | Target, options: ExploreOptions = {}): Promise<Report> {
   return call({ name: "explore", target: checkedTarget(target), choices: checkedOptions("explore", options) }, options);
+}
+
+/** Like `run`, but runs generated sequences of requests and faults, and shrinks one that fails. */
+export async function fuzz(target: string | URL | Target, options: FuzzOptions = {}): Promise<Report> {
+  return call({ name: "fuzz", target: checkedTarget(target), choices: checkedOptions("fuzz", options) }, options);
 }
 
 /** Judges the history.ndjson of an earlier run again. It sends nothing, and writes reports only with `reportDir`. */

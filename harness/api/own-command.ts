@@ -14,7 +14,7 @@ export interface Caller {
 }
 
 export function ownCommand(
-  command: "run" | "replay" | "bench" | "check" | "client" | "stutter" = "run",
+  command: "run" | "fuzz" | "replay" | "bench" | "check" | "client" | "stutter" = "run",
   caller = currentCaller(),
 ): string {
   if (caller.env["npm_lifecycle_event"] === "start") {

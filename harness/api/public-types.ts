@@ -77,3 +77,10 @@ export interface RunOptions extends ExploreOptions {
   /** Hosts outside this machine that may be tested. */
   readonly allowHost?: readonly string[] | undefined;
 }
+
+export interface FuzzOptions extends ExploreOptions, Pick<RunOptions, "seed" | "timeoutMs" | "allowHost"> {
+  /** How long to search, at most an hour. Shrinking a failure can add a minute. Default: 2 minutes. */
+  readonly budgetMs?: number | undefined;
+  /** At most so many sequences run at once. Default: up to 24. */
+  readonly concurrency?: number | undefined;
+}

@@ -1,9 +1,11 @@
 /** What a replay plays: a violation in a report, with the scenario, the target, and the recipe of its run. */
+
 import { Failure } from "../core/fail.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { isDescribedAsIn, type Recipe } from "../model/run/recipe.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
+import { batchScenario } from "../plan/sequence-batch.ts";
 import type { Report, ReportedViolation } from "../report/report.ts";
 import { version } from "./package.ts";
 import { readReport, violationIn } from "./report-file.ts";
@@ -31,7 +33,9 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
   if (recipe === null) {
     throw new Failure("usage", `${path}: the report does not say how its run is played again (it has no recipe)`);
   }
-  const scenario = (await loadScenarios()).find((one) => one.id === violation.scenario);
+  const scenario = violation.sequence
+    ? batchScenario(violation.scenario, { purpose: "replay", sequences: violation.sequence.batch })
+    : (await loadScenarios()).find((one) => one.id === violation.scenario);
   if (scenario === undefined || !invariants.some((invariant) => invariant.id === violation.invariant)) {
     const what = scenario === undefined ? `scenario ${violation.scenario}` : `invariant ${violation.invariant}`;
     throw new Failure("usage", `${path}: idemproof ${version} has no ${what}; the report is from ${report.version}`);

@@ -41,6 +41,12 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => (await import("./explore.ts")).exploreCommand(),
   },
   {
+    name: "fuzz",
+    usage: "[options] [target]",
+    description: "run generated sequences of requests and faults, and shrink one that fails",
+    load: async () => (await import("./fuzz.ts")).fuzzCommand(),
+  },
+  {
     name: "replay",
     usage: "[options] <report> <violation>",
     description: "play the scenario of one violation again, and count how often the violation shows again",

@@ -61,7 +61,9 @@ function headOf({ report, recipe, violation, scenario, notes }: RecordedViolatio
     `replay of ${violation.id} in ${report.target}: ${violation.message}`,
     violation.order !== undefined
       ? `each repeat plays the same order of statements with a new key: ${orderTitle(violation.order)}`
-      : `each repeat plays the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`,
+      : violation.sequence !== undefined
+        ? "each repeat runs the same generated sequence with new keys"
+        : `each repeat plays the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`,
     ...notes.map((note) => `note: ${note}`),
   ];
   return `${lines.join("\n")}\n`;

@@ -28,6 +28,7 @@ import { withoutConsequences } from "./limit-consequences.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
+import { concludeSearch } from "./search.ts";
 
 /** One invariant's verdict on one scenario. */
 export interface Finding {
@@ -84,8 +85,8 @@ export interface Judgement {
 }
 
 export function judge(history: RunHistory, invariants: readonly Invariant[]): Judgement {
-  const scenarios = judgeScenarios(history, invariants);
-  const reasons = runReasons(history, scenarios);
+  const { scenarios, reasons: ofSearch } = concludeSearch(judgeScenarios(history, invariants));
+  const reasons = [...runReasons(history, scenarios), ...ofSearch];
   const results = scenarios.map(({ result }) => result);
   const result = combine(reasons.length > 0 ? [...results, "inconclusive"] : results);
   const isClockSet = Math.abs(history.clockSetMs) > CLOCK_SET_MS_MAX;
@@ -105,7 +106,7 @@ export function judge(history: RunHistory, invariants: readonly Invariant[]): Ju
 }
 
 /** Any scenario can show that a quota is used up. That is rare, and then all are judged again with this knowledge. */
-function judgeScenarios(
+export function judgeScenarios(
   { scenarios, lostAt }: RunHistory,
   invariants: readonly Invariant[],
 ): readonly ScenarioVerdict[] {

@@ -6,7 +6,7 @@ import type { Disturbance } from "./placed-fault.ts";
 
 export class Disturbances {
   readonly #now: () => Micros;
-  /** Those around the step that is played, the innermost last. */
+  /** Those around the steps that are running. */
   readonly #begun: Disturbance[] = [];
   /** Requests whose connections are cut, or whose statements are refused, just now. */
   #struckRequests = 0;
@@ -47,9 +47,9 @@ export class Disturbances {
     this.#begunAt = this.#now();
   }
 
-  /** The innermost one is healed. */
-  end(): void {
-    this.#begun.pop();
+  /** It is healed. */
+  end(disturbance: Disturbance): void {
+    this.#begun.splice(this.#begun.indexOf(disturbance), 1);
     this.#healedAt = this.#now();
   }
 

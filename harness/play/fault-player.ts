@@ -1,5 +1,6 @@
 /** Plays the steps of a plan that inject a fault, and numbers the faults of a scenario. */
 
+import { settleAll } from "../core/settle-all.ts";
 import type { FaultStep, OrderFault } from "../model/run/fault.ts";
 import type { Step } from "../model/run/scenario.ts";
 import type { Attempt, Micros } from "../model/target/operation.ts";
@@ -76,10 +77,20 @@ export class FaultPlayer {
     }
   }
 
+  async play(step: Extract<Step, { do: "during" }>): Promise<void> {
+    const { meanwhile = [], mayMiss = false } = step;
+    let onFired = (): void => undefined;
+    const fired = new Promise<void>((resolve) => {
+      onFired = resolve;
+    });
+    const own = this.during(step, { mayMiss, onFired });
+    await settleAll([own, Promise.race([own, fired]).then(() => this.#parts.play(meanwhile))]);
+  }
+
   /** Resolves to whether the fault struck. */
   async during(
     { fault, steps }: Extract<Step, { do: "during" }>,
-    how: Pick<DisturbanceOptions, "isPrepared" | "mayMiss"> = {},
+    how: Pick<DisturbanceOptions, "isPrepared" | "mayMiss" | "onFired"> = {},
   ): Promise<boolean> {
     this.#count += 1;
     const disturbance = await Disturbance.begin({ ...this.#disturbanceBy(fault), ...how });
@@ -91,7 +102,7 @@ export class FaultPlayer {
       await this.#parts.play(steps);
     } finally {
       hasStruck = await disturbance.heal(this.#parts.sender.throughLink.slice(before));
-      this.#parts.disturbances.end();
+      this.#parts.disturbances.end(disturbance);
     }
     if (!hasStruck && !how.mayMiss) this.#parts.onMiss();
     return hasStruck;

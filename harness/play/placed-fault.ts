@@ -27,6 +27,7 @@ export interface DisturbanceOptions {
   readonly onCut: (connections: readonly number[]) => void;
   /** There may be nothing left for it to strike, and that is no gap in what was looked at. */
   readonly mayMiss?: boolean;
+  readonly onFired?: () => void;
   /** What it needs to be there is there. */
   readonly isPrepared?: boolean;
 }
@@ -105,11 +106,11 @@ export class Disturbance {
   }
 
   async #heal(outcomes: readonly Outcome[]): Promise<boolean> {
-    await this.struck();
+    if (!this.#options.mayMiss || this.hasStruck) await this.struck();
     this.#disarm();
     try {
       if (this.#injected !== null) return await this.#cure(await this.#injected, outcomes);
-      if (this.#wasForestalled()) this.#record("forestalled");
+      if (!this.#options.mayMiss && this.#wasForestalled()) this.#record("forestalled");
       return false;
     } finally {
       this.#endWatch();
@@ -138,7 +139,11 @@ export class Disturbance {
   /** The store proxy makes a request fail after its last statement by cutting its connection. */
   #cutByProxy(): readonly number[] | undefined {
     const { stage, step, namesOf } = this.#options;
-    if (step.at === undefined || !stage.running.statements?.cutKeys.delete(namesOf(step.at.operation).uuid)) return;
+    if (
+      step.at === undefined ||
+      !stage.running.statements?.cutKeys.delete(namesOf(step.at.keyOwner ?? step.at.operation).uuid)
+    )
+      return;
     return stage.running.urls.map((_, replica) => Number(replica === this.#replica));
   }
 
@@ -149,12 +154,12 @@ export class Disturbance {
     return LOSSY_FAULTS.includes(step.fault) ? outcomes.some(({ kind }) => kind !== "responded") : outcomes.length > 0;
   }
 
-  #arm({ operation, phase, pass }: NonNullable<FaultStep["at"]>): void {
+  #arm({ operation, keyOwner = operation, phase, pass }: NonNullable<FaultStep["at"]>): void {
     const { failpoints, statements } = this.#options.stage.running;
     const sources = [failpoints, statements].filter((source) => source !== null);
     if (sources.length === 0) throw new Failure("usage", "the target has no failpoints");
-    this.#record("armed");
-    const placed = { key: this.#options.namesOf(operation).uuid, phase, pass };
+    if (!this.#options.mayMiss) this.#record("armed");
+    const placed = { key: this.#options.namesOf(keyOwner).uuid, phase, pass };
     const disarm = sources.map((source) =>
       source.arm(placed, async (replica, place) => {
         this.#replica = this.#options.step.replica ?? replica;
@@ -180,6 +185,7 @@ export class Disturbance {
     this.#record("injected", { from });
     if (isOver) this.#record("healed");
     this.#strikes();
+    this.#options.onFired?.();
     return directive ?? { do: "go" };
   }
 

@@ -5,7 +5,8 @@ import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 export function attemptsIn(steps: readonly Step[]): readonly AttemptPlan[] {
   return steps.flatMap((step) => {
     if ("attempts" in step) return step.attempts;
-    if ("steps" in step) return attemptsIn(step.steps);
+    if ("steps" in step) return attemptsIn([...step.steps, ...(step.meanwhile ?? [])]);
+    if ("lanes" in step) return attemptsIn(step.lanes.flat());
     return "strikes" in step ? attemptsIn(step.strikes) : [];
   });
 }

@@ -1,6 +1,8 @@
 /** Plays the steps of a plan, and writes down what happened. It knows nothing of right and wrong. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../burst/receipt.ts";
+import { settleAll } from "../core/settle-all.ts";
 import type { Watch } from "../lab/process/supervision.ts";
 import { hasLongLease, isRetryInTime } from "../model/run/patience.ts";
 import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
@@ -33,7 +35,14 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
   const { journal, now } = stage;
   const player = new Player(stage, scenario.id);
   const { id, title, requirement, exercises } = scenario;
-  const started = { id, title, requirement, exercises, stage: stage.name } as const;
+  const started = {
+    id,
+    title,
+    requirement,
+    exercises,
+    stage: stage.name,
+    ...(scenario.batch && { batch: scenario.batch }),
+  } as const;
   const finish = (): void => journal.record({ type: "scenario", at: now(), id, state: "finished" });
   journal.record({ type: "scenario", at: now(), state: "started", ...started });
   await player.playAll(steps);
@@ -132,6 +141,9 @@ class Player {
         return this.#startAll(step);
       case "join":
         return this.join();
+      case "together":
+        await settleAll(step.lanes.map((lane) => this.play(lane)));
+        return;
       case "orders":
         return this.#orders(step);
       case "burst":
@@ -140,8 +152,7 @@ class Player {
         await Promise.all(this.#chosen(step).map((plan) => this.#persist(plan)));
         return;
       case "during":
-        await this.#faults.during(step);
-        return;
+        return this.#faults.play(step);
       case "while-struck":
         return this.#faults.whileStruck(step);
       case "wait": {

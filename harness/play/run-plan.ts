@@ -44,5 +44,7 @@ export function faultsIn(steps: readonly Step[]): readonly FaultStep[] {
 }
 
 export function stepsIn(step: Step): readonly Step[] {
-  return step.do === "during" ? step.steps : step.do === "while-struck" ? step.strikes : [];
+  if (step.do === "together") return step.lanes.flat();
+  if (step.do === "during") return [...step.steps, ...(step.meanwhile ?? [])];
+  return step.do === "while-struck" ? step.strikes : [];
 }

@@ -18,8 +18,11 @@ export class Journal implements AsyncDisposable {
   /** Lines that are not written yet. They wait as bytes, because the garbage collector would copy strings. */
   readonly #waiting = Buffer.allocUnsafeSlow(WRITE_BYTES);
   #waitingBytes = 0;
+  readonly #onEvent: ((event: Event) => void) | undefined;
 
-  constructor(path: string) {
+  /** `onEvent` gets each event of `record` at once. */
+  constructor(path: string, onEvent?: (event: Event) => void) {
+    this.#onEvent = onEvent;
     this.path = path;
     this.#stream = createWriteStream(path, { flags: "w", highWaterMark: 1024 * 1024 });
     this.#stream.on("error", (error) => {
@@ -30,6 +33,7 @@ export class Journal implements AsyncDisposable {
   /** Throws if an earlier event could not be written, because a run without its history proves nothing. */
   record(event: Event): void {
     this.recordText(JSON.stringify(event));
+    this.#onEvent?.(event);
   }
 
   /** The same for an event that is JSON already. */

@@ -50,6 +50,7 @@ export class ScenarioDraft {
           title,
           requirement,
           exercises,
+          ...(event.batch && { batch: event.batch }),
           startedAt: event.at,
           stage: event.stage ?? "calm",
         };

@@ -4,6 +4,7 @@ import type { Judgement } from "../judge/judge.ts";
 import { together } from "../judge/reconciliation.ts";
 import { failuresOf, reportedLimits } from "./causes.ts";
 import { excusedIn } from "./excused.ts";
+import { searchIn, withSequence } from "./make-sequence-report.ts";
 import { watchedIn } from "./make-watched.ts";
 import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
@@ -22,7 +23,7 @@ export function reportOf(judgement: Judgement): Report {
       checked,
       reasons: [...reasons],
       violationCount: violations.length,
-      violations: listed.filter((one) => one.invariant === invariant.id),
+      violations: listed.filter((one) => one.invariant === invariant.id).map((one) => withSequence(one, judgement)),
     }),
   );
   const limits = reportedLimits(judgement);
@@ -65,6 +66,7 @@ export function reportOf(judgement: Judgement): Report {
           scenario.finishedAt !== null && { durationMs: (scenario.finishedAt - scenario.startedAt) / 1000 }),
       }),
     ),
+    ...searchIn(judgement),
     ...(causes.length > 0 && { causes }),
     ...(orders.length > 0 && { orders }),
     ...(limits.length > 0 && { limits: [...limits] }),

@@ -6,6 +6,7 @@ import { ORDER_STARTS } from "../model/run/order.ts";
 import { recipeSchema } from "../model/run/recipe.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
+import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { TRIGGERS } from "./trigger.ts";
 import { warningSchema, watchedSchema } from "./watched.ts";
 
@@ -89,6 +90,8 @@ const violation = z.strictObject({
   witnesses: z.array(witness),
   /** Left out if no order of statements shows it. */
   order: order.optional(),
+  /** Only for `fuzz`: the generated sequence that shows it. */
+  sequence: reportedSequence.optional(),
   /** The command that plays this scenario again. */
   repeat: z.string(),
   /** The command that plays it several times and counts how often it fails again. Empty without a recipe. */
@@ -249,6 +252,8 @@ export const reportSchema = z.strictObject({
       }),
     )
     .optional(),
+  /** Only for `fuzz`: how much it searched. */
+  fuzz: reportedSearch.optional(),
   /** The comparison with earlier reports (`--known`). */
   known: z
     .strictObject({

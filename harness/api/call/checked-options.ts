@@ -3,7 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { suggestion } from "../../target-file/nearest-name.ts";
 import { backendIn, expectedBackend, type LabChoices } from "../backends.ts";
 import { IdemproofError } from "../idemproof-error.ts";
-import type { CheckOptions, ExploreOptions, RunOptions } from "../public-types.ts";
+import type { CheckOptions, ExploreOptions, FuzzOptions, RunOptions } from "../public-types.ts";
 import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run-size.ts";
 import { isText, kindOf, wrongValue } from "./checked-arguments.ts";
 import type { Choices, Job } from "./messages.ts";
@@ -48,10 +48,18 @@ const run: Record<keyof RunOptions, Rule> = {
   allowHost: arrayOf("host names"),
 };
 
+const fuzz: Record<keyof FuzzOptions, Rule> = {
+  ...explore,
+  seed: run.seed,
+  concurrency: run.concurrency,
+  timeoutMs: run.timeoutMs,
+  allowHost: run.allowHost,
+};
+
 /** Returns the options that the process of the call needs. */
 export function checkedOptions(job: Job["name"], options: RunOptions): Choices {
   if (kindOf(options) !== "Object") throw wrongValue("options", options, "an object");
-  const rules = new Map(Object.entries({ run, explore, check }[job]));
+  const rules = new Map(Object.entries({ run, explore, fuzz, check }[job]));
   for (const [name, value] of Object.entries(options)) {
     const rule = rules.get(name);
     if (rule === undefined) throw unknownOption(job, name, [...rules.keys()]);

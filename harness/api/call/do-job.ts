@@ -16,6 +16,10 @@ export async function doJob(job: Job, observer: Observer): Promise<JobReport> {
     const { runTarget } = await import("../run-target.ts");
     return returnedReport(await runTarget(parts, choices, observer));
   }
+  if (job.name === "fuzz") {
+    const { fuzzTarget } = await import("../fuzz/fuzz-target.ts");
+    return returnedReport(await fuzzTarget(parts, choices, observer));
+  }
   const { exploreTarget } = await import("../explore-target.ts");
   return returnedReport([await exploreTarget(parts, choices, observer)]);
 }

@@ -6,7 +6,7 @@ import type { RunChoices } from "../run-target.ts";
 export type Choices = Partial<RunChoices>;
 
 export type Job =
-  | { readonly name: "run" | "explore"; readonly target: string | object; readonly choices: Choices }
+  | { readonly name: "run" | "explore" | "fuzz"; readonly target: string | object; readonly choices: Choices }
   | { readonly name: "check"; readonly path: string; readonly choices: Choices };
 
 /** `check` may have no folder. */

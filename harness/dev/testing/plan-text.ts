@@ -49,6 +49,8 @@ function stepText(step: Step, facts: TargetFacts): string {
         `while-struck:\n${indented(stepsText(step.strikes, facts))}`,
         ...(step.inTime ? [`in time:\n${indented(stepsText(step.inTime, facts))}`] : []),
       ].join("\n");
+    case "together":
+      return step.lanes.map((lane) => `lane:\n${indented(stepsText(lane, facts))}`).join("\n");
     case "wait":
       return `wait ${step.ms} ms`;
     case "join":

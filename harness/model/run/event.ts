@@ -12,6 +12,7 @@ import type { OrderStart, Side } from "./order.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { Recipe } from "./recipe.ts";
 import type { RecoveryCheck } from "./recovery.ts";
+import type { Batch } from "./sequence.ts";
 
 /** What a run knew about its target when it began, without secrets. */
 export interface RunFacts {
@@ -146,6 +147,8 @@ export type Event =
       readonly title: string;
       readonly requirement: string;
       readonly exercises: readonly string[];
+      /** Only for `fuzz`. */
+      readonly batch?: Batch;
       /** Default: calm. */
       readonly stage?: StageName;
     }

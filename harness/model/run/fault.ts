@@ -19,6 +19,8 @@ export type ProcessorBehaviour =
 export interface Placement {
   /** Its name in the plan. */
   readonly operation: string;
+  /** The operation whose key it sends. Default: its own. */
+  readonly keyOwner?: string;
   readonly phase: string;
   /** From 1. */
   readonly pass: number;

@@ -10,6 +10,7 @@ import type { Call, Charge } from "./account.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
 import type { Block } from "./lock-wait.ts";
 import type { RecoveryCheck } from "./recovery.ts";
+import type { Batch } from "./sequence.ts";
 
 /** An attempt with its outcome. To copy it, name each value: some are getters, which `{ ...recorded }` leaves out. */
 export interface Recorded {
@@ -106,6 +107,8 @@ export interface ScenarioFacts {
   readonly title: string;
   readonly requirement: string;
   readonly exercises: readonly string[];
+  /** Only for `fuzz`: its generated sequences. */
+  readonly batch?: Batch;
   /** The copy of the target on which it was played. */
   readonly stage: StageName;
   /** Why it was skipped, or null. */

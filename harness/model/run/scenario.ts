@@ -12,6 +12,7 @@ import type { Gate } from "./event.ts";
 import type { FaultStep, LinkName } from "./fault.ts";
 import type { InvariantId } from "./invariant.ts";
 import type { OrderLimits, OrderStart } from "./order.ts";
+import type { Batch } from "./sequence.ts";
 
 /** The only scenario of a bench. The bench plays it itself; `--only` does not know it. */
 export const BENCH_SCENARIO = "bench";
@@ -40,6 +41,8 @@ export interface Scenario {
   readonly usesGate?: boolean;
   /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
   readonly needs?: readonly Need[];
+  /** Only for `fuzz`: the generated sequences that the plan is made of. */
+  readonly batch?: Batch;
   /** Called only if all needs are met. */
   plan(context: PlanContext): Plan;
 }
@@ -155,6 +158,10 @@ interface During {
   readonly do: "during";
   readonly fault: FaultStep;
   readonly steps: readonly Step[];
+  /** The steps may never reach the fault. Nothing waits for it then, and the scenario is still complete. */
+  readonly mayMiss?: true;
+  /** These steps begin when the fault has fired or missed, and do not delay its end. */
+  readonly meanwhile?: readonly Step[];
 }
 
 /**
@@ -186,6 +193,8 @@ export type Step =
   /** Starts all attempts at once and goes on. `join` waits for them. `final`: the clients retry, as in `persist`. */
   | { readonly do: "start"; readonly attempts: readonly AttemptPlan[]; readonly until?: "final" }
   | { readonly do: "join" }
+  /** Runs the lanes at the same time, and waits for all. `join` and `until-struck` see every lane. */
+  | { readonly do: "together"; readonly lanes: readonly (readonly Step[])[] }
   /** Plays the orders of the statements of two requests, those with the fewest switches first. */
   | { readonly do: "orders"; readonly cases: readonly OrderCase[]; readonly limits: OrderLimits }
   /** Clients that retry until they have a final answer and obey Retry-After, all at the same time. */

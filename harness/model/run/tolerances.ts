@@ -93,6 +93,11 @@ export const ROUNDING_SECONDS = 1;
 /** A key counts as permanently throttled only after this many refusals. Fewer may be bad luck. */
 export const THROTTLED_TRIES_MIN = 3;
 
+// Generated sequences
+
+/** `fuzz` is inconclusive with fewer sequences, because they would leave out whole kinds of steps. */
+export const SEQUENCES_MIN = 40;
+
 // Clients under test
 
 /** A timer may end this much too early. A slow machine only makes waits longer. */

@@ -1,0 +1,69 @@
+/** Runs one batch after another in an environment that stays up, and judges each one at once. */
+import { devNull } from "node:os";
+import { invariants } from "../../judge/invariants/list.ts";
+import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
+import { sequencesBehind } from "../../judge/search.ts";
+import type { History } from "../../model/run/history.ts";
+import type { Batch, Sequence } from "../../model/run/sequence.ts";
+import type { Harm } from "../../model/target/harm.ts";
+import { batchScenario } from "../../plan/sequence-batch.ts";
+import { readBooks } from "../../play/last-reading.ts";
+import { watchMachine } from "../../play/machine-watch.ts";
+import type { RunSize } from "../../play/plan-context.ts";
+import { playAll } from "../../play/running-order.ts";
+import type { Stage } from "../../play/stage.ts";
+import type { HistoryBuilder } from "../../recording/history-builder.ts";
+import { Journal } from "../../recording/journal.ts";
+
+export interface FailedSequence {
+  readonly sequence: Sequence;
+  readonly invariant: string;
+  readonly harm: Harm | undefined;
+}
+
+interface BatchResult {
+  readonly history: History;
+  readonly failures: readonly FailedSequence[];
+}
+
+export type RunBatch = (batch: Batch) => Promise<BatchResult>;
+
+/** The search reports its own progress. */
+const SILENT = { step: () => undefined, scenario: () => undefined };
+
+/** `recorded` must get every event of the run. The verdicts steer the search; the report judges the stored history. */
+export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilder): RunBatch {
+  let batches = 0;
+  return async (batch) => {
+    batches += 1;
+    const id = `fuzz-${batches}`;
+    // Each reading repeats all earlier ones, so only the last one of the run is stored.
+    await using journal = new Journal(devNull, (event) => {
+      if (event.type !== "job" || event.scenario === id) recorded.add(event);
+    });
+    const endMachineWatch = watchMachine({ ...stage, journal });
+    try {
+      await playAll([stage], [batchScenario(id, batch)], size, SILENT);
+      await stage.background.end(stage.signal.aborted);
+    } finally {
+      endMachineWatch();
+    }
+    await readBooks({ ...stage, journal });
+    stage.signal.throwIfAborted();
+    const run = recorded.build();
+    const scenarios = run.scenarios.filter(({ scenario }) => scenario.id === id);
+    const [verdict] = judgeScenarios({ ...run, scenarios }, invariants);
+    if (verdict === undefined) throw new Error(`the history lacks ${id}`);
+    return { history: verdict.history, failures: failuresIn(verdict) };
+  };
+}
+
+function failuresIn({ history, findings }: ScenarioVerdict): readonly FailedSequence[] {
+  return findings
+    .filter((finding) => weight(finding) === "fail")
+    .flatMap(({ invariant: { id: invariant }, verdict }) =>
+      (verdict.result === "fail" ? verdict.violations : []).flatMap((violation) =>
+        sequencesBehind(history, violation).map((sequence) => ({ sequence, invariant, harm: violation.harm })),
+      ),
+    );
+}

@@ -1,0 +1,45 @@
+/** One run of the engine in which the search chooses the scenarios. */
+import { namesIn } from "../../core/placeholder.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { storeNamed } from "../../lab/store.ts";
+import { hasLongLease } from "../../model/run/patience.ts";
+import type { Target } from "../../model/target/target.ts";
+import { batchScenario } from "../../plan/sequence-batch.ts";
+import { planContextOf } from "../../play/plan-context.ts";
+import { HistoryBuilder } from "../../recording/history-builder.ts";
+import { STORES } from "../../stores/list.ts";
+import { type RunOptions, run } from "../engine.ts";
+import { batchRunner } from "./batch-runner.ts";
+import { search } from "./search.ts";
+
+const BUDGET_MS = 120_000;
+/** Without a given budget, a target that starts slowly still gets this long. */
+const SEARCH_MS_MIN = 90_000;
+
+/** `budgetMs` includes the start of the target. */
+export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number): Promise<Judgement> {
+  const end = performance.now() + (budgetMs ?? BUDGET_MS);
+  const recorded = new HistoryBuilder();
+  // It tells the engine what to start. The store proxy can lose a response too, so most targets need no Toxiproxy.
+  const needs = { ...batchScenario("fuzz", { purpose: "search", sequences: [] }), usesLinks: !usesStore(target) };
+  return run(target, [needs], invariants, {
+    ...options,
+    onEvent: (event) => recorded.add(event),
+    play: async ([first], _, size, progress) => {
+      const stage = { ...first, running: (await first.running.lateLinks?.open()) ?? first.running };
+      if (hasLongLease(target.contract)) stage.background.shorten();
+      await search({
+        context: planContextOf(stage.target, stage.running, size, needs),
+        runBatch: batchRunner(stage, size, recorded),
+        until: budgetMs === undefined ? Math.max(end, performance.now() + SEARCH_MS_MIN) : end,
+        progress,
+      });
+    },
+  });
+}
+
+function usesStore({ file: { start } }: Target): boolean {
+  const names = namesIn(JSON.stringify(start ?? {}));
+  return names.some((name) => storeNamed(STORES, name.split(".")[0] ?? name) !== undefined);
+}

@@ -1,0 +1,59 @@
+/** What `idemproof fuzz` and `fuzz()` do: search each part of a target, and save the reports. */
+
+import { resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { ReportDirectory } from "../../recording/report-directory.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { type EngineChoices, engineOptionsOf } from "../engine-options.ts";
+import { type FinishedRun, finish, type Observer } from "../finished-run.ts";
+import { checkHosts } from "../hosts.ts";
+import { ownCommand } from "../own-command.ts";
+import { withRepeatCalls } from "../repeat-calls.ts";
+import { sizeOf } from "../run-size.ts";
+import type { TargetPart, TargetParts } from "../target-parts.ts";
+import { fuzzRun } from "./fuzz-run.ts";
+
+/** Each batch reads the effects of all earlier ones, so a search slows down. */
+const BUDGET_MS_MAX = 3_600_000;
+
+export interface FuzzChoices extends EngineChoices {
+  readonly budgetMs?: number | undefined;
+  readonly reportDir: string;
+}
+
+/** The parts share a given budget. After an abort, the remaining parts are missing. */
+export async function fuzzTarget(
+  parts: TargetParts,
+  choices: FuzzChoices,
+  observer: Observer,
+): Promise<readonly FinishedRun[]> {
+  if ((choices.budgetMs ?? 0) > BUDGET_MS_MAX) {
+    throw new Failure("usage", "--budget: expected at most 1h. To search for longer, run `fuzz` several times");
+  }
+  for (const { target } of parts) checkHosts(target.file, choices.allowHost ?? []);
+  await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
+  const finished: FinishedRun[] = [];
+  for (const part of parts) {
+    finished.push(
+      await fuzzPart(part, { ...choices, budgetMs: choices.budgetMs && choices.budgetMs / parts.length }, observer),
+    );
+    if (observer.signal.aborted) break;
+  }
+  return finished;
+}
+
+async function fuzzPart(part: TargetPart, choices: FuzzChoices, observer: Observer): Promise<FinishedRun> {
+  const { signal, progress } = observer;
+  const directory = resolve(choices.reportDir, part.folder ?? "");
+  await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
+  const size = sizeOf(choices, false);
+  const options = engineOptionsOf(part, choices, { size, directory, signal, progress });
+  const flag = choices.budgetMs === undefined ? "" : ` --budget ${Math.ceil(choices.budgetMs / 1000)}s`;
+  const command = ownCommand("fuzz") + options.command.slice(ownCommand().length) + flag;
+  const judgement = await fuzzRun(part.target, { ...options, command }, choices.budgetMs);
+  const found = reportOf(judgement);
+  const budget = choices.budgetMs === undefined ? "" : `, budgetMs: ${Math.ceil(choices.budgetMs)}`;
+  const call = `await fuzz(target, { seed: ${size.seed}${budget} })`;
+  const report = part.source === null ? withRepeatCalls(found, () => call) : found;
+  return await finish({ report, judgement, directory, result: report.verdict }, observer);
+}

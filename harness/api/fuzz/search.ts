@@ -1,0 +1,68 @@
+/** Runs generated sequences until a failure is confirmed or the time is over. */
+import { counted } from "../../core/counted.ts";
+import { median } from "../../core/median.ts";
+import type { History } from "../../model/run/history.ts";
+import { assumedLeaseMs, isFinal, isToldToWait, LEASE_MS_MAX } from "../../model/run/patience.ts";
+import type { PlanContext } from "../../model/run/scenario.ts";
+import type { Sequence } from "../../model/run/sequence.ts";
+import { firstBatch } from "../../plan/sequence-batch.ts";
+import { leftOutOf } from "../../plan/sequence-choices.ts";
+import { generateSequences } from "../../plan/sequence-generator.ts";
+import type { Progress } from "../../play/progress.ts";
+import { SEED_MAX } from "../run-size.ts";
+import type { RunBatch } from "./batch-runner.ts";
+import { shrinkAndConfirm } from "./shrink.ts";
+
+/** More sequences at once would make each of them late. A target with smaller bursts gets fewer. */
+const BATCH_SIZE_MAX = 24;
+/** A failure at the end of the budget still gets this long to shrink. */
+const SHRINK_MS = 60_000;
+
+interface Search {
+  readonly context: PlanContext;
+  readonly runBatch: RunBatch;
+  /** No batch begins that would probably end after this time, by `performance.now`. The first one always runs. */
+  readonly until: number;
+  readonly progress: Progress;
+}
+
+export async function search({ context, runBatch, until, progress }: Search): Promise<void> {
+  const batchSize = Math.min(BATCH_SIZE_MAX, Math.max(...context.bursts));
+  const durations: number[] = [];
+  const waits: number[] = [];
+  let count = 0;
+  do {
+    const from = performance.now();
+    progress.step(`${counted(count, "sequence")} so far, ${Math.max(0, Math.round((until - from) / 1000))} s left`);
+    const leaseMs = Math.min(Math.max(assumedLeaseMs(context.contract), median(waits)), LEASE_MS_MAX);
+    const sequences = nextBatch(context, durations.length, batchSize, Math.round(leaseMs));
+    const leftOut = count === 0 ? { leftOut: leftOutOf(context) } : {};
+    const { history, failures } = await runBatch({ purpose: "search", sequences, ...leftOut });
+    // The environment has lost a part, and every further batch would be skipped too.
+    if (history.scenario.skipped !== null) return;
+    count += sequences.length;
+    durations.push(performance.now() - from);
+    if (context.contract.leaseMs === "undocumented") waits.push(...leasesSeenIn(history));
+    const shrinkUntil = Math.max(until, performance.now() + SHRINK_MS);
+    if (await shrinkAndConfirm(failures, { runBatch, batchSize, until: shrinkUntil, progress })) return;
+  } while (performance.now() + median(durations) < until);
+}
+
+/** Every second batch is one sequence that must run alone. The seed decides, never the clock. */
+function nextBatch(context: PlanContext, number: number, size: number, leaseMs: number): readonly Sequence[] {
+  const seed = context.random.fork(String(number)).below(SEED_MAX);
+  const alone = number % 2 === 1 ? generateSequences(context, { seed, leaseMs, count: 1, isAlone: true }) : [];
+  if (alone.length > 0) return alone;
+  return firstBatch(generateSequences(context, { seed, leaseMs, count: 2 * size, isAlone: false }), size);
+}
+
+/** For each client that had to wait: the milliseconds from the death of its request to its final response. */
+function leasesSeenIn({ contract, operations, faults }: History): readonly number[] {
+  return operations.flatMap(({ operation, attempts }) => {
+    const death = faults.findLast((one) => one.fault === "hang" && one.operation === operation);
+    const retries = attempts.filter(({ attempt }) => attempt.persistent);
+    const hasWaited = retries.some(({ outcome }) => isToldToWait(contract, outcome));
+    const final = retries.find(({ outcome }) => isFinal(contract, outcome));
+    return death && final && hasWaited ? [(final.invokedAt - death.struckAt) / 1000] : [];
+  });
+}

@@ -1,0 +1,82 @@
+/** Turns the failures of a batch into one short sequence that fails when it runs alone. */
+import { counted } from "../../core/counted.ts";
+import { isShared, type Sequence } from "../../model/run/sequence.ts";
+import { HARM_IDS } from "../../model/target/harm.ts";
+import { firstBatch } from "../../plan/sequence-batch.ts";
+import { bySimplicity, simplerSequences } from "../../plan/sequence-shrinker.ts";
+import type { Progress } from "../../play/progress.ts";
+import type { FailedSequence, RunBatch } from "./batch-runner.ts";
+
+const REPEATS = 3;
+
+export interface Shrinking {
+  readonly runBatch: RunBatch;
+  readonly batchSize: number;
+  /** After this time, by `performance.now`, the simplest sequence so far is only confirmed. */
+  readonly until: number;
+  readonly progress: Progress;
+}
+
+interface Hunt extends Shrinking {
+  /** Shrinking keeps the invariant, so that a double charge does not become a wrong header. */
+  readonly invariant: string;
+}
+
+/** Resolves to whether the worst failure was confirmed. */
+export async function shrinkAndConfirm(failures: readonly FailedSequence[], shrinking: Shrinking): Promise<boolean> {
+  const [worst] = failures.toSorted((one, other) => rankOf(one) - rankOf(other));
+  if (worst === undefined) return false;
+  const hunt = { ...shrinking, invariant: worst.invariant };
+  const suspects = failing(failures, hunt);
+  const shortest = await shrink(suspects[0] ?? worst.sequence, hunt);
+  if (await confirm(shortest, hunt)) return true;
+  // It needed its neighbours, or luck. A longer sequence is more likely to bring all that it needs.
+  for (const suspect of suspects.toReversed()) {
+    if (performance.now() > hunt.until) break;
+    if (!(await failsAlone(suspect, hunt))) continue;
+    await confirm(await shrink(suspect, { ...hunt, batchSize: 1 }), hunt);
+    return true;
+  }
+  return false;
+}
+
+async function shrink(start: Sequence, hunt: Hunt): Promise<Sequence> {
+  const tried = new Set<string>();
+  let best = start;
+  while (performance.now() < hunt.until) {
+    const untried = simplerSequences(best).filter((one) => !tried.has(JSON.stringify(one)));
+    const cheap = untried.filter(({ steps }) => !steps.some(isShared));
+    const sequences = firstBatch(cheap.length > 0 ? cheap : untried, hunt.batchSize);
+    if (sequences.length === 0) break;
+    hunt.progress.step(`${hunt.invariant} failed: shrinking ${counted(best.steps.length, "step")}`);
+    const { failures } = await hunt.runBatch({ purpose: "shrink", sequences });
+    for (const one of sequences) tried.add(JSON.stringify(one));
+    best = failing(failures, hunt)[0] ?? best;
+  }
+  return best;
+}
+
+async function confirm(sequence: Sequence, hunt: Hunt): Promise<boolean> {
+  let hasFailed = false;
+  for (let repeat = 0; repeat < REPEATS; repeat += 1) {
+    if (await failsAlone(sequence, hunt)) hasFailed = true;
+    if (hasFailed && performance.now() > hunt.until) break;
+  }
+  return hasFailed;
+}
+
+async function failsAlone(sequence: Sequence, hunt: Hunt): Promise<boolean> {
+  hunt.progress.step(`${hunt.invariant} failed: repeating ${counted(sequence.steps.length, "step")}`);
+  const { failures } = await hunt.runBatch({ purpose: "confirm", sequences: [sequence] });
+  return failing(failures, hunt).length > 0;
+}
+
+/** The simplest comes first. */
+function failing(failures: readonly FailedSequence[], { invariant }: Hunt): readonly Sequence[] {
+  const sequences = failures.filter((one) => one.invariant === invariant).map(({ sequence }) => sequence);
+  return [...new Set(sequences)].sort(bySimplicity);
+}
+
+function rankOf({ harm }: FailedSequence): number {
+  return harm === undefined ? HARM_IDS.length : HARM_IDS.indexOf(harm);
+}

@@ -1,0 +1,62 @@
+/** `idemproof fuzz [target]`: runs generated sequences of requests and faults, and shrinks the first one that fails. */
+import { Command } from "commander";
+import { worstOf } from "../api/finished-run.ts";
+import { type FuzzChoices, fuzzTarget } from "../api/fuzz/fuzz-target.ts";
+import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run-size.ts";
+import { partsAt } from "../api/target-parts.ts";
+import { exitCodeOf, exitCodes } from "./exit.ts";
+import { interruption } from "./interruption.ts";
+import { durationMs } from "./options/duration.ts";
+import { addLabOptions } from "./options/lab-options.ts";
+import { folderPath, several, upTo } from "./options/options.ts";
+import { progressOn } from "./output/progress.ts";
+import { printReport, showOnGitHub } from "./output/run-reports.ts";
+
+interface Options extends FuzzChoices {
+  readonly budget?: number;
+  readonly timeout?: number;
+  readonly json?: boolean;
+}
+
+export function fuzzCommand(): Command {
+  const command = new Command("fuzz").argument(
+    "[target]",
+    "a target file, or a folder with a target.yaml (default: the reference target)",
+  );
+  return addLabOptions(command)
+    .option(
+      "--budget <time>",
+      "how long to search, such as 30s or 10m; shrinking can add a minute (default: 2m)",
+      durationMs,
+    )
+    .option("--seed <number>", "seed for the sequences (default: a new one, which the report names)", upTo(SEED_MAX, 0))
+    .option(
+      "--concurrency <number>",
+      "run at most so many sequences at once (default: up to 24)",
+      upTo(CONCURRENCY_MAX, 2),
+    )
+    .option("--timeout <ms>", "how long a request waits for its response (default: as in run)", upTo(TIMEOUT_MS_MAX))
+    .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
+    .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
+    .option("--json", "print report.json instead of the readable report")
+    .action(async (path: string | undefined, options: Options) => {
+      process.exitCode = await fuzz(path, options);
+    });
+}
+
+async function fuzz(path: string | undefined, { budget, timeout, json, ...options }: Options): Promise<number> {
+  const parts = await partsAt(path);
+  const progress = progressOn(process.stderr);
+  const signal = interruption();
+  const choices = { ...options, budgetMs: budget, ...(timeout !== undefined && { timeoutMs: timeout }) };
+  const finished = await fuzzTarget(parts, choices, {
+    signal,
+    progress,
+    onJudged: ({ report, judgement, directory }) => {
+      progress.end();
+      printReport(report, judgement, { json, directory });
+    },
+    onSaved: ({ report }) => showOnGitHub(report),
+  }).finally(progress.end);
+  return signal.aborted ? exitCodes.interrupted : exitCodeOf(worstOf(finished.map(({ result }) => result)));
+}

@@ -1,0 +1,76 @@
+/** The requests and faults that generated sequences can use at one operation of a target. */
+import { hasLongLease, LEASE_MS_MAX } from "../model/run/patience.ts";
+import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
+import { CALL_FAULTS, type SequenceFault, type SequenceRequest } from "../model/run/sequence.ts";
+import { times } from "./attempts.ts";
+
+/** Faults of one kind. */
+export type Family = readonly SequenceFault[];
+
+/** A request that stops at one of these phases leaves its key as it was, or completed. */
+const OUTSIDE_WORK = ["before-claim", "taking-over", "committed", "replaying"];
+/** Moments for a request whose duration is unknown. */
+const MOMENTS_MS = [2, 5, 15, 40];
+/** `run` refuses the later writes too. */
+const WRITES_MAX = 5;
+
+/** Variants that the contract tells apart from the plain request. One that is listed twice is twice as likely. */
+export function variantsOf({ callers, contract }: PlanContext, endpoint: Endpoint): SequenceRequest["variant"][] {
+  const comparesPayloads = endpoint.fields.length > 0 && contract.fingerprint !== "none";
+  const separatesCallers = callers.length > 1 && !contract.scope.caller.includes("shared");
+  return [
+    ...(comparesPayloads ? (["other-payload", "other-payload"] as const) : []),
+    ...(separatesCallers ? (["other-caller", "other-caller"] as const) : []),
+    ...(endpoint.hasInvalid ? (["invalid"] as const) : []),
+  ];
+}
+
+/** Faults that reach only their own key. */
+export function ownFaults({ contract, hasProcessor }: PlanContext, endpoint: Endpoint): readonly Family[] {
+  const hasPhases = endpoint.phases.length > 0;
+  const hasClient = endpoint.delivery !== "queue";
+  const calls: Family = CALL_FAULTS.map((behaviour) => ({ kind: "call", behaviour }));
+  const families: Family[] = [
+    ...atPhases(endpoint, "fail", "fail", "slow"),
+    ...(hasLongLease(contract) ? [] : atPhases(endpoint, "die", "die", "die", "die-late", "stall")),
+    ...(hasClient ? atPhases(endpoint, "disconnect") : []),
+    ...(hasProcessor && endpoint.isDownstream ? [calls, calls, calls] : []),
+    hasClient && !hasPhases ? momentsOf(endpoint).map((ms) => ({ kind: "abort-after", ms })) : [],
+    endpoint.canFail && !hasPhases ? [{ kind: "handler-fails" }] : [],
+  ];
+  return families.filter((family) => family.length > 0);
+}
+
+/** Faults that other sequences would feel. */
+export function sharedFaults({ canKill, hasDatabase, links }: PlanContext, endpoint: Endpoint): readonly Family[] {
+  const families: Family[] = [
+    ...(canKill ? atPhases(endpoint, "kill", "kill") : []),
+    canKill && endpoint.phases.length === 0 ? momentsOf(endpoint).map((ms) => ({ kind: "kill-after", ms })) : [],
+    hasDatabase ? times(WRITES_MAX, (number) => ({ kind: "refuse-write", number })) : [],
+    links.client === "there" && endpoint.delivery !== "queue" ? [{ kind: "lose-response" }] : [],
+  ];
+  return families.filter((family) => family.length > 0);
+}
+
+/** What a pass of this target does not cover, with the key that would add it. */
+export function leftOutOf({ canKill, contract, endpoints, links }: PlanContext): readonly string[] {
+  const unseen = endpoints.filter(({ phases }) => phases.length === 0).map(({ name }) => name);
+  return [
+    ...(canKill ? [] : ["kills and restarts (start)"]),
+    ...(unseen.length > 0 ? [`faults at the statements of ${unseen.join(", ")} (a store in start.env)`] : []),
+    ...(unseen.length > 0 && links.client !== "there" ? ["lost responses"] : []),
+    ...(hasLongLease(contract) ? [`ends of leases (contract.leaseMs of at most ${LEASE_MS_MAX})`] : []),
+  ];
+}
+
+/** Phases inside the work count three times, because a key that is left unfinished lets later steps do more. */
+function atPhases({ phases }: Endpoint, ...kinds: Extract<SequenceFault, { phase: string }>["kind"][]): Family[] {
+  const weighted = phases
+    .filter((phase) => phase !== "reconciling")
+    .flatMap((phase) => times(OUTSIDE_WORK.includes(phase) ? 1 : 3, () => phase));
+  return kinds.map((kind) => weighted.map((phase) => ({ kind, phase })));
+}
+
+function momentsOf({ slowMs }: Endpoint): readonly number[] {
+  return slowMs === null ? MOMENTS_MS : [Math.ceil(slowMs / 2), slowMs];
+}

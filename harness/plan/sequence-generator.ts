@@ -1,0 +1,97 @@
+/**
+ * Generates sequences with fast-check. Each one draws from only two kinds of faults and one rival (swarm testing), so the
+ * same fault often hits one key twice. Faults come first, because a completed key reaches few of them.
+ */
+import fc, { type Arbitrary } from "fast-check";
+import { hasLongLease } from "../model/run/patience.ts";
+import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
+import { faultOf, isShared, type Sequence, type SequenceRequest, type SequenceStep } from "../model/run/sequence.ts";
+import { type Family, ownFaults, sharedFaults, variantsOf } from "./sequence-choices.ts";
+
+/** A longer sequence would hold up its whole batch. */
+const LEASES_MAX = 2;
+/** A restart takes seconds. */
+const SHARED_STEPS_MAX = 2;
+/** After these faults a key is usually held until its lease ends. */
+const LEAVE_CLAIMS: readonly string[] = ["die", "stall", "kill", "kill-after", "call"];
+
+export interface Draw {
+  readonly seed: number;
+  readonly count: number;
+  readonly leaseMs: number;
+  /** Each sequence has a step that others would feel. Otherwise none has. */
+  readonly isAlone: boolean;
+}
+
+type Rival = Omit<SequenceRequest, "replica">;
+
+/** Empty if the target allows no such sequence. */
+export function generateSequences(context: PlanContext, { seed, count, leaseMs, isAlone }: Draw): readonly Sequence[] {
+  const sequences = context.endpoints
+    .filter((endpoint) => !isAlone || sharedFaults(context, endpoint).length > 0)
+    .map((endpoint) =>
+      fc
+        .tuple(stepsAt(context, endpoint, isAlone), fc.constantFrom(true, true, false))
+        .map(([steps, sendsAgain]) => ({ endpoint: endpoint.name, leaseMs, steps, sendsAgain })),
+    );
+  return sequences.length === 0 ? [] : fc.sample(fc.oneof(...sequences), { seed, numRuns: count, unbiased: true });
+}
+
+function stepsAt(context: PlanContext, endpoint: Endpoint, isAlone: boolean): Arbitrary<SequenceStep[]> {
+  const own = ownFaults(context, endpoint);
+  const rivals = variantsOf(context, endpoint).map((variant): Rival => ({ key: "A", variant }));
+  const rival = fc.constantFrom<Rival>({ key: "A", variant: "plain" }, { key: "B", variant: "plain" }, ...rivals);
+  return fc
+    .tuple(oneOf(isAlone ? sharedFaults(context, endpoint) : own), oneOf(own), rival)
+    .chain(([first, second, other]) => stepsWith(context, [...first, ...first, ...second], other, isAlone))
+    .map((steps) => withinLimits(context, steps))
+    .filter((steps) => steps.some(isShared) === isAlone);
+}
+
+function oneOf(families: readonly Family[]): Arbitrary<readonly Family[]> {
+  return families.length === 0 ? fc.constant([]) : fc.constantFrom(...families).map((family) => [family]);
+}
+
+function stepsWith(
+  { replicas, canKill }: PlanContext,
+  families: readonly Family[],
+  rival: Rival,
+  isAlone: boolean,
+): Arbitrary<SequenceStep[]> {
+  const replica = fc.nat(replicas - 1);
+  const plain: Rival = { key: "A", variant: "plain" };
+  const requestOf = (...choices: Rival[]): Arbitrary<SequenceRequest> =>
+    fc.tuple(fc.constantFrom(...choices), replica).map(([one, number]) => ({ ...one, replica: number }));
+  const request = requestOf(plain, rival);
+  const valid = rival.variant === "invalid" ? requestOf(plain) : requestOf(plain, plain, rival);
+  const send = (from: typeof request) => from.map((one): SequenceStep[] => [{ do: "send", request: one }]);
+  const atOnce = fc
+    .array(request, { minLength: 2, maxLength: 6 })
+    .map((requests): SequenceStep[] => [{ do: "send-at-once", requests }]);
+  const faulted = families.length === 0 ? send(valid) : faultedSend(valid, families);
+  const restart = fc
+    .tuple(fc.constantFrom("kill", "restart"), replica)
+    .map(([how, number]): SequenceStep[] => [{ do: how, replica: number }]);
+  const first = fc.oneof({ arbitrary: faulted, weight: 6 }, send(request), atOnce);
+  const second = fc.oneof({ arbitrary: faulted, weight: 3 }, send(request), atOnce);
+  const later = fc.oneof(faulted, send(request), atOnce, { arbitrary: restart, weight: isAlone && canKill ? 2 : 0 });
+  return fc.tuple(first, second, fc.array(later, { maxLength: 3 })).map((moves) => moves.flat(2));
+}
+
+/** The end of the lease follows three times in four if the fault leaves a claim, and otherwise once in four. */
+function faultedSend(request: Arbitrary<SequenceRequest>, families: readonly Family[]): Arbitrary<SequenceStep[]> {
+  const faults = fc.oneof(...families.map((family) => fc.constantFrom(...family)));
+  return fc.tuple(request, faults, fc.nat(3)).map(([one, fault, chance]): SequenceStep[] => {
+    const sent: SequenceStep = { do: "send", request: one, fault };
+    return chance < (LEAVE_CLAIMS.includes(fault.kind) ? 3 : 1) ? [sent, { do: "end-lease" }] : [sent];
+  });
+}
+
+function withinLimits({ contract }: PlanContext, steps: readonly SequenceStep[]): SequenceStep[] {
+  const surplus = [
+    ...steps.filter((step) => step.do === "end-lease").slice(hasLongLease(contract) ? 0 : LEASES_MAX),
+    ...steps.filter((step) => faultOf(step)?.kind === "stall").slice(LEASES_MAX),
+    ...steps.filter(isShared).slice(SHARED_STEPS_MAX),
+  ];
+  return steps.filter((step) => !surplus.includes(step));
+}

@@ -1,0 +1,58 @@
+/**
+ * Lists the sequences that are simpler than one that failed. The shrinker of fast-check tries one value at a time, and each
+ * try takes seconds here. A list can run as one batch.
+ */
+import {
+  faultOf,
+  isShared,
+  requestsOf,
+  type Sequence,
+  type SequenceRequest,
+  type SequenceStep,
+} from "../model/run/sequence.ts";
+
+/** The simplest comes first. Each is simpler than the given one, so shrinking ends. */
+export function simplerSequences(sequence: Sequence): readonly Sequence[] {
+  const { steps } = sequence;
+  const shorter = steps.flatMap((_, from) => steps.slice(from).map((__, more) => steps.toSpliced(from, more + 1)));
+  const plainer = steps.flatMap((step, index) => simplerSteps(step).map((simpler) => steps.with(index, simpler)));
+  const together = [steps.map(withoutKill), steps.map(withPlainRequests)];
+  const distinct = new Map([...shorter, ...plainer, ...together].map((one) => [JSON.stringify(one), one]));
+  return [...distinct.values()]
+    .filter(([first]) => first !== undefined && first.do !== "end-lease")
+    .filter((some) => some.flatMap(requestsOf).length > 0)
+    .map((some) => ({ ...sequence, steps: some }))
+    .filter((one) => bySimplicity(one, sequence) < 0)
+    .sort(bySimplicity);
+}
+
+/** Fewer steps come first, then fewer faults, requests, and variants. */
+export function bySimplicity(one: Sequence, other: Sequence): number {
+  return one.steps.length - other.steps.length || detailsOf(one) - detailsOf(other);
+}
+
+function detailsOf({ steps }: Sequence): number {
+  const requests = steps.flatMap(requestsOf);
+  const rivals = requests.filter(({ key, variant }) => key !== "A" || variant !== "plain");
+  return steps.filter(isShared).length + steps.filter(faultOf).length + requests.length + rivals.length;
+}
+
+function simplerSteps(step: SequenceStep): readonly SequenceStep[] {
+  const requests = requestsOf(step);
+  const single = requests.map((request): SequenceStep => ({ do: "send", request }));
+  const pairs = requests
+    .slice(1)
+    .map((_, from): SequenceStep => ({ do: "send-at-once", requests: requests.slice(from, from + 2) }));
+  return [...single, ...pairs, withPlainRequests(step)];
+}
+
+/** A request that dies leaves the same in the store as a killed replica, and needs no restart. */
+function withoutKill(step: SequenceStep): SequenceStep {
+  return step.do === "send" && step.fault?.kind === "kill" ? { ...step, fault: { ...step.fault, kind: "die" } } : step;
+}
+
+function withPlainRequests(step: SequenceStep): SequenceStep {
+  const plain = (request: SequenceRequest): SequenceRequest => ({ ...request, key: "A", variant: "plain" });
+  if (step.do === "send") return { ...step, request: plain(step.request) };
+  return step.do === "send-at-once" ? { ...step, requests: step.requests.map(plain) } : step;
+}
