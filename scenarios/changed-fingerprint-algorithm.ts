@@ -10,6 +10,7 @@ import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { need, needed } from "../harness/plan/need.ts";
 import { SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** The replica that is deployed first, and the one that is deployed later. */
@@ -46,7 +47,7 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const many = (operation: string): readonly AttemptPlan[] =>
-      numbered(KEYS, { operation, endpoint: endpoint.name, caller: context.callers[0] });
+      numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const otherPayloads = (attempts: readonly AttemptPlan[]): readonly AttemptPlan[] =>
       endpoint.fields.length === 0 ? [] : attempts.map(withOtherPayload);
     // Each group lives through one restart only, so that its answers are still within their retention.
@@ -117,10 +118,11 @@ function unfinished(
   ];
 }
 
-function heldKeys({ endpoints, hasProcessor, callers }: PlanContext): readonly AttemptPlan[] {
+function heldKeys(context: PlanContext): readonly AttemptPlan[] {
+  const { endpoints, hasProcessor, callers } = context;
   const endpoint = endpoints.find(({ isDownstream }) => isDownstream);
   if (endpoint === undefined || !hasProcessor) return [];
-  return numbered(KEYS, { operation: "held", endpoint: endpoint.name, caller: callers[0] });
+  return numbered(keysAtOnce(context, KEYS), { operation: "held", endpoint: endpoint.name, caller: callers[0] });
 }
 
 function frozenHolder(

@@ -11,6 +11,7 @@ import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
 import { PROCESSOR, retentionUpTo } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 /** A run does not wait for a longer retention. */
@@ -37,7 +38,7 @@ const scenario: Scenario = {
     const endpoint = needed(context.endpoints.find(({ isDownstream }) => isDownstream));
     const retentionMs = needed(context.contract.retentionMs);
     const many = (operation: string): readonly AttemptPlan[] =>
-      numbered(KEYS, { operation, endpoint: endpoint.name, caller: context.callers[0] });
+      numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const askedAgain = many("asked-again");
     const givenUp = isQuick(context) ? [] : many("given-up");
     const all = [...askedAgain, ...givenUp];

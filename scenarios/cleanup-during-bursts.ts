@@ -5,6 +5,7 @@ import { copies, numbered, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { retentionUpTo, SLOW } from "../harness/plan/needs.ts";
+import { scaled } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** A run does not wait for a longer retention. */
@@ -29,7 +30,7 @@ const scenario: Scenario = {
       caller: context.callers[0],
     });
     return [
-      { do: "start", attempts: numbered(EXPIRING_KEYS, plain("expiring")) },
+      { do: "start", attempts: numbered(scaled(context, EXPIRING_KEYS), plain("expiring")) },
       { do: "join" },
       { do: "wait", ms: retentionMs },
       // From here on the target removes these records.

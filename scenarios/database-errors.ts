@@ -10,6 +10,7 @@ import { databaseErrorCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 import { planIfPossible } from "../harness/plan/need.ts";
 import { POSTGRES } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 
 const ERRORS = ["serialization-failure", "deadlock", "statement-timeout"] as const;
 /** For each replica: more than an ordinary pool has connections. */
@@ -64,7 +65,7 @@ function firstStatements({ endpoints, callers }: PlanContext): readonly Step[] {
 /** Each key is sent twice, so that a duplicate waits for a connection while the first attempt has one. */
 function poolExhausted(context: PlanContext): readonly Step[] {
   const { replicas } = context;
-  const attempts = atAllEndpoints(context, KEYS_PER_POOL * replicas, "pool");
+  const attempts = atAllEndpoints(context, keysAtOnce(context, KEYS_PER_POOL * replicas), "pool");
   return [
     {
       do: "during",

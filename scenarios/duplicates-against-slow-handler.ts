@@ -5,6 +5,7 @@ import { copies, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { SLOW } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
@@ -24,16 +25,17 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const { rounds, bursts, callers } = context;
-    const perKey = Math.max(2, Math.floor((bursts.at(-1) ?? 2) / KEYS_AT_ONCE));
+    const keys = keysAtOnce(context, KEYS_AT_ONCE);
+    const perKey = Math.max(2, Math.floor((bursts.at(-1) ?? 2) / keys));
     const slow = (name: string): AttemptPlan => ({
       operation: name,
       endpoint: endpoint.name,
       caller: callers[0],
       condition: "slow",
     });
-    return times(Math.ceil(rounds / KEYS_AT_ONCE), (round) => [
-      burstOfKeys(context, round, KEYS_AT_ONCE, (name) => copies(perKey, slow(name))),
-      { do: "send" as const, attempts: times(KEYS_AT_ONCE, (number) => slow(`r${round}-k${number}`)) },
+    return times(Math.ceil(rounds / keys), (round) => [
+      burstOfKeys(context, round, keys, (name) => copies(perKey, slow(name))),
+      { do: "send" as const, attempts: times(keys, (number) => slow(`r${round}-k${number}`)) },
     ]).flat();
   },
 };

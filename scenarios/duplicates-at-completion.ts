@@ -8,6 +8,7 @@ import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, slowly, times } from "../harness/plan/attempts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { SLOW } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** With more keys the target would be too busy to finish any of them in time. */
@@ -35,7 +36,7 @@ const scenario: Scenario = {
     const endpoint = needed(slowEndpoint(context));
     const { rounds, callers } = context;
     // The interleavings find such a gap between two statements without luck.
-    const keys = context.isCoreOnly && !("skip" in context.orders) ? KEYS / 2 : KEYS;
+    const keys = keysAtOnce(context, context.isCoreOnly && !("skip" in context.orders) ? KEYS / 2 : KEYS, 1 + WAVES);
     const steps = times(Math.max(ROUNDS_MIN, Math.ceil(rounds / PLAIN_ROUNDS)), (round): readonly Step[] => {
       const attempts = slowly(numbered(keys, { operation: `r${round}`, endpoint: endpoint.name, caller: callers[0] }));
       const wave: readonly Step[] = [

@@ -10,6 +10,7 @@ import { LAST_STATEMENTS_MS } from "../harness/model/run/tolerances.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
@@ -50,14 +51,12 @@ const scenario: Scenario = {
   },
 };
 
-function onePause(
-  { holdsDuplicates }: PlanContext,
-  plain: AttemptPlan,
-  slowMs: number,
-  leaseMs: number,
-): readonly Step[] {
-  const held = numbered(KEYS_PER_PAUSE, { ...plain, operation: `${plain.operation}-held` });
-  const unrelated = numbered(KEYS_PER_PAUSE, { ...plain, operation: `${plain.operation}-unrelated` });
+function onePause(context: PlanContext, plain: AttemptPlan, slowMs: number, leaseMs: number): readonly Step[] {
+  const held = numbered(keysAtOnce(context, KEYS_PER_PAUSE), { ...plain, operation: `${plain.operation}-held` });
+  const unrelated = numbered(keysAtOnce(context, KEYS_PER_PAUSE), {
+    ...plain,
+    operation: `${plain.operation}-unrelated`,
+  });
   const elsewhere = onReplica(OTHER_REPLICA, held);
   const racers = elsewhere.flatMap((attempt) => copies(RACERS_PER_KEY, attempt));
   return [
@@ -72,7 +71,7 @@ function onePause(
           do: "burst",
           gate: "last-body-byte",
           mayMiss: true,
-          ...(!holdsDuplicates && { meetsHolders: true }),
+          ...(!context.holdsDuplicates && { meetsHolders: true }),
           attempts: elsewhere,
         },
         { do: "send", attempts: onReplica(OTHER_REPLICA, unrelated) },

@@ -9,6 +9,7 @@ import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { failpoint, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 
 const HOLDING = "claimed";
 const TAKING_OVER = "taking-over";
@@ -37,7 +38,11 @@ const scenario: Scenario = {
     const places = placesAt(context, [TAKING_OVER]).filter(({ endpoint }) => endpoint.phases.includes(HOLDING));
     const leaseMs = assumedLeaseMs(context.contract);
     const attempts = places.flatMap(({ endpoint: { name } }) =>
-      numbered(context.samples, { operation: name, endpoint: name, caller: context.callers[0] }),
+      numbered(keysAtOnce(context, context.samples, places.length), {
+        operation: name,
+        endpoint: name,
+        caller: context.callers[0],
+      }),
     );
     return [
       ...underFaults(placedAt(HOLDING, { fault: "delay", ms: leaseMs + OLD_GOES_ON_MS }, attempts), [

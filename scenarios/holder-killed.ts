@@ -8,6 +8,7 @@ import { numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts"
 import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
 import { needed } from "../harness/plan/need.ts";
 import { RESTART, SHORT_LEASE, SLOW } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
@@ -28,7 +29,7 @@ const scenario: Scenario = {
     const endpoint = needed(slowEndpoint(context));
     const kills = times(Math.ceil(context.samples / 3), (kill) => {
       const plain = { operation: `kill${kill}`, endpoint: endpoint.name, caller: context.callers[0] };
-      return oneKill(numbered(KEYS_PER_KILL, plain), endpoint.slowMs);
+      return oneKill(numbered(keysAtOnce(context, KEYS_PER_KILL), plain), endpoint.slowMs);
     });
     return [...warmUp(context, endpoint.name), ...kills.flat()];
   },

@@ -10,6 +10,7 @@ import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
 import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const PHASE = "claimed";
@@ -36,7 +37,11 @@ const scenario: Scenario = {
     const plain = { endpoint: place.endpoint.name, caller: context.callers[0] };
     const frozen = { ...plain, operation: "frozen" };
     const killed = { ...plain, operation: "killed" };
-    const unrelated = numbered(UNRELATED, { ...plain, operation: "unrelated", replica: OTHER_REPLICA });
+    const unrelated = numbered(keysAtOnce(context, UNRELATED), {
+      ...plain,
+      operation: "unrelated",
+      replica: OTHER_REPLICA,
+    });
     return [
       ...(context.canKill ? struck("kill-replica", killed, [{ do: "join" }]) : []),
       ...struck("pause-replica", frozen, [

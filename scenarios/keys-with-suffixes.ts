@@ -7,7 +7,9 @@ import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { UNIQUE } from "../harness/plan/keys.ts";
 import { need } from "../harness/plan/need.ts";
+import { scaled } from "../harness/plan/sizes.ts";
 
+/** The most common ones come first. */
 const SUFFIXES = [
   ...["lock", "response", "result", "status", "body", "headers", "fingerprint", "hash", "meta", "data", "request"].map(
     (word) => `:${word}`,
@@ -31,6 +33,7 @@ const scenario: Scenario = {
 
   plan(context) {
     const { endpoints, callers } = context;
+    const suffixes = context.isCoreOnly ? SUFFIXES.slice(0, scaled(context, SUFFIXES.length, 2)) : SUFFIXES;
     const withKey = (operation: string, key: string): AttemptPlan => ({
       operation,
       endpoint: endpoints[0].name,
@@ -39,7 +42,7 @@ const scenario: Scenario = {
     });
     /** One pair of keys for each suffix: the plain key, and the same with the suffix. */
     const pairs = (word: string): readonly (readonly [AttemptPlan, AttemptPlan])[] =>
-      SUFFIXES.map((suffix, index) => {
+      suffixes.map((suffix, index) => {
         const key = `${word}${index + 1}-${UNIQUE}`;
         return [withKey(`${word}-${index + 1}`, key), withKey(`${word}-${index + 1}${suffix}`, `${key}${suffix}`)];
       });
@@ -48,7 +51,7 @@ const scenario: Scenario = {
     const first = [...plainFirst.map(([plain]) => plain), ...suffixFirst.map(([, suffixed]) => suffixed)];
     const second = [...plainFirst.map(([, suffixed]) => suffixed), ...suffixFirst.map(([plain]) => plain)];
     const key = `at-once-${UNIQUE}`;
-    const atOnce = ["", ...SUFFIXES].map((suffix) => withKey(`at-once${suffix}`, `${key}${suffix}`));
+    const atOnce = ["", ...suffixes].map((suffix) => withKey(`at-once${suffix}`, `${key}${suffix}`));
     return [
       { do: "persist", attempts: first },
       { do: "persist", attempts: second },

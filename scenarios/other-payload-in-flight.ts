@@ -6,6 +6,7 @@ import { burstOfKeys } from "../harness/plan/bursts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { need, needed } from "../harness/plan/need.ts";
 import { SLOW } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
@@ -27,7 +28,8 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const { rounds, bursts, callers } = context;
-    const each = Math.max(1, Math.floor((bursts.at(-1) ?? 2) / KEYS_AT_ONCE / 2));
+    const keys = keysAtOnce(context, KEYS_AT_ONCE);
+    const each = Math.max(1, Math.floor((bursts.at(-1) ?? 2) / keys / 2));
     const first = (name: string): AttemptPlan => ({
       operation: name,
       endpoint: endpoint.name,
@@ -40,13 +42,10 @@ const scenario: Scenario = {
       key: keyOf(name),
       payload: { kind: "other" },
     });
-    return times(Math.ceil(rounds / KEYS_AT_ONCE), (round) => {
-      const names = times(KEYS_AT_ONCE, (number) => `r${round}-k${number}`);
+    return times(Math.ceil(rounds / keys), (round) => {
+      const names = times(keys, (number) => `r${round}-k${number}`);
       return [
-        burstOfKeys(context, round, KEYS_AT_ONCE, (name) => [
-          ...copies(each, first(name)),
-          ...copies(each, other(name)),
-        ]),
+        burstOfKeys(context, round, keys, (name) => [...copies(each, first(name)), ...copies(each, other(name))]),
         // Sent twice: each payload must get the same result again after the other one was sent.
         {
           do: "send" as const,

@@ -15,6 +15,7 @@ import { placedAt, processorWill, underFaults } from "../harness/plan/fault-step
 import { needed } from "../harness/plan/need.ts";
 import { PROCESSOR, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { RECONCILER_MS } from "../harness/plan/reconciler.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 const KEYS = 6;
@@ -46,7 +47,7 @@ const scenario: Scenario = {
       endpoint: endpoint.name,
       caller: context.callers[0],
     });
-    const raced = numbered(KEYS, named("raced"));
+    const raced = numbered(keysAtOnce(context, KEYS), named("raced"));
     const undecided = [named("undecided")];
     const reconcilerIsLate = (phase: string, attempt: AttemptPlan): readonly Step[] =>
       [RECONCILING, phase].every((one) => endpoint.phases.includes(one)) ? outlivedAt(phase, [attempt], leaseMs) : [];

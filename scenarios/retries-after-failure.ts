@@ -11,6 +11,7 @@ import { either } from "../harness/plan/need.ts";
 import { FAILURE, POSTGRES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 
 const KEYS = 8;
 const ROUNDS = 4;
@@ -42,7 +43,11 @@ const scenario: Scenario = {
       ).flat();
     }
     return times(rounds, (round): readonly Step[] => {
-      const attempts = numbered(KEYS, { operation: `r${round}`, endpoint: failing.name, caller: callers[0] });
+      const attempts = numbered(keysAtOnce(context, KEYS), {
+        operation: `r${round}`,
+        endpoint: failing.name,
+        caller: callers[0],
+      });
       const first = attempts.map((attempt): AttemptPlan => ({ ...attempt, condition: "fails" }));
       return [{ do: "start", attempts: first }, { do: "join" }, ...retriedAtOnce(context, round, attempts)];
     }).flat();

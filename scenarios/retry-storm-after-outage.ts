@@ -2,12 +2,14 @@
  * Everything fails at once while requests are at work: all replicas, or their links to the database. The clients retry
  * without success, and when the outage is over they all retry at the same moment.
  */
+
 import type { FaultStep } from "../harness/model/run/fault.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, atAllEndpoints, copies, numbered, slowly, times } from "../harness/plan/attempts.ts";
 import { underFaults } from "../harness/plan/fault-steps.ts";
 import { either } from "../harness/plan/need.ts";
 import { link, RESTART, SHORT_LEASE } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const KEYS_AT_WORK = 8;
@@ -52,12 +54,12 @@ function outagesOf({ replicas, canKill, links }: PlanContext): readonly Outage[]
 function oneOutage(context: PlanContext, { name, faults }: Outage): readonly Step[] {
   const { endpoints, callers } = context;
   const slow = slowEndpoint(context);
-  const atWork = numbered(KEYS_AT_WORK, {
+  const atWork = numbered(keysAtOnce(context, KEYS_AT_WORK), {
     operation: `${name}-at-work`,
     endpoint: (slow ?? endpoints[0]).name,
     caller: callers[0],
   });
-  const all = [...atWork, ...atAllEndpoints(context, KEYS_LATER, `${name}-later`)];
+  const all = [...atWork, ...atAllEndpoints(context, keysAtOnce(context, KEYS_LATER), `${name}-later`)];
   const inVain: readonly Step[] = [{ do: "start", attempts: abortedAfter(PATIENCE_MS, all) }, { do: "join" }];
   return [
     { do: "start", attempts: slow === null ? atWork : slowly(atWork) },

@@ -6,6 +6,7 @@ import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { SLOW } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const scenario: Scenario = {
@@ -17,7 +18,7 @@ const scenario: Scenario = {
 
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
-    const attempts = numbered(context.samples * 2, {
+    const attempts = numbered(keysAtOnce(context, context.samples * 2), {
       operation: "in-flight",
       endpoint: endpoint.name,
       caller: context.callers[0],

@@ -6,6 +6,7 @@
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { atAllEndpoints, slowly, times } from "../harness/plan/attempts.ts";
 import { RESTART, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** New operations for each replica that restarts. */
@@ -26,7 +27,7 @@ const scenario: Scenario = {
     const slow = slowEndpoint(context);
     const restarts = times(context.replicas, (number): readonly Step[] => {
       const fault = number % 2 === 1 ? ("stop-replica" as const) : ("kill-replica" as const);
-      const attempts = atAllEndpoints(context, KEYS_PER_WAVE, `${fault}-${number}`);
+      const attempts = atAllEndpoints(context, keysAtOnce(context, KEYS_PER_WAVE), `${fault}-${number}`);
       // Where a handler can be slow, each operation has a second client that asks for that.
       const slowAttempts = slowly(attempts.filter(({ endpoint }) => endpoint === slow?.name));
       return [

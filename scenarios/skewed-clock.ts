@@ -10,6 +10,7 @@ import { gateOf } from "../harness/plan/bursts.ts";
 import { need, needed } from "../harness/plan/need.ts";
 import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const RIGHT_REPLICA = 0;
@@ -43,7 +44,7 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const many = (operation: string): readonly AttemptPlan[] =>
-      numbered(KEYS, { operation, endpoint: endpoint.name, caller: context.callers[0] });
+      numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const answered = many("answered-by-right");
     const heldByRight = many("held-by-right");
     const heldByWrong = many("held-by-wrong");

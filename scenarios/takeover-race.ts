@@ -11,6 +11,7 @@ import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { both, either, needed } from "../harness/plan/need.ts";
 import { failpoint, RESTART, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const HOLDING = "claimed";
@@ -40,7 +41,7 @@ const scenario: Scenario = {
     const endpoints = placesAt(context, [HOLDING]).map(({ endpoint }) => endpoint.name);
     if (endpoints.length > 0) {
       return times(isQuick(context) ? 1 : 2, (round) => {
-        const attempts = times(KEYS, (number) => ({
+        const attempts = times(keysAtOnce(context, KEYS, RACERS_PER_KEY), (number) => ({
           operation: `hung-${round}-${number}`,
           endpoint: endpoints[number % endpoints.length] ?? "",
           caller,
@@ -49,7 +50,11 @@ const scenario: Scenario = {
       }).flat();
     }
     const slow = needed(slowEndpoint(context));
-    return killedHolders(numbered(KEYS, { operation: "killed", endpoint: slow.name, caller }), slow.slowMs, leaseMs);
+    return killedHolders(
+      numbered(keysAtOnce(context, KEYS, RACERS_PER_KEY), { operation: "killed", endpoint: slow.name, caller }),
+      slow.slowMs,
+      leaseMs,
+    );
   },
 };
 

@@ -5,6 +5,7 @@
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { atAllEndpoints, numbered } from "../harness/plan/attempts.ts";
+import { scaled, wavesOf } from "../harness/plan/sizes.ts";
 
 const CLIENTS = 100;
 /** New keys, which show whether the rate limit is over. */
@@ -19,10 +20,10 @@ const scenario: Scenario = {
   faulty: true,
 
   plan(context) {
-    const attempts = atAllEndpoints(context, CLIENTS, "crowd");
+    const attempts = atAllEndpoints(context, scaled(context, CLIENTS), "crowd");
     const { endpoints, callers } = context;
     return [
-      { do: "persist", attempts },
+      ...wavesOf(attempts, context.crowdMax).map((wave) => ({ do: "persist" as const, attempts: wave })),
       {
         do: "send",
         attempts: numbered(NEWCOMERS, { operation: "newcomer", endpoint: endpoints[0].name, caller: callers[0] }),

@@ -5,11 +5,12 @@
  */
 
 import { assumedLeaseMs } from "../harness/model/run/patience.ts";
-import type { Scenario } from "../harness/model/run/scenario.ts";
+import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, onReplica } from "../harness/plan/attempts.ts";
-import { placesAt } from "../harness/plan/failpoints.ts";
+import { type Place, placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { wavesOf } from "../harness/plan/sizes.ts";
 
 /** Before any work, before and after the call to the processor, and with everything done except the commit. */
 const PHASES = ["claimed", "intent-recorded", "downstream-called", "before-commit"];
@@ -35,46 +36,49 @@ const scenario: Scenario = {
   needs: [failpoint(PHASES), PAUSE, TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
-    const places = placesAt(context, PHASES);
-    const leaseMs = assumedLeaseMs(context.contract);
-    const struck = places.map(({ endpoint: { name }, phase }) => ({
-      phase,
-      attempt: { operation: `${name} ${phase}`, endpoint: name, caller: context.callers[0] },
-    }));
-    const attempts = struck.map(({ attempt }) => attempt);
-    const elsewhere = onReplica(OTHER_REPLICA, attempts);
-    const delay = { fault: "delay", ms: Math.ceil(DELAY_LEASES * leaseMs) } as const;
-    return [
-      ...underFaults(
-        struck.flatMap(({ phase, attempt }) => placedAt(phase, delay, [attempt])),
-        [
-          { do: "start", attempts: onReplica(FROZEN_REPLICA, attempts) },
-          { do: "until-struck" },
-          { do: "wait", ms: TOLD_MS },
-          {
-            do: "during",
-            fault: { fault: "pause-replica", replica: FROZEN_REPLICA },
-            steps: [
-              // These requests are told to wait, which proves that the keys are held.
-              { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: elsewhere },
-              { do: "wait", ms: leaseMs },
-              {
-                do: "burst",
-                gate: "last-body-byte",
-                attempts: elsewhere.flatMap((attempt) => copies(RACERS_PER_KEY, attempt)),
-              },
-              { do: "persist", attempts: elsewhere },
-              { do: "observe" },
-            ],
-          },
-          { do: "join" },
-        ],
-      ),
-      { do: "wait", ms: AFTERMATH_MS },
-      { do: "send", attempts },
-      { do: "observe" },
-    ];
+    return wavesOf(placesAt(context, PHASES), context.inFlightMax).flatMap((places) => onePause(context, places));
   },
 };
+
+function onePause(context: PlanContext, places: readonly Place[]): readonly Step[] {
+  const leaseMs = assumedLeaseMs(context.contract);
+  const struck = places.map(({ endpoint: { name }, phase }) => ({
+    phase,
+    attempt: { operation: `${name} ${phase}`, endpoint: name, caller: context.callers[0] },
+  }));
+  const attempts = struck.map(({ attempt }) => attempt);
+  const elsewhere = onReplica(OTHER_REPLICA, attempts);
+  const delay = { fault: "delay", ms: Math.ceil(DELAY_LEASES * leaseMs) } as const;
+  return [
+    ...underFaults(
+      struck.flatMap(({ phase, attempt }) => placedAt(phase, delay, [attempt])),
+      [
+        { do: "start", attempts: onReplica(FROZEN_REPLICA, attempts) },
+        { do: "until-struck" },
+        { do: "wait", ms: TOLD_MS },
+        {
+          do: "during",
+          fault: { fault: "pause-replica", replica: FROZEN_REPLICA },
+          steps: [
+            // These requests are told to wait, which proves that the keys are held.
+            { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: elsewhere },
+            { do: "wait", ms: leaseMs },
+            {
+              do: "burst",
+              gate: "last-body-byte",
+              attempts: elsewhere.flatMap((attempt) => copies(RACERS_PER_KEY, attempt)),
+            },
+            { do: "persist", attempts: elsewhere },
+            { do: "observe" },
+          ],
+        },
+        { do: "join" },
+      ],
+    ),
+    { do: "wait", ms: AFTERMATH_MS },
+    { do: "send", attempts },
+    { do: "observe" },
+  ];
+}
 
 export default scenario;

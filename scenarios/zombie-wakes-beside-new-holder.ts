@@ -11,6 +11,7 @@ import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
 import { failpoint, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { whileReconcilerIsBusy } from "../harness/plan/reconciler.ts";
+import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 const BEFORE_CALL = ["claimed", "intent-recorded"];
@@ -40,7 +41,7 @@ const scenario: Scenario = {
     const leaseMs = assumedLeaseMs(context.contract);
     const struck = places.map(({ endpoint: { name }, phase }) => ({
       phase,
-      attempts: numbered(context.samples, {
+      attempts: numbered(keysAtOnce(context, context.samples, places.length), {
         operation: `${name} ${phase}`,
         endpoint: name,
         caller: context.callers[0],

@@ -1,6 +1,8 @@
 /** Turns what a user chose into the options of the engine. Every run gets them here, so none skips the host check. */
+
 import { join, relative } from "node:path";
 import { shellWord } from "../core/shell-word.ts";
+import { TIMEOUT_MS } from "../model/run/load.ts";
 import { digestOf, type Recipe, type Source } from "../model/run/recipe.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { backendsOf, type LabChoices, labArguments } from "./backends.ts";
@@ -8,12 +10,12 @@ import type { RunOptions } from "./engine.ts";
 import { checkHosts } from "./hosts.ts";
 import { ownCommand } from "./own-command.ts";
 import { version } from "./package.ts";
-import { type SizeOptions, sizeArguments, TIMEOUT_MS } from "./run-size.ts";
+import { type SizeOptions, sizeArguments } from "./run-size.ts";
 import type { TargetPart } from "./target-parts.ts";
 import { headerArguments, sourceArguments } from "./target-source.ts";
 
 export interface EngineChoices extends SizeOptions, LabChoices {
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   readonly allowHost?: readonly string[];
 }
 
@@ -50,12 +52,21 @@ export function engineOptionsOf(
 function recipeOf(target: DescribedTarget, source: Source, { size, timeoutMs, directory }: RunOptions): Recipe {
   const report = relative(process.cwd(), join(directory, "report.json"));
   const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
-  const { seed, rounds, samples, concurrency, takesTurns } = size;
+  const { seed, rounds, samples, concurrency, takesTurns, inFlightMax, share, crowdMax } = size;
   return {
     source,
     digest: digestOf(target),
     digestCovers: "written",
-    size: { seed, rounds, samples, concurrency, ...(takesTurns === undefined ? {} : { takesTurns }) },
+    size: {
+      seed,
+      rounds,
+      samples,
+      concurrency,
+      ...(takesTurns === undefined ? {} : { takesTurns }),
+      ...(inFlightMax && { inFlightMax }),
+      ...(share && { share }),
+      ...(crowdMax && { crowdMax }),
+    },
     timeoutMs,
     command: [ownCommand("replay"), ...words.map(shellWord)].join(" "),
   };

@@ -14,11 +14,10 @@ import type { RunningTarget } from "../lab/running-target.ts";
 import { watchWallClock } from "../lab/wall-clock.ts";
 import type { Event, StageName } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
-import type { Recipe } from "../model/run/recipe.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import { redacted, secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
-import { type CopiesOptions, type Labs, openLabs } from "../play/copies.ts";
+import { type Labs, openLabs } from "../play/copies.ts";
 import { type End, endingOf, watchLosses } from "../play/ending.ts";
 import { keyFormOf, withContract } from "../play/key-quotes.ts";
 import { readBooks } from "../play/last-reading.ts";
@@ -32,14 +31,12 @@ import { newRunId, openStage, type Stage } from "../play/stage.ts";
 import { Journal } from "../recording/journal.ts";
 import { readHistory } from "../recording/read-history.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
+import { type FitOptions, fitRun } from "./fit-run.ts";
 
-export interface RunOptions extends CopiesOptions {
-  readonly timeoutMs: number;
+export interface RunOptions extends FitOptions {
   readonly version: string;
   /** The command line that repeats the run. */
   readonly command: string;
-  /** How one violation of it is replayed; without one, none can be. */
-  readonly recipe?: Recipe;
   /** Runs instead of the scenarios, which then only say what to start. */
   readonly play?: typeof playAll;
   readonly onEvent?: (event: Event) => void;
@@ -87,22 +84,23 @@ interface Setting {
 }
 
 /** Plays the scenarios and writes the history, with the books at its end. */
-async function record(path: string, { target, scenarios, labs, secrets }: Setting, options: RunOptions): Promise<void> {
+async function record(path: string, { target, scenarios, labs, secrets }: Setting, given: RunOptions): Promise<void> {
   const clockSetMs = watchWallClock();
-  await using journal = new Journal(path, options.onEvent);
-  const planned = setStages(target, labs, journal, secrets, options);
+  await using journal = new Journal(path, given.onEvent);
+  const planned = setStages(target, labs, journal, secrets, given);
   // Before the first request, a replica sends only what it sends by itself.
   const { gates } = planned[0].running;
-  if (gates.length > 0) await sleep(LEARN_MS, undefined, { signal: options.signal });
+  if (gates.length > 0) await sleep(LEARN_MS, undefined, { signal: given.signal });
   for (const gate of gates) gate.stopLearning();
   await Promise.all(planned.map(({ sessions }) => sessions.open()));
   const { contract, notes } = await keyFormOf(planned[0]);
-  const stages = withContract(planned, contract);
-  const [first] = stages;
-  await learnSetups(stages);
+  const opened = withContract(planned, contract);
+  const [first] = opened;
+  await learnSetups(opened);
   const looked = await checkPlainRequests(first);
   const found = { ...looked, notes: [...notes, ...looked.notes] };
-  for (const { running } of stages) for (const gate of running.gates) gate.stopLearning();
+  for (const { running } of opened) for (const gate of running.gates) gate.stopLearning();
+  const { stages, options } = await fitRun(opened, given);
   const learned = scenarios.some((scenario) => !scenario.usesGate)
     ? await learnStatements(stages, !options.size.takesTurns && scenarios.some(({ isLong }) => isLong))
     : {};

@@ -16,8 +16,6 @@ export const CONCURRENCY = 50;
 export const CONCURRENCY_MAX = 500;
 export const ROUNDS_MAX = 10_000;
 export const SEED_MAX = 2 ** 31 - 1;
-/** How long a request waits for its response. */
-export const TIMEOUT_MS = 10_000;
 export const TIMEOUT_MS_MAX = 600_000;
 
 /** `isWhole`: the run plays all scenarios, not only those that were named. */
@@ -29,6 +27,7 @@ export function sizeOf({ seed, quick, rounds, concurrency }: SizeOptions, isWhol
     samples: SAMPLES[kind],
     concurrency: concurrency ?? CONCURRENCY,
     takesTurns: quick === true && isWhole,
+    ...(concurrency !== undefined && { inFlightMax: concurrency }),
   };
 }
 

@@ -1,4 +1,5 @@
 /** What `idemproof run` and `run()` do: run the scenarios against each part of a target, judge, and save the reports. */
+
 import { resolve } from "node:path";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
@@ -11,6 +12,7 @@ import type { Report } from "../report/report.ts";
 import { type Copies, run } from "./engine.ts";
 import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
 import { type FinishedRun, finish, type Observer } from "./finished-run.ts";
+import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { checkHosts } from "./hosts.ts";
 import { knownReports } from "./known-reports.ts";
 import { runCall, withRepeatCalls } from "./repeat-calls.ts";
@@ -48,10 +50,17 @@ export async function runTarget(
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
   const finished: FinishedRun[] = [];
   for (const part of parts) {
-    finished.push(await runPart(part, work, choices, observer));
+    const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - finished.length) };
+    finished.push(await runPart(part, { ...work, size }, choices, observer));
     if (observer.signal.aborted) break;
   }
   return finished;
+}
+
+/** The parts that are left share the remaining budget equally. */
+function endOfPart({ budgetMs }: RunChoices, partsLeft: number): number | undefined {
+  const now = performance.now();
+  return budgetMs === undefined ? undefined : now + (budgetMs - now) / partsLeft;
 }
 
 /** What a run would send to each part. */
@@ -68,7 +77,7 @@ async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
   for (const { target } of parts) checkHosts(target.file, choices.allowHost ?? []);
   return {
     scenarios: await loadScenarios(choices.only, choices.except),
-    size: { ...sizeOf(choices, choices.only === undefined), scenariosUntil: choices.budgetMs },
+    size: sizeOf(choices, choices.only === undefined),
   };
 }
 
@@ -89,6 +98,8 @@ async function runPart(
   let finished: FinishedRun | undefined;
   const judgement = await run(part.target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
+    fitsExcept: choices,
+    timeoutMs: choices.timeoutMs ?? FIRST_TIMEOUT_MS,
     // A target that the run did not start keeps running anyway.
     ...(inspect &&
       part.target.file.start !== undefined && {

@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { Command } from "commander";
 import type { DirectOptions } from "../api/direct-target.ts";
 import { worstOf } from "../api/finished-run.ts";
-import { TIMEOUT_MS, TIMEOUT_MS_MAX } from "../api/run-size.ts";
+import { TIMEOUT_MS_MAX } from "../api/run-size.ts";
 import { outlinesOf, type RunChoices, runTarget } from "../api/run-target.ts";
 import { PAGE } from "../api/save-reports.ts";
 import { partsAt } from "../api/target-parts.ts";
@@ -25,7 +25,7 @@ interface Options extends RunChoices, DirectOptions {
   readonly keep?: boolean;
   readonly json?: boolean;
   readonly open?: boolean;
-  readonly timeout: number;
+  readonly timeout?: number;
 }
 
 export function runCommand(): Command {
@@ -36,7 +36,7 @@ export function runCommand(): Command {
   return addLabOptions(addSizeOptions(command))
     .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
-    .option("--budget <time>", "begin no scenario that would end later than this, such as 5m", budgetOf)
+    .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)
     .option("--known <report.json>", "fail only for violations that this earlier report lacks (repeatable)", collect)
     .option("--dry-run", "send nothing, and say how many requests and which faults a run would have")
     .option(
@@ -44,7 +44,11 @@ export function runCommand(): Command {
       "after a failure, leave the databases and replicas running until Ctrl-C, and print how to connect",
     )
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
-    .option("--timeout <ms>", "how long to wait for an answer", upTo(TIMEOUT_MS_MAX), TIMEOUT_MS)
+    .option(
+      "--timeout <ms>",
+      "how long to wait for a response (default: 10000, more for a slow target)",
+      upTo(TIMEOUT_MS_MAX),
+    )
     .option("--json", "print report.json instead of the readable report")
     .option("--fail-on-limits", "fail also on harm that the target file documents as a limit")
     .option("--open", "open report.html in the browser when the run has ended")

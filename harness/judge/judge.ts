@@ -134,21 +134,7 @@ function judgeScenario(
   exhaustion: Exhaustion,
 ): ScenarioVerdict {
   const { scenario } = history;
-  if (scenario.skipped !== null && history.attemptCount === 0) {
-    const result = scenario.isLacking ? "inconclusive" : "skip";
-    return {
-      history,
-      result,
-      reasons: [scenario.skipped],
-      excuse: null,
-      notes: [],
-      abandoned: [],
-      excused: new Map(),
-      findings: [],
-      reconciliation: null,
-      tellsReplays: null,
-    };
-  }
+  if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
   const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
   const checked = invariants.map((invariant): Finding => {
     const level = history.contract.levels[invariant.id] ?? invariant.level;
@@ -156,7 +142,9 @@ function judgeScenario(
     if (isOutlived && found.result === "fail") return { invariant, history, level, verdict: LAB_LOST, limited: [] };
     return { invariant, history, level, ...withoutLimits(history, found) };
   });
-  const findings = withoutConsequences(checked);
+  const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
+  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail"))
+    return skipped(history, scenario.skipped ?? "");
   const abandoned = abandonedNotes(history);
   const reconciled = reconcileSafely(history, exhaustion);
   const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
@@ -187,6 +175,29 @@ function judgeScenario(
     reconciliation,
     tellsReplays: tellsReplays(history),
   };
+}
+
+function skipped(history: History, reason: string): ScenarioVerdict {
+  return {
+    history,
+    result: history.scenario.isLacking ? "inconclusive" : "skip",
+    reasons: [reason],
+    excuse: null,
+    notes: [],
+    abandoned: [],
+    excused: new Map(),
+    findings: [],
+    reconciliation: null,
+    tellsReplays: null,
+  };
+}
+
+/** After a fault, the retries that the budget prevented could have repaired anything but a second effect. */
+function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
+  return (
+    verdict.result === "fail" &&
+    (history.faults.length === 0 || verdict.violations.some(({ harm }) => harm === "twice"))
+  );
 }
 
 /** A target whose reconciler is that quick has no such moment, or hardly ever. */

@@ -11,6 +11,7 @@ import { everyPlaceAt, type Place, placesAt } from "./failpoints.ts";
 import type { Cell } from "./fault-cells.ts";
 import { type Approach, groupSteps, type Strike } from "./grid-steps.ts";
 import { failpoint, link, PROCESSOR, SHORT_LEASE, TWO_REPLICAS } from "./needs.ts";
+import { wavesOf } from "./sizes.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface PhaseFaults {
@@ -80,7 +81,12 @@ function planOf(context: PlanContext, faults: PhaseFaults): Plan {
   // their phase have less time left, and are grouped by endpoint.
   const isByEndpoint = together ?? before !== undefined;
   const groupOf = ({ attempt }: Strike): string => (isByEndpoint && !isCoreOnly ? attempt.endpoint : "all");
-  const groups = [...new Set(strikes.map(groupOf))].map((group) => strikes.filter((one) => groupOf(one) === group));
+  const groups = [...new Set(strikes.map(groupOf))].flatMap((group) =>
+    wavesOf(
+      strikes.filter((one) => groupOf(one) === group),
+      context.inFlightMax,
+    ),
+  );
   return [...warmUp(context, first.attempt.endpoint), ...groups.flatMap((group) => groupSteps(context, group, before))];
 }
 

@@ -1,6 +1,8 @@
 /** Requests that get the target's processes ready before a fault strikes. */
+
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
+import { scaled } from "./sizes.ts";
 
 const ATTEMPTS_PER_REPLICA = 3;
 
@@ -9,7 +11,7 @@ const ATTEMPTS_PER_REPLICA = 3;
  * retry until they have their answers.
  */
 export function warmUp(context: PlanContext, endpoint: string): readonly Step[] {
-  return [{ do: "persist", attempts: attemptsOf(context, endpoint, ATTEMPTS_PER_REPLICA) }];
+  return [{ do: "persist", attempts: attemptsOf(context, endpoint, scaled(context, ATTEMPTS_PER_REPLICA)) }];
 }
 
 /** One request after the other, so that nothing races but the orders that follow. */

@@ -1,7 +1,9 @@
 /** Which faulty copy plays which scenario next. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
+import { harmRankOf } from "./budget.ts";
 import type { Progress } from "./progress.ts";
 import type { Stage } from "./stage.ts";
 
@@ -19,19 +21,23 @@ export class FaultyQueue {
   readonly #waiting: Scenario[];
   readonly #needsToxiproxy: (turn: Turn) => boolean;
 
-  constructor(scenarios: readonly Scenario[], needsToxiproxy: (turn: Turn) => boolean) {
+  constructor(
+    scenarios: readonly Scenario[],
+    rank: (scenario: Scenario) => number,
+    needsToxiproxy: (turn: Turn) => boolean,
+  ) {
     this.#needsToxiproxy = needsToxiproxy;
-    this.#waiting = scenarios.filter(({ faulty }) => faulty).sort((one, other) => rankOf(one) - rankOf(other));
+    this.#waiting = scenarios.filter(({ faulty }) => faulty).sort((one, other) => rank(one) - rank(other));
   }
 
-  /** The turns of one copy. `until`: no scenario begins after this time, by the clock of `performance.now`. */
-  async *turnsOf(given: Stage, until: number, progress: Progress): AsyncIterable<Turn> {
-    const stage = yield* this.#untilLinked(given, until, progress);
+  /** The turns of one copy. */
+  async *turnsOf(given: Stage, progress: Progress): AsyncIterable<Turn> {
+    const stage = yield* this.#untilLinked(given, progress);
     yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE);
   }
 
   /** The turns while Toxiproxy is fetched. Returns the stage with its links, if they are needed and come in time. */
-  async *#untilLinked(stage: Stage, until: number, progress: Progress): AsyncGenerator<Turn, Stage> {
+  async *#untilLinked(stage: Stage, progress: Progress): AsyncGenerator<Turn, Stage> {
     const { lateLinks } = stage.running;
     if (lateLinks === undefined) return stage;
     let isFetching = true;
@@ -43,8 +49,8 @@ export class FaultyQueue {
     yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks);
     if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
     if (isFetching) progress.step("the faults of the network wait for Toxiproxy");
-    while (isFetching && performance.now() <= until) await sleep(LOOK_EVERY_MS, undefined, { signal: stage.signal });
-    return isFetching ? stage : { ...stage, running: await lateLinks.open() };
+    while (isFetching && !stage.signal.aborted) await sleep(LOOK_EVERY_MS);
+    return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };
   }
 
   *#take(stage: Stage, canPlay: (scenario: Scenario) => boolean): Iterable<Turn> {
@@ -61,8 +67,14 @@ export class FaultyQueue {
  * Orders come first, since they need whole connections. Long scenarios come last: the others need requests that feel
  * nothing of an earlier fault. Among the long ones, those with links come first, since only one copy can play them.
  */
-function rankOf({ usesGate, isLong, usesLinks, exercises }: Scenario): number {
+export function rankOf({ usesGate, isLong, usesLinks, exercises }: Scenario): number {
   if (usesGate) return 0;
   if (!isLong || exercises.includes("unrelated-keys-are-unaffected")) return 1;
   return usesLinks ? 2 : 3;
+}
+
+/** The rank under a budget: the interleavings, the core's checks for double effects, and then the rest by harm. */
+export function urgencyOf(scenario: Scenario, isCore: boolean): number {
+  if (scenario.usesGate) return 0;
+  return 1 + 2 * harmRankOf(scenario) + (isCore ? 0 : 1);
 }

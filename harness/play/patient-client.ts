@@ -3,7 +3,9 @@
  * documented one, until no lease can still run. Without one nobody knows when the key resolves, so the scenario goes on
  * after a short wait, and the client keeps asking beside the rest of the run.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { stretchedMs } from "../model/run/load.ts";
 import { isFinal, resolvesWithinMs, retryAfterMs, wasItsOwnTurn } from "../model/run/patience.ts";
 import { OWN_TURNS_MAX, PATIENCE_MS, RETRY_MS } from "../model/run/tolerances.ts";
 import type { Contract } from "../model/target/contract.ts";
@@ -73,10 +75,12 @@ export class BackgroundClients {
   readonly #asking = new Map<string, Promise<void>>();
   readonly #stop = new AbortController();
   #limitMs = LIMIT_MS.usual;
+  #firstResponseMs = SCENARIO_WAITS_MS;
 
-  /** Gives later clients the shorter time of a quick run. */
-  shorten(): void {
-    this.#limitMs = LIMIT_MS.quick;
+  /** Gives later clients the time that suits the run and its target. */
+  fit(isQuick: boolean, timeoutMs: number): void {
+    if (isQuick) this.#limitMs = stretchedMs(LIMIT_MS.quick, timeoutMs);
+    this.#firstResponseMs = stretchedMs(SCENARIO_WAITS_MS, timeoutMs);
   }
 
   /** Waits for the client for a moment. If it has no final response by then, it continues in the background. */
@@ -98,6 +102,9 @@ export class BackgroundClients {
       },
     });
     if (await endsWithin(asking, SCENARIO_WAITS_MS)) return;
+    while (firstRetryMs === undefined && elapsedMs() < this.#firstResponseMs) {
+      if (await endsWithin(asking, RETRY_MS)) return;
+    }
     if (await endsWithin(asking, (firstRetryMs ?? 0) - elapsedMs())) return;
     const work = Promise.all([this.#asking.get(operation), asking]).then(() => {
       if (this.#asking.get(operation) === work) this.#asking.delete(operation);

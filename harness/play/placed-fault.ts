@@ -2,12 +2,14 @@
  * A fault of a plan as it is played: injected at once or armed at its place, written down when it is at work,
  * and healed however the steps under it end.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../core/fail.ts";
 import { inject, prepare } from "../faults/list.ts";
 import type { Event } from "../model/run/event.ts";
 import { type FaultStep, LOSSY_FAULTS } from "../model/run/fault.ts";
 import type { Directive, Injected, Surroundings } from "../model/run/injection.ts";
+import { stretchedMs } from "../model/run/load.ts";
 import type { Cure } from "../model/run/powers.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import { watchFault } from "./fault-watch.ts";
@@ -91,7 +93,10 @@ export class Disturbance {
   async struck(): Promise<void> {
     // The client may have given up while its request was still on the way to the phase.
     const timer = new AbortController();
-    const tooLong = sleep(STRIKE_MS, undefined, { ref: false, signal: timer.signal }).catch(() => undefined);
+    const tooLong = sleep(stretchedMs(STRIKE_MS, this.#options.stage.timeoutMs), undefined, {
+      ref: false,
+      signal: AbortSignal.any([timer.signal, this.#options.stage.signal]),
+    }).catch(() => undefined);
     await Promise.race([this.#struck, tooLong]);
     timer.abort();
     // An injection that has begun may take longer, as the recovery of a database does. `heal` throws its error.

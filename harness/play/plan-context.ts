@@ -6,13 +6,14 @@ import { randomOf } from "../core/random.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
 import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
 import type { Gate } from "../model/run/event.ts";
+import type { LoadLimits } from "../model/run/load.ts";
 import type { OrderLimits } from "../model/run/order.ts";
 import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { otherSubscribers } from "../model/target/fan-out.ts";
 import { changeableFields, freeTexts, invalidListText, spellingsOf, variedFields } from "../model/target/payload.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 
-export interface RunSize {
+export interface RunSize extends LoadLimits {
   readonly seed: number;
   readonly rounds: number;
   readonly samples: number;
@@ -22,7 +23,7 @@ export interface RunSize {
   readonly takesTurns?: boolean | undefined;
   /** Which orders of statements are played. Default: a fixed number of those with the fewest switches. */
   readonly orders?: OrderLimits | undefined;
-  /** No scenario begins that would probably end after this time, by the clock of `performance.now`. */
+  /** The run ends by this time, by the clock of `performance.now`. */
   readonly scenariosUntil?: number | undefined;
   /** False: the target was seen to refuse a reference that it already has, even with a new key. */
   readonly repeatsReference?: boolean;
@@ -52,6 +53,9 @@ export function planContextOf(target: Target, running: LabParts, size: RunSize, 
     repeatsReference: size.repeatsReference ?? true,
     holdsDuplicates: size.holdsDuplicates ?? false,
     bursts: burstSizes(size.concurrency),
+    inFlightMax: size.inFlightMax,
+    share: size.share,
+    crowdMax: size.crowdMax,
     gates,
     replicas: running.urls.length,
     canPause: running.powers.pause !== undefined,
@@ -98,6 +102,9 @@ const ORDER_LIMITS = {
   quick: { switchesMax: 1, counts: { fresh: 16, finished: 2, orphaned: 0 } },
 };
 
+/** Each scenario of interleavings gets this share of the remaining budget, so that the faults get most of it. */
+const ORDERS_SHARE = 0.1;
+
 function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSize): PlanContext["orders"] {
   if (file.start === undefined) return { skip: "the lab did not start the target, so it cannot hold its statements" };
   if (file.start.replicas < 2) return { skip: "orders of statements need a second replica (start.replicas)" };
@@ -110,7 +117,8 @@ function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSiz
     return { skip: "the URL of the database asks for TLS, where no statement can be held" };
   }
   const kind = size.takesTurns ? "quick" : "usual";
-  return size.orders ?? { ...ORDER_LIMITS[kind], ms: Infinity, isWhole: false };
+  const leftMs = (size.scenariosUntil ?? Infinity) - performance.now();
+  return size.orders ?? { ...ORDER_LIMITS[kind], ms: Math.max(0, leftMs) * ORDERS_SHARE, isWhole: false };
 }
 
 function endpointOf(

@@ -9,6 +9,7 @@ import { isFinal, isThrottled, isToldToWait, retryAfterMs } from "../model/run/p
 import { isAboutTheCaller, lateFailures, type Probe, recoversWithinMs } from "../model/run/recovery.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import { AFTERMATH_MS, LATE_FAILURES_MIN, RECOVERED_STREAK, RECOVERED_STREAK_MAX } from "../model/run/tolerances.ts";
+import { scaled } from "../plan/sizes.ts";
 import type { AttemptBuilder } from "./attempt-builder.ts";
 import type { RecoveryOperations } from "./recovery-operations.ts";
 import { isAcknowledged, type Sender } from "./sender.ts";
@@ -56,22 +57,25 @@ export async function checkRecovery(parts: Parts, cut: readonly number[]): Promi
 }
 
 async function probe(parts: Parts, replica: number, deadConnections: number) {
-  const { now, signal, target } = parts.stage;
+  const { now, signal, target, load = {} } = parts.stage;
   const withinMs = recoversWithinMs(target.file.patienceMs);
   const deadline = now() + withinMs * 1000;
-  const streakMin = Math.max(deadConnections > 0 ? RECOVERED_STREAK : WAVE, parts.sender.callers.size);
+  // A smaller load has opened fewer connections.
+  const waveSize = scaled(load, WAVE, WAVE / 2);
+  const streakAfterCut = scaled(load, RECOVERED_STREAK, RECOVERED_STREAK / 2);
+  const streakMin = Math.max(deadConnections > 0 ? streakAfterCut : waveSize, parts.sender.callers.size);
   const sent: Sent[] = [];
   while (now() < deadline + OVERTIME_MS * 1000) {
     const refusal = sent.findLast(({ outcome }) => isThrottled(outcome) || isToldToWait(target.contract, outcome));
     // Our own load may be the reason for refusals. So the requests that decide come alone and obey `Retry-After`.
     const isPaced = refusal !== undefined && now() >= deadline;
     if (isPaced) await sleep(retryAfterMs(refusal.outcome), undefined, { signal });
-    const wave = await send(parts, replica, sent.length, isPaced ? 1 : WAVE);
+    const wave = await send(parts, replica, sent.length, isPaced ? 1 : waveSize);
     sent.push(...wave);
     const failed = sent.filter(hasFailed);
     const streak = sent.length - 1 - sent.findLastIndex(hasFailed);
     // Each failure asks for a longer streak, or a replica that fails at random would pass by luck.
-    const needed = isPaced ? streakMin : Math.min(streakMin + WAVE * failed.length, RECOVERED_STREAK_MAX);
+    const needed = isPaced ? streakMin : Math.min(streakMin + waveSize * failed.length, RECOVERED_STREAK_MAX);
     if (streak >= needed) return { sent, hasRecovered: true };
     if (lateFailures(failed, deadConnections, withinMs).length >= LATE_FAILURES_MIN) break;
     if (refusesEverything(parts.stage, sent)) break;

@@ -1,8 +1,10 @@
 /** What a run makes of a scenario: its steps, or why it is not run. */
+
 import type { FaultStep } from "../model/run/fault.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import type { Plan, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
 import { planIfPossible } from "../plan/need.ts";
+import { withinLimit } from "../plan/within-limit.ts";
 import type { RunSize } from "./plan-context.ts";
 
 const NOT_IN_CORE = "left out, because --quick runs only the core of the long scenarios";
@@ -10,7 +12,8 @@ const NOT_IN_CORE = "left out, because --quick runs only the core of the long sc
 export function planOf(scenario: Scenario, context: PlanContext): Plan {
   const plan = planIfPossible(scenario, context);
   const isLeftOut = context.isCoreOnly && scenario.isLong && !scenario.isCore?.(context);
-  return isLeftOut && !("skip" in plan) ? { skip: NOT_IN_CORE } : plan;
+  if (isLeftOut && !("skip" in plan)) return { skip: NOT_IN_CORE };
+  return Array.isArray(plan) && context.inFlightMax !== undefined ? withinLimit(plan, context.inFlightMax) : plan;
 }
 
 /**

@@ -9,17 +9,12 @@ import type { BuiltAttempt } from "./attempt-builder.ts";
 import { refusesToken } from "./caller-sessions.ts";
 import type { Disturbances } from "./disturbances.ts";
 import { jobsOf } from "./jobs.ts";
+import { Liveness } from "./liveness.ts";
 import { conditionAtStore, type Landed, MessageRecord } from "./message-record.ts";
 import type { Tried } from "./patient-client.ts";
 import { renewingBurst, withNewTokens } from "./renewing-burst.ts";
+import { Slots } from "./slots.ts";
 import type { Stage } from "./stage.ts";
-
-/** So many attempts in a row without any answer, and there is no target left. A timeout weighs more: it costs more. */
-const LOST_WEIGHT = 60;
-const TIMEOUT_WEIGHT = 20;
-
-/** When each environment, known by its books, last responded in any scenario. */
-const respondedAt = new WeakMap<Stage["books"], Micros>();
 
 export class Sender {
   readonly #stage: Stage;
@@ -34,16 +29,29 @@ export class Sender {
   readonly begunAt = new Map<string, Micros>();
   /** The endpoints that were used, each with one of its callers. */
   readonly callers = new Map<string, string>();
-  #lostWeight = 0;
+  readonly #liveness: Liveness;
+  readonly #slots: Slots | null;
 
   constructor(stage: Stage, disturbances: Disturbances, nextId: () => string) {
     this.#stage = stage;
     this.#disturbances = disturbances;
     this.#nextId = nextId;
+    this.#liveness = new Liveness(stage);
+    const limit = stage.load?.inFlightMax;
+    this.#slots = limit === undefined ? null : new Slots(limit);
   }
 
   /** Sends attempts together and records how each of them ended, as it ends. */
   async send(planned: readonly BuiltAttempt[], gate: Gate): Promise<readonly (Landed & Tried)[]> {
+    // A fault may hold earlier requests until these have ended, so they cannot wait for a slot.
+    const slots = this.#disturbances.areAtWork ? null : this.#slots;
+    const send = () => this.#sendNow(planned, gate);
+    const landed = await (slots === null ? send() : slots.use(planned.length, send));
+    await this.#liveness.check();
+    return landed;
+  }
+
+  async #sendNow(planned: readonly BuiltAttempt[], gate: Gate): Promise<readonly (Landed & Tried)[]> {
     const waits = planned.some(({ token, isAfterJob }) => token === "new" || isAfterJob);
     const built = waits ? await this.#whenReady(planned) : planned;
     const { journal, running, secrets, now, timeoutMs, signal, target, sessions } = this.#stage;
@@ -92,7 +100,8 @@ export class Sender {
         }
         if (attempt !== undefined) this.#note(attempt, outcome, lacksToken(built[index], outcome));
         if (built[index]?.isThroughLink) this.throughLink.push(outcome);
-        this.#weigh(outcome, from);
+        if (outcome.kind === "responded") this.#liveness.noteResponse();
+        else if (!this.#disturbances.mayExplain(from)) this.#liveness.noteSilence(outcome, from);
       },
     );
     return completions.map(
@@ -116,9 +125,7 @@ export class Sender {
   /** Also throws if the target no longer responds. */
   checkTarget(): void {
     this.checkProcesses();
-    if (this.#lostWeight >= LOST_WEIGHT) {
-      throw new Failure("target-lost", "the target no longer answers: the last attempts in a row got no answer at all");
-    }
+    if (this.#liveness.loss !== null) throw new Failure("target-lost", this.#liveness.loss);
   }
 
   async #whenReady(built: readonly BuiltAttempt[]): Promise<readonly BuiltAttempt[]> {
@@ -131,19 +138,6 @@ export class Sender {
     if (isFinal(target.contract, outcome) && !isWithoutToken) this.answered.add(attempt.operation);
     if (isAcknowledged(target, attempt, outcome)) books.expect(attempt.reference);
     jobsOf(this.#stage).note(attempt, outcome);
-  }
-
-  #weigh(outcome: Outcome, from: Micros): void {
-    const { books, now } = this.#stage;
-    if (outcome.kind === "responded") {
-      this.#lostWeight = 0;
-      respondedAt.set(books, now());
-      return;
-    }
-    if (this.#disturbances.mayExplain(from) || isOwnDoing(outcome)) return;
-    if (outcome.kind !== "indeterminate" || outcome.reason !== "timeout") this.#lostWeight += 1;
-    // A target that responded to other requests meanwhile is slow, not lost.
-    else if ((respondedAt.get(books) ?? -Infinity) <= from) this.#lostWeight += TIMEOUT_WEIGHT;
   }
 }
 
@@ -161,8 +155,4 @@ function linkUrl({ clientLinks }: Stage["running"], replica: number): URL {
   const url = clientLinks[replica];
   if (url === undefined) throw new Error(`the plan goes through the link to replica ${replica}, and there is none`);
   return url;
-}
-
-function isOwnDoing(outcome: Outcome): boolean {
-  return outcome.kind === "indeterminate" && outcome.reason === "aborted";
 }

@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import type { RunningTarget } from "../lab/running-target.ts";
 import type { StageName } from "../model/run/event.ts";
+import type { LoadLimits } from "../model/run/load.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Target } from "../model/target/target.ts";
 import { type BooksOptions, BooksProbe } from "../probes/books.ts";
@@ -27,6 +28,7 @@ export interface Stage {
   readonly signal: AbortSignal;
   /** How long an answer is waited for. */
   readonly timeoutMs: number;
+  readonly load?: LoadLimits;
   /** Keys that were sent, to find their records. */
   readonly keys: SentNames;
   /** Who the callers are in this copy of the target. */

@@ -57,8 +57,8 @@ export class ScenarioDraft {
         return;
       }
       case "skipped": {
-        const { title, reason: skipped, isLacking = false } = event;
-        this.#facts = { ...this.#facts, title, skipped, isLacking, finished: true };
+        const { title, reason: skipped, isLacking = false, isCutShort } = event;
+        this.#facts = { ...this.#facts, title, skipped, isLacking, finished: true, ...(isCutShort && { isCutShort }) };
         return;
       }
       case "repeated":

@@ -12,10 +12,14 @@ export function addSizeOptions(command: Command, quickScenarios = "a fixed core 
       upTo(SEED_MAX, 0),
     )
     .option("--quick", `${ROUNDS.quick} rounds instead of ${ROUNDS.usual}, and ${quickScenarios}`)
-    .option("--rounds <number>", `how many times each race is repeated (default: ${ROUNDS.usual})`, upTo(ROUNDS_MAX))
+    .option(
+      "--rounds <number>",
+      `how many times each race is repeated (default: up to ${ROUNDS.usual})`,
+      upTo(ROUNDS_MAX),
+    )
     .option(
       "--concurrency <number>",
-      `the number of requests in the largest burst (default: ${CONCURRENCY})`,
+      `the most requests that a scenario sends at once (default: bursts of up to ${CONCURRENCY})`,
       upTo(CONCURRENCY_MAX, 2),
     );
 }

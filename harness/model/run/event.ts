@@ -168,6 +168,8 @@ export type Event =
       readonly reason: string;
       /** The lab lacks something that the scenario needs. Left out if the scenario was skipped on purpose. */
       readonly isLacking?: boolean;
+      /** It had begun, and the budget ended it. */
+      readonly isCutShort?: true;
     }
   | { readonly type: "invoked"; readonly at: Micros; readonly attempt: Attempt }
   | {

@@ -115,6 +115,8 @@ export interface ScenarioFacts {
   readonly skipped: string | null;
   /** It was skipped because the lab lacks something. */
   readonly isLacking: boolean;
+  /** It had begun, and the budget ended it. */
+  readonly isCutShort?: true;
   readonly finished: boolean;
   /** The number of bursts that never overlapped, however often they were repeated. */
   readonly unraced: number;

@@ -3,10 +3,12 @@
  * and its timeout. The run records it, and `idemproof replay` reads it from the report. It holds no secrets of
  * callers. The user gives those again.
  */
+
 import { createHash } from "node:crypto";
 import { z } from "zod";
 import { redacted, secretsOf } from "../target/secrets.ts";
 import type { DescribedTarget, Target } from "../target/target.ts";
+import { loadLimitsSchema, speedSchema } from "./load.ts";
 
 const source = z.discriminatedUnion("kind", [
   z.strictObject({
@@ -43,8 +45,11 @@ export const recipeSchema = z.strictObject({
     samples: z.int(),
     concurrency: z.int(),
     takesTurns: z.boolean().optional(),
+    ...loadLimitsSchema.shape,
   }),
   timeoutMs: z.int(),
+  /** The measurement from which the run took the sizes and the timeout that no flag had set. */
+  speed: speedSchema.optional(),
   /** The command that replays a violation of the run, without the violation's id at its end. */
   command: z.string(),
 });

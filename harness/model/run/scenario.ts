@@ -11,6 +11,7 @@ import type { FieldVariations } from "../target/payload.ts";
 import type { Gate } from "./event.ts";
 import type { FaultStep, LinkName } from "./fault.ts";
 import type { InvariantId } from "./invariant.ts";
+import type { LoadLimits } from "./load.ts";
 import type { OrderLimits, OrderStart } from "./order.ts";
 import type { Batch } from "./sequence.ts";
 
@@ -62,7 +63,7 @@ export type NoPlan = { readonly skip: string } | { readonly lacking: string };
 
 export type Plan = readonly Step[] | NoPlan;
 
-export interface PlanContext {
+export interface PlanContext extends LoadLimits {
   /** For values and timing only. It never chooses a fault, a phase, an operation, or a field. */
   readonly random: Random;
   /** A quick run of all scenarios, which injects only the faults of the core. */

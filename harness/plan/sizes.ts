@@ -1,0 +1,16 @@
+/** Makes the numbers of a plan fit the load that its target can take. */
+import type { LoadLimits } from "../model/run/load.ts";
+
+/** A count of keys or repetitions, made smaller for a slow target. */
+export function scaled({ share = 1 }: LoadLimits, usual: number, least = 1): number {
+  return Math.min(usual, Math.max(least, Math.round(usual * share)));
+}
+
+/** How many keys can be in flight together if each needs room for `perKey` requests. Default: one and its duplicate. */
+export function keysAtOnce({ inFlightMax = Infinity }: LoadLimits, usual: number, perKey = 2): number {
+  return Math.max(1, Math.min(usual, Math.floor(inFlightMax / perKey)));
+}
+
+export function wavesOf<Value>(values: readonly Value[], size = Infinity): readonly (readonly Value[])[] {
+  return values.length <= size ? [values] : [values.slice(0, size), ...wavesOf(values.slice(size), size)];
+}

@@ -1,0 +1,54 @@
+/**
+ * Splits the steps of a plan that send too many requests at once. A `start` stays whole if later steps need its
+ * requests in flight: its scenario sizes it with `keysAtOnce`.
+ */
+import type { AttemptPlan, Step } from "../model/run/scenario.ts";
+import { keyOf } from "./keys.ts";
+import { wavesOf } from "./sizes.ts";
+
+export function withinLimit(steps: readonly Step[], limit: number): readonly Step[] {
+  return steps.flatMap((step, index): readonly Step[] => {
+    switch (step.do) {
+      case "burst":
+        return step.attempts.length <= limit
+          ? [step]
+          : burstsOf(step.attempts, limit).map((attempts) => ({ ...step, attempts }));
+      case "persist":
+        return wavesOf(step.attempts, limit).map((attempts) => ({ ...step, attempts }));
+      case "start":
+        if (steps[index + 1]?.do !== "join") return [step];
+        return wavesOf(step.attempts, limit)
+          .flatMap((attempts): readonly Step[] => [{ do: "join" }, { ...step, attempts }])
+          .slice(1);
+      case "during":
+        return [{ ...step, steps: withinLimit(step.steps, limit) }];
+      case "while-struck": {
+        const strikes = step.strikes.map((strike) => ({ ...strike, steps: withinLimit(strike.steps, limit) }));
+        return [{ ...step, strikes, inTime: withinLimit(step.inTime ?? [], limit) }];
+      }
+      default:
+        return [step];
+    }
+  });
+}
+
+/** The requests with one key stay in one burst, so that they still race. */
+function burstsOf(attempts: readonly AttemptPlan[], limit: number): readonly (readonly AttemptPlan[])[] {
+  const keyIn = ({ key, operation }: AttemptPlan): string => key ?? keyOf(operation);
+  const races = [...new Set(attempts.map(keyIn))].map((key) => attempts.filter((one) => keyIn(one) === key));
+  const bursts: AttemptPlan[][] = [];
+  for (const race of races.flatMap((one) => wavesOf(withFewerCopies(one, limit), limit))) {
+    const last = bursts.at(-1);
+    if (last !== undefined && last.length + race.length <= limit) last.push(...race);
+    else bursts.push([...race]);
+  }
+  return bursts;
+}
+
+/** Only copies are dropped. Each different request is still sent. */
+function withFewerCopies(race: readonly AttemptPlan[], limit: number): readonly AttemptPlan[] {
+  const texts = race.map((attempt) => JSON.stringify(attempt));
+  const isFirst = texts.map((text, index) => texts.indexOf(text) === index);
+  const different = race.filter((_, index) => isFirst[index]);
+  return [...different, ...race.filter((_, index) => !isFirst[index])].slice(0, Math.max(limit, different.length));
+}

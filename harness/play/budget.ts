@@ -1,0 +1,61 @@
+/** Ends the scenarios of a run early enough for the whole command to keep `--budget`. */
+import type { InvariantId } from "../model/run/invariant.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import type { Stage } from "./stage.ts";
+
+/** After the last scenario, a run reads the ground truth, stops the target, and writes its reports. */
+const WIND_DOWN_MS = 1_500;
+const LOOK_EVERY_MS = 50;
+
+export class Budget {
+  readonly #endsAt: number;
+  readonly #spent = new AbortController();
+  #restartMs = 0;
+
+  /** `endsAt`: by the clock of `performance.now`. */
+  constructor(endsAt = Infinity) {
+    this.#endsAt = endsAt;
+    if (endsAt !== Infinity) this.#look();
+  }
+
+  get signal(): AbortSignal {
+    return this.#spent.signal;
+  }
+
+  /** A scenario that is stopped still restarts the replica that it has killed. So the budget reserves that time. */
+  timingRestarts(stage: Stage): Stage {
+    const { powers } = stage.running;
+    const { restart } = powers;
+    if (restart === undefined || this.#endsAt === Infinity) return stage;
+    const timed: typeof restart = async (...given) => {
+      const from = performance.now();
+      await restart(...given);
+      this.#restartMs = performance.now() - from;
+    };
+    return { ...stage, running: { ...stage.running, powers: { ...powers, restart: timed } } };
+  }
+
+  #look(): void {
+    if (performance.now() + WIND_DOWN_MS + this.#restartMs > this.#endsAt) this.#spent.abort();
+    else setTimeout(() => this.#look(), LOOK_EVERY_MS).unref();
+  }
+}
+
+/** The worst harm first. */
+const OF_HARM: readonly (readonly InvariantId[])[] = [
+  [
+    "at-most-one-effect",
+    "atomic-record-and-effect",
+    "one-downstream-operation",
+    "consumed-once",
+    "once-completed-always-completed",
+  ],
+  ["acknowledged-effect-exists", "scopes-are-isolated", "no-replay-across-mismatch", "distinct-keys-stay-distinct"],
+  ["every-key-resolves", "refusal-is-true"],
+];
+
+/** For a run that may end before its last scenario. Lower ranks run first. */
+export function harmRankOf({ exercises }: Scenario): number {
+  const rank = OF_HARM.findIndex((ids) => ids.some((id) => exercises.includes(id)));
+  return rank < 0 ? OF_HARM.length : rank;
+}

@@ -1,0 +1,33 @@
+/** Says which load a run chose for its target. */
+import { counted } from "../core/counted.ts";
+import type { Speed } from "../model/run/load.ts";
+import type { Recipe } from "../model/run/recipe.ts";
+
+/** A smaller slowdown is within the noise of its measurement. */
+const BUSY_SLOWDOWN = 2;
+
+export function loadRemarks({
+  recipe,
+}: {
+  readonly recipe: Recipe | null;
+}): readonly { readonly kind: "coverage"; readonly text: string }[] {
+  return recipe?.speed === undefined ? [] : [{ kind: "coverage", text: loadText(recipe.speed, recipe) }];
+}
+
+export function loadText(
+  { latencyMs, setupMs, slowdown }: Speed,
+  { size, timeoutMs }: Pick<Recipe, "size" | "timeoutMs">,
+): string {
+  const choices = [
+    `bursts of ${size.concurrency}`,
+    counted(size.rounds, "round"),
+    ...(size.share === undefined ? [] : ["fewer keys"]),
+    `timeout ${timeoutMs / 1000} s`,
+  ];
+  const findings = [
+    `a request took ${Math.ceil(latencyMs)} ms`,
+    ...(setupMs > 0 ? [`its setup ${Math.ceil(setupMs)} ms`] : []),
+    ...(slowdown >= BUSY_SLOWDOWN ? ["busy machine"] : []),
+  ];
+  return `load: ${choices.join(", ")} (${findings.join(", ")})`;
+}
