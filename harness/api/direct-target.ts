@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { Failure, messageOf } from "../core/fail.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
+import { foundSecret } from "../target-file/mistake.ts";
 import { parseTarget } from "../target-file/target-file.ts";
 
 export interface DirectOptions {
@@ -64,7 +65,7 @@ export async function fileText(file: string, place = ""): Promise<string> {
 export function headerOf(line: string): [string, string] {
   const [, name, value] = /^([^:\s]+):\s*(.*)$/.exec(line) ?? [];
   if (name === undefined || value === undefined) {
-    throw new Failure("usage", `--header: found ${JSON.stringify(line)}, expected 'name: value'`);
+    throw new Failure("usage", `--header: found ${foundSecret(line)}, expected 'name: value'`);
   }
   return [name, value];
 }

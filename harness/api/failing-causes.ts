@@ -3,8 +3,5 @@ import type { Report } from "../report/report.ts";
 import { type ToldCause, toldCauses } from "../report/reporters/told-causes.ts";
 
 export function failingCauses(report: Report): readonly ToldCause[] {
-  const isNew = ({ invariant, scenario }: { invariant: string; scenario: string }): boolean =>
-    report.known === undefined ||
-    report.known.new.some((one) => one.invariant === invariant && one.scenario === scenario);
-  return toldCauses(report).filter(({ isAdvice, lead, others }) => !isAdvice && [lead, ...others].some(isNew));
+  return toldCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
 }

@@ -11,7 +11,7 @@ test("a project that has the package installed uses npx, in its subfolders too",
 test("a program from the cache of npx is named by its path, because npx would download another one", () => {
   const program = "/home/ann/.npm/_npx/1a2b/node_modules/.bin/idemproof";
   const env = { PATH: "/home/ann/.npm/_npx/1a2b/node_modules/.bin:/usr/bin" };
-  expect(called(program, env)).toBe("node ../../.npm/_npx/1a2b/node_modules/.bin/idemproof run");
+  expect(called(program, env)).toBe("node /home/ann/.npm/_npx/1a2b/node_modules/.bin/idemproof run");
 });
 
 test("a program on PATH is named without its folder", () => {
@@ -20,7 +20,7 @@ test("a program on PATH is named without its folder", () => {
 
 test("in a checkout, the command is the one of npm or the path of the program", () => {
   expect(called("/home/ann/idemproof/dist/harness/cli/main.js")).toBe(
-    "node ../../idemproof/dist/harness/cli/main.js run",
+    "node /home/ann/idemproof/dist/harness/cli/main.js run",
   );
   expect(called("/home/ann/idemproof/dist/harness/cli/main.js", { npm_lifecycle_event: "start" })).toBe("npm start --");
 });

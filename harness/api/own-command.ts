@@ -1,9 +1,10 @@
 /** The command that runs this program, for lines to paste. It depends on how the user called it. */
 
 import { existsSync, realpathSync } from "node:fs";
-import { delimiter, dirname, join, relative, resolve, sep } from "node:path";
+import { delimiter, dirname, join, resolve, sep } from "node:path";
 import { shellWord } from "../core/shell-word.ts";
 import { packageRoot } from "./package.ts";
+import { shownPath } from "./shown-path.ts";
 
 export interface Caller {
   /** The path of the program, as Node.js was given it. */
@@ -46,7 +47,7 @@ function programIn({ program, directory, env }: Caller): string {
   }
   // npx adds the folder of a package to PATH for one command only.
   const isOnPath = !folder.split(sep).includes("node_modules") && (env["PATH"] ?? "").split(delimiter).includes(folder);
-  return isOnPath ? "idemproof" : `node ${shellWord(relative(directory, program))}`;
+  return isOnPath ? "idemproof" : `node ${shellWord(shownPath(program, directory))}`;
 }
 
 function isWithin(directory: string, parent: string): boolean {

@@ -2,6 +2,7 @@
 import { readFile, stat } from "node:fs/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../core/fail.ts";
+import { type KnownFile, knownFileSchema } from "../report/known-file.ts";
 import { type Report, type ReportedViolation, reportSchema } from "../report/report.ts";
 
 /** A report lists only a few violations of each invariant, so a larger file is something else. */
@@ -9,7 +10,23 @@ const REPORT_BYTES_MAX = 64 * 1024 * 1024;
 const FORMAT = reportSchema.shape.format.value;
 
 export async function readReport(path: string): Promise<Report> {
+  return reportIn(path, jsonIn(path, await textOf(path)));
+}
+
+/** Reads a file for `--known`: a whole report, or the short form. */
+export async function readKnown(path: string): Promise<Report | KnownFile> {
   const value = jsonIn(path, await textOf(path));
+  if (typeof value !== "object" || value === null || !("failures" in value)) return reportIn(path, value);
+  const file = knownFileSchema.safeParse(value);
+  if (file.success) return file.data;
+  const [issue] = file.error.issues;
+  throw new Failure(
+    "usage",
+    `${path}: found a mistake at ${issue?.path.join(".") || "the top level"} (${issue?.message}). Correct it, or write the file again with \`idemproof known <report.json>\``,
+  );
+}
+
+function reportIn(path: string, value: unknown): Report {
   const format = z.looseObject({ format: z.number(), verdict: z.string() }).safeParse(value);
   if (!format.success) throw notAReport(path, "found valid JSON that is not a report of idemproof");
   if (format.data.format !== FORMAT) {

@@ -5,6 +5,7 @@ import type { LabChoices } from "../api/backends.ts";
 import { closeFailure, type OpenFailure, openFailures } from "../api/open-failures.ts";
 import { recordedViolation } from "../api/recorded-violation.ts";
 import type { GivenAgain } from "../api/target-source.ts";
+import { escaped, escapedLines } from "../core/escaped.ts";
 import { Failure } from "../core/fail.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
@@ -57,7 +58,7 @@ async function replayOpen(target: string | undefined, options: Options): Promise
       if (outcome === null) continue;
       results.push(outcome.result);
       process.stdout.write(
-        `${MARKS[outcome.result].padEnd(13)}  ${failure.message}\n               ${outcome.because}\n`,
+        `${MARKS[outcome.result].padEnd(13)}  ${escaped(failure.message)}\n               ${escapedLines(outcome.because)}\n`,
       );
       if (outcome.result === "pass") await closeFailure(directory, failure);
     }

@@ -1,12 +1,15 @@
 /** `idemproof check <history.ndjson>`: judges a stored history again, with the invariants of this version. */
 import { resolve } from "node:path";
 import { Command } from "commander";
+import { knownReports } from "../api/known-reports.ts";
 import { storedRun } from "../api/stored-run.ts";
+import { resultOf } from "../report/reporters/known-text.ts";
 import { exitCodeOf } from "./exit.ts";
-import { folderPath } from "./options/options.ts";
+import { collect, folderPath } from "./options/options.ts";
 import { printReport, writeReports } from "./output/run-reports.ts";
 
 interface Options {
+  readonly known?: readonly string[];
   readonly json?: boolean;
   readonly reportDir?: string;
 }
@@ -14,13 +17,16 @@ interface Options {
 export function checkCommand(): Command {
   return new Command("check")
     .argument("<history>", "a history.ndjson of an earlier run")
+    .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)
     .option("--json", "print report.json instead of the readable report")
     .option("--report-dir <path>", "also write the reports to this folder", folderPath)
     .action(async (path: string, options: Options) => {
-      const { report, judgement } = await storedRun(path);
+      const compared = await knownReports(options.known);
+      const { report: found, judgement } = await storedRun(path);
+      const report = compared(found);
       const directory = options.reportDir === undefined ? null : resolve(options.reportDir);
       printReport(report, judgement, { json: options.json, directory });
       if (directory !== null) await writeReports(report, judgement, directory, path);
-      process.exitCode = exitCodeOf(report.verdict);
+      process.exitCode = exitCodeOf(resultOf(report));
     });
 }

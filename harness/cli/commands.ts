@@ -3,6 +3,8 @@ import type { Command } from "commander";
 
 export interface ListedCommand {
   readonly name: string;
+  /** The job that it serves: its heading in `--help`. */
+  readonly group: string;
   /** What follows the name. */
   readonly usage: string;
   readonly description: string;
@@ -11,34 +13,25 @@ export interface ListedCommand {
 
 export const COMMANDS: readonly ListedCommand[] = [
   {
-    name: "run",
-    usage: "[options] [target]",
-    description: "play the scenarios against a target, judge what happened, and write the reports",
-    load: async () => (await import("./run.ts")).runCommand(),
-  },
-  {
     name: "init",
+    group: "Test an API",
     usage: "[options] [source...]",
     description: "write a target file from an OpenAPI document, a curl command, or one request",
-    load: async () => (await import("./init/init.ts")).initCommand(),
+    load: async () => withVerbose((await import("./init/init.ts")).initCommand()),
   },
   {
-    name: "detect",
-    usage: "[options] <target>",
-    description: "print how a service treats keys, beside the contract that its target file claims",
-    load: async () => (await import("./detect.ts")).detectCommand(),
-  },
-  {
-    name: "contract",
-    usage: "[options] <target>",
-    description: "write the page that clients of an API need to retry correctly",
-    load: async () => (await import("./contract.ts")).contractCommand(),
+    name: "run",
+    group: "Test an API",
+    usage: "[options] [target]",
+    description: "test an API with duplicates, retries, and faults",
+    load: async () => withVerbose((await import("./run.ts")).runCommand()),
   },
   {
     name: "explore",
+    group: "Test an API",
     usage: "[options] [target]",
-    description: "play every order of the statements that two requests send to the database",
-    load: async () => (await import("./explore.ts")).exploreCommand(),
+    description: "run the interleavings of the database statements of two requests",
+    load: async () => withVerbose((await import("./explore.ts")).exploreCommand()),
   },
   {
     name: "fuzz",
@@ -48,68 +41,106 @@ export const COMMANDS: readonly ListedCommand[] = [
   },
   {
     name: "replay",
+    group: "Work on a failure",
     usage: "[options] <report> <violation>",
-    description: "play the scenario of one violation again, and count how often the violation shows again",
-    load: async () => (await import("./replay.ts")).replayCommand(),
-  },
-  {
-    name: "report",
-    usage: "[options] <history>",
-    description: "write report.html, which shows each failure as a picture, for a stored history",
-    load: async () => (await import("./report.ts")).reportCommand(),
+    description: "repeat one violation, and count how often it fails again",
+    load: async () => withVerbose((await import("./replay.ts")).replayCommand()),
   },
   {
     name: "again",
+    group: "Work on a failure",
     usage: "[options] [target]",
-    description: "replay the failures that earlier runs found and that are not fixed yet",
-    load: async () => (await import("./again.ts")).againCommand(),
+    description: "replay all failures that are not fixed yet",
+    load: async () => withVerbose((await import("./again.ts")).againCommand()),
+  },
+  {
+    name: "known",
+    group: "Work on a failure",
+    usage: "<reports...>",
+    description: "print a short file of accepted failures, for --known",
+    load: async () => (await import("./known.ts")).knownCommand(),
+  },
+  {
+    name: "report",
+    group: "Work on a failure",
+    usage: "[options] <history>",
+    description: "write report.html for a recorded history",
+    load: async () => (await import("./report.ts")).reportCommand(),
   },
   {
     name: "check",
+    group: "Work on a failure",
     usage: "[options] <history>",
-    description: "judge a stored history again",
-    load: async () => (await import("./check.ts")).checkCommand(),
-  },
-  {
-    name: "matrix",
-    usage: "[options] <targets...>",
-    description: "run several targets, and compare their harms and promises in one table",
-    load: async () => (await import("./matrix/matrix.ts")).matrixCommand(),
-  },
-  {
-    name: "zoo",
-    usage: "[options]",
-    description: "run the broken targets, and print which invariants caught which target",
-    load: async () => (await import("./zoo/zoo.ts")).zooCommand(),
-  },
-  {
-    name: "bench",
-    usage: "[options] [targets...]",
-    description: "measure what the key layer costs: no key, first use, replay, conflict, and mismatch in one run",
-    load: async () => (await import("./bench/bench.ts")).benchCommand(),
+    description: "judge a recorded history again",
+    load: async () => withVerbose((await import("./check.ts")).checkCommand()),
   },
   {
     name: "client",
+    group: "Test a client",
     usage: "[options] [words...]",
-    description: "start a client program against a server that fails on purpose, and judge how it retries",
-    load: async () => (await import("./client/client.ts")).clientCommand(),
-  },
-  {
-    name: "serve",
-    usage: "[options] [client.yaml]",
-    description: "run a mock API that honours keys as a contract promises, until Ctrl-C",
-    load: async () => (await import("./client/serve.ts")).serveCommand(),
+    description: "test how a client program retries, against a server that injects faults",
+    load: async () => withVerbose((await import("./client/client.ts")).clientCommand()),
   },
   {
     name: "stutter",
+    group: "Test a client",
     usage: "[options] [words...]",
-    description: "run your end-to-end tests through a proxy that repeats keyed requests and loses answers",
-    load: async () => (await import("./client/stutter.ts")).stutterCommand(),
+    description: "run your end-to-end tests through a proxy that duplicates requests and drops responses",
+    load: async () => withVerbose((await import("./client/stutter.ts")).stutterCommand()),
+  },
+  {
+    name: "serve",
+    group: "Test a client",
+    usage: "[options] [client.yaml]",
+    description: "run a mock API with idempotency keys, until Ctrl-C",
+    load: async () => (await import("./client/serve.ts")).serveCommand(),
+  },
+  {
+    name: "bench",
+    group: "Measure and compare",
+    usage: "[options] [targets...]",
+    description: "measure the latency and storage that idempotency keys cost",
+    load: async () => withVerbose((await import("./bench/bench.ts")).benchCommand()),
+  },
+  {
+    name: "matrix",
+    group: "Measure and compare",
+    usage: "[options] <targets...>",
+    description: "test several targets, and compare them in one table",
+    load: async () => withVerbose((await import("./matrix/matrix.ts")).matrixCommand()),
+  },
+  {
+    name: "zoo",
+    group: "Measure and compare",
+    usage: "[options]",
+    description: "check that Idemproof catches each of its deliberately broken targets",
+    load: async () => withVerbose((await import("./zoo/zoo.ts")).zooCommand()),
+  },
+  {
+    name: "detect",
+    group: "Look up",
+    usage: "[options] <target>",
+    description: "show how a service treats keys, beside what its contract says",
+    load: async () => withVerbose((await import("./detect.ts")).detectCommand()),
+  },
+  {
+    name: "contract",
+    group: "Look up",
+    usage: "[options] <target>",
+    description: "print a retry guide for the clients of an API",
+    load: async () => withVerbose((await import("./contract.ts")).contractCommand()),
   },
   {
     name: "list",
+    group: "Look up",
     usage: "[options] [kind]",
     description: "list scenarios, invariants, contracts, and targets",
     load: async () => (await import("./list.ts")).listCommand(),
   },
 ];
+
+function withVerbose(command: Command): Command {
+  return command.option("--verbose", "print every step, scenario, and invariant").on("option:verbose", () => {
+    process.env["IDEMPROOF_VERBOSE"] = "1";
+  });
+}

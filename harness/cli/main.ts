@@ -6,17 +6,20 @@ import { COMMANDS } from "./commands.ts";
 import { exitCodes } from "./exit.ts";
 
 const program = new Command("idemproof")
-  .description("Proves, or disproves, that an HTTP API keeps the promise of its idempotency keys")
+  .description("Tests whether an HTTP API keeps the promise of its idempotency keys")
   .version(version)
-  .configureHelp({ subcommandTerm: (command) => `${command.name()} ${command.usage()}` })
+  .configureHelp({
+    subcommandTerm: (command) => `${command.name()} ${command.usage().replace("[options]", "").trim()}`,
+  })
   .showHelpAfterError("(idemproof --help lists the commands and their options)")
   .exitOverride();
 // Only a command that is named can run or show its options. A name after `help` or `--` counts too.
 const given = process.argv.slice(2).find((word) => word !== "help" && word !== "--");
-for (const { name, usage, description, load } of COMMANDS) {
+for (const { name, group, usage, description, load } of COMMANDS) {
   const command = name === given ? await load() : new Command(name).usage(usage);
-  program.addCommand(command.description(description).exitOverride());
+  program.addCommand(command.description(description).helpGroup(`${group}:`).exitOverride());
 }
+program.commandsGroup("Look up:").helpCommand("help [command]", "show the options of a command");
 
 // A reader such as `head` may close the pipe early. That changes no verdict. Any other write error is reported.
 for (const stream of [process.stdout, process.stderr]) {

@@ -1,10 +1,12 @@
 /** `idemproof replay <report.json> <violation id>`: plays one scenario several times, and counts how often it fails. */
 
-import { relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import { Command } from "commander";
 import type { LabChoices } from "../api/backends.ts";
 import { type RecordedViolation, recordedViolation } from "../api/recorded-violation.ts";
+import { shownPath } from "../api/shown-path.ts";
 import type { GivenAgain } from "../api/target-source.ts";
+import { escaped } from "../core/escaped.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { orderTitle } from "../report/reporters/order-text.ts";
@@ -49,7 +51,7 @@ async function replayViolation(path: string, id: string, options: Options): Prom
   await using _ = await ReportDirectory.claim(resolve(options.reportDir));
   if (!options.json) process.stdout.write(headOf(replay));
   const repeats = await repeatsOf(replay, options, signal, (repeat, number) => {
-    if (!options.json) process.stdout.write(`  ${number}/${options.times}  ${inWords(repeat)}\n`);
+    if (!options.json) process.stdout.write(`  ${number}/${options.times}  ${escaped(inWords(repeat))}\n`);
   });
   process.stdout.write(options.json ? asJson(replay, repeats) : tailOf(repeats, options));
   return signal.aborted ? exitCodes.interrupted : exitCodeOf(replayVerdict(repeats));
@@ -66,7 +68,7 @@ function headOf({ report, recipe, violation, scenario, notes }: RecordedViolatio
         : `each repeat plays the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`,
     ...notes.map((note) => `note: ${note}`),
   ];
-  return `${lines.join("\n")}\n`;
+  return `${lines.map(escaped).join("\n")}\n`;
 }
 
 function inWords(repeat: Repeat): string {
@@ -83,12 +85,12 @@ function inWords(repeat: Repeat): string {
 function tailOf(repeats: readonly Repeat[], { times, reportDir }: Options): string {
   const inconclusive = countOf(repeats, "inconclusive");
   const lines = [
-    `histories and reports in ${relative(process.cwd(), resolve(reportDir)) || "."}`,
+    `histories and reports in ${shownPath(reportDir)}`,
     ...(repeats.length < times ? [`interrupted after ${repeats.length} of ${times}`] : []),
     ...(inconclusive > 0 ? [`${inconclusive} of ${repeats.length} inconclusive`] : []),
     `failed again in ${countOf(repeats, "failed")} of ${repeats.length}`,
   ];
-  return `${lines.join("\n")}\n`;
+  return `${lines.map(escaped).join("\n")}\n`;
 }
 
 function asJson({ report, recipe, violation, notes }: RecordedViolation, repeats: readonly Repeat[]): string {

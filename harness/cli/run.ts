@@ -1,6 +1,6 @@
 /** `idemproof run [target.yaml]`: plays the scenarios, judges what happened, and writes the reports. */
 
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { Command } from "commander";
 import type { DirectOptions } from "../api/direct-target.ts";
 import { worstOf } from "../api/finished-run.ts";
@@ -17,7 +17,7 @@ import { addSizeOptions, collect, folderPath, several, upTo } from "./options/op
 import { openPage } from "./output/open-page.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { progressOn } from "./output/progress.ts";
-import { printReport, showOnGitHub } from "./output/run-reports.ts";
+import { printFolder, printReport, showOnGitHub } from "./output/run-reports.ts";
 
 interface Options extends RunChoices, DirectOptions {
   readonly budget?: number;
@@ -37,7 +37,7 @@ export function runCommand(): Command {
     .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)
-    .option("--known <report.json>", "fail only for violations that this earlier report lacks (repeatable)", collect)
+    .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)
     .option("--dry-run", "send nothing, and say how many requests and which faults a run would have")
     .option(
       "--keep",
@@ -87,13 +87,13 @@ async function runAndPrint(path: string | undefined, options: Options): Promise<
   const finished = await runTarget(parts, choices, {
     signal,
     progress,
-    onJudged: ({ report, judgement, directory }) => {
+    onJudged: ({ report, judgement, directory, result }) => {
       progress.end();
-      printReport(report, judgement, { json, directory });
+      printReport(report, judgement, { json, directory, result, isNarrowed: Boolean(options.only ?? options.except) });
     },
     onSaved: async ({ report, directory }) => {
       await showOnGitHub(report);
-      if (!json) process.stdout.write(`reports in ${relative(process.cwd(), directory) || "."}\n`);
+      printFolder({ json, directory });
       if (options.open) await openPage(join(directory, PAGE));
     },
     ...(options.keep && {

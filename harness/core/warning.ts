@@ -1,5 +1,7 @@
 /** Warnings: what the user should know, and what changes no verdict. They go to stderr unless they are redirected. */
-let listener = (text: string): void => console.error(`idemproof: ${text}`);
+import { escapedLines } from "./escaped.ts";
+
+let listener = (text: string): void => console.error(`idemproof: ${escapedLines(text)}`);
 
 export function warn(text: string): void {
   listener(text);

@@ -1,7 +1,10 @@
 /**
- * Compares a run with earlier reports of the same service. A team can then adopt the gate on a service that already
+ * Compares a run with earlier reports of the same service. A team can then add the CI check to a service that already
  * fails: only what no earlier report has fails the run.
  */
+
+import { grouped } from "../core/grouped.ts";
+import type { KnownFile } from "./known-file.ts";
 import { type Report, VIOLATIONS_LISTED_MAX } from "./report.ts";
 
 type Known = NonNullable<Report["known"]>;
@@ -15,8 +18,14 @@ interface Seen extends Defect {
   readonly causes: readonly number[];
 }
 
-export function comparedWith(report: Report, earlier: readonly Report[]): Known {
-  const known = earlier.flatMap(defectsIn);
+export function comparedWith(report: Report, files: readonly (Report | KnownFile)[]): Known {
+  const earlier = files.map(shortFormOf);
+  const known = earlier
+    .flatMap(({ failures }) => failures)
+    .flatMap(({ scenarios, note: _note, ...rest }) =>
+      scenarios.map((scenario): Seen => ({ ...rest, scenario, causes: [] })),
+    );
+  const now = shortFormOf(report);
   const found = defectsIn(report);
   const matched = found.filter((one) => known.some((other) => isSame(one, other)));
   const knownCauses = new Set(matched.flatMap(({ causes }) => (causes.length === 1 ? causes : [])));
@@ -29,9 +38,55 @@ export function comparedWith(report: Report, earlier: readonly Report[]): Known 
   return {
     result: resultOf(report, earlier, fresh),
     new: fresh,
-    fixed: withoutRepetitions(
-      known.filter((one) => isChecked(report, one) && !found.some((two) => isSameDeed(one, two))),
-    ),
+    fixed: withoutRepetitions(known.filter((one) => isChecked(now, one) && !found.some((two) => isSameDeed(one, two)))),
+  };
+}
+
+/** One short file for all of them. It is sorted, so that a new version differs only where the failures do. */
+export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
+  const all = files.map(shortFormOf);
+  const union = (namesOf: (file: KnownFile) => readonly string[] | undefined): string[] =>
+    sorted(all.flatMap((one) => namesOf(one) ?? []));
+  const alike = grouped(
+    all.flatMap(({ failures }) => failures),
+    ({ invariant, operation, harm, cause }) => JSON.stringify([invariant, operation, harm, cause]),
+  );
+  return {
+    format: 1,
+    failures: sorted([...alike.keys()]).flatMap((name) => {
+      const same = alike.get(name) ?? [];
+      const first = same.find(({ note }) => note !== undefined) ?? same[0];
+      return first === undefined ? [] : { ...first, scenarios: sorted(same.flatMap(({ scenarios }) => scenarios)) };
+    }),
+    inconclusive: {
+      scenarios: union((one) => one.inconclusive?.scenarios),
+      reasons: union((one) => one.inconclusive?.reasons),
+    },
+    ...(all.every(({ checked }) => checked !== undefined) && {
+      checked: {
+        invariants: union((one) => one.checked?.invariants),
+        scenarios: union((one) => one.checked?.scenarios),
+      },
+    }),
+  };
+}
+
+function sorted(names: readonly string[]): string[] {
+  return [...new Set(names)].sort();
+}
+
+function shortFormOf(file: Report | KnownFile): KnownFile {
+  if (!("verdict" in file)) return file;
+  const idsOf = (kind: "scenarios" | "invariants", ...verdicts: Report["verdict"][]): string[] =>
+    file[kind].flatMap(({ id, verdict }) => (verdicts.includes(verdict) ? id : []));
+  return {
+    format: 1,
+    failures: defectsIn(file).map(({ scenario, causes: _causes, ...rest }) => ({ ...rest, scenarios: [scenario] })),
+    inconclusive: { scenarios: idsOf("scenarios", "inconclusive"), reasons: file.reasons },
+    checked: {
+      invariants: idsOf("invariants", "pass", "fail", "inconclusive"),
+      scenarios: idsOf("scenarios", "pass", "fail"),
+    },
   };
 }
 
@@ -76,22 +131,21 @@ function isAlike(one: string | undefined, other: string | undefined): boolean {
   return one === undefined || other === undefined || one === other;
 }
 
-function isChecked({ scenarios, invariants }: Report, { scenario, invariant }: Defect): boolean {
-  if (!invariants.some(({ id, verdict }) => id === invariant && verdict !== "skip")) return false;
-  return scenarios.some(({ id, verdict }) => id === scenario && (verdict === "pass" || verdict === "fail"));
+function isChecked({ checked }: KnownFile, { scenario, invariant }: Defect): boolean {
+  return checked === undefined || (checked.invariants.includes(invariant) && checked.scenarios.includes(scenario));
 }
 
 /** What an earlier run could not decide either does not fail this one. */
-function resultOf(report: Report, earlier: readonly Report[], fresh: readonly Defect[]): Report["verdict"] {
+function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly Defect[]): Report["verdict"] {
   if (report.verdict !== "fail" && report.verdict !== "inconclusive") return report.verdict;
   if (report.verdict === "fail" && fresh.length > 0) return "fail";
   const wasOpen = (id: string): boolean =>
-    earlier.some(({ scenarios }) =>
-      scenarios.some((one) => one.id === id && (one.verdict === "inconclusive" || one.verdict === "fail")),
+    earlier.some(({ failures, inconclusive }) =>
+      [...failures, inconclusive].some((one) => one?.scenarios.includes(id)),
     );
   const isOpen =
     report.attempts === 0 ||
-    report.reasons.some((reason) => !earlier.some(({ reasons }) => reasons.includes(reason))) ||
+    report.reasons.some((reason) => !earlier.some(({ inconclusive }) => inconclusive?.reasons.includes(reason))) ||
     report.scenarios.some(({ id, verdict }) => verdict === "inconclusive" && !wasOpen(id));
   return isOpen ? "inconclusive" : "pass";
 }

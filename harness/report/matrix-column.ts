@@ -8,9 +8,9 @@ import type { Report } from "./report.ts";
 
 /** The invariants whose pass says that a run looked for the harm. Any invariant can show it. */
 const LOOKED_FOR_BY: Readonly<Record<Harm, readonly InvariantId[]>> = {
-  twice: ["at-most-one-effect", "one-downstream-operation", "totals-count-once"],
-  lost: ["acknowledged-effect-exists", "totals-count-once"],
-  "wrong-answer": ["scopes-are-isolated", "no-replay-across-mismatch"],
+  twice: ["at-most-one-effect", "consumed-once", "one-downstream-operation", "totals-count-once"],
+  lost: ["acknowledged-effect-exists", "acknowledged-message-has-its-effect", "totals-count-once"],
+  "wrong-answer": ["scopes-are-isolated", "no-replay-across-mismatch", "refusal-is-true", "effect-matches-answer"],
   stuck: ["every-key-resolves"],
   "fails-for-good": ["every-key-resolves"],
 };

@@ -1,4 +1,5 @@
 /** One mistake in a target file, in the words of its author: where it is, what was found, and what was expected. */
+import { withoutEnvironment } from "../model/target/secrets.ts";
 
 export interface Mistake {
   readonly path: readonly PropertyKey[];
@@ -16,13 +17,41 @@ export function lineOf({ path, problem }: Mistake): string {
 }
 
 const FOUND_CHARACTERS_MAX = 80;
+const SECRET_PLACE = /^(headers|authorization|cookie|(.*_)?(secret|password))$/i;
+const URL_PASSWORD = /(\/\/[^/:@]*:)[^/]*@/;
+const CHARACTER_NAMES: Readonly<Record<string, string>> = {
+  "00A0": "a non-breaking space",
+  "000A": "a line break",
+  "000D": "a line break",
+};
 
 /** A value in the words of a message, cut if it is long. */
 export function found(value: unknown): string {
   if (value === undefined) return "nothing";
   if (value === null) return "an empty value (null)";
-  const plain = typeof value === "number" ? String(value) : (JSON.stringify(value) ?? String(value));
+  const plain = typeof value === "number" ? String(value) : (JSON.stringify(value, withoutSecrets) ?? String(value));
   // It looks like an ordinary space.
   const text = plain.replaceAll("\u00a0", "\\u00a0");
   return text.length > FOUND_CHARACTERS_MAX ? `${text.slice(0, FOUND_CHARACTERS_MAX)}…` : text;
+}
+
+/** Like `found`, but a value that may be a secret is only described. */
+export function foundAt(path: readonly PropertyKey[], value: unknown): string {
+  if (!path.some((name) => SECRET_PLACE.test(String(name)))) return found(value);
+  if (typeof value === "object" && value !== null) return Array.isArray(value) ? "a list" : "a map";
+  return typeof value === "string" && value !== "" ? foundSecret(value) : found(value);
+}
+
+/** Names the first unusual character, which is the usual mistake in a token that was copied. */
+export function foundSecret(text: string): string {
+  const index = text.search(/[^\t\x20-\x7e\xa1-\xff]/);
+  if (index < 0) return "a text (not shown: it may be a secret)";
+  const code = (text.codePointAt(index) ?? 0).toString(16).toUpperCase().padStart(4, "0");
+  return `a text with ${CHARACTER_NAMES[code] ?? "the character"} (U+${code}) at position ${index + 1}`;
+}
+
+/** Secrets go first: once escaped or cut, they cannot be recognized. */
+function withoutSecrets(name: string, value: unknown): unknown {
+  if (SECRET_PLACE.test(name)) return "[redacted]";
+  return typeof value === "string" ? withoutEnvironment(value).replace(URL_PASSWORD, "$1[redacted]@") : value;
 }

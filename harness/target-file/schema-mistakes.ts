@@ -6,7 +6,7 @@ import type { z } from "zod";
 import { isMap, valueIn } from "./file-value.ts";
 import { type Form, formsAt, namesIn } from "./form.ts";
 import { orWords } from "./form-words.ts";
-import { found, type Mistake } from "./mistake.ts";
+import { found, foundAt, type Mistake } from "./mistake.ts";
 import { nearestName } from "./nearest-name.ts";
 import { unknownName } from "./unknown-name.ts";
 
@@ -49,7 +49,7 @@ function mistakesOf(issue: Issue, place: Place): readonly Mistake[] {
     case "invalid_union":
       return mistakesOfUnion(issue.errors, { ...place, forms, base: path }, value);
     default:
-      return [{ path, problem: `found ${found(value)}, expected ${expectation(issue, forms, value)}` }];
+      return [{ path, problem: `found ${foundAt(path, value)}, expected ${expectation(issue, forms, value)}` }];
   }
 }
 
@@ -72,7 +72,7 @@ function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, va
   if (nearest === undefined || nearest.distance === second?.distance || isEmpty) {
     const candidates = ranked.length > 0 && !isEmpty ? ranked.map(({ form }) => form) : place.forms;
     const expected = `${orWords(candidates)}${quotesToRemove(candidates, value)}`;
-    return [{ path: place.base, problem: `found ${found(value)}, expected ${expected}` }];
+    return [{ path: place.base, problem: `found ${foundAt(place.base, value)}, expected ${expected}` }];
   }
   return nearest.issues.flatMap((issue) => mistakesOf(issue, { ...place, forms: [nearest.form] }));
 }

@@ -1,5 +1,5 @@
 /** A whole run of `client` or `stutter`: plays, reads the history back, judges it, and writes the reports. */
-import { join, relative, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { knownReports } from "../../api/known-reports.ts";
 import { version } from "../../api/package.ts";
 import { storedRun } from "../../api/stored-run.ts";
@@ -12,7 +12,7 @@ import { suggestions } from "../../target-file/nearest-name.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
 import { progressOn } from "../output/progress.ts";
-import { printReport, writeReports } from "../output/run-reports.ts";
+import { printFolder, printReport, writeReports } from "../output/run-reports.ts";
 import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 
 /** Returns the exit code. */
@@ -33,7 +33,7 @@ export async function runProgram(whole: ClientPlay, chosen: ChosenProgram, optio
   const report = compared(await played.finally(progress.end));
   printReport(report, null, { json: options.json, directory });
   await writeReports(report, null, directory);
-  if (!options.json) process.stdout.write(`reports in ${relative(process.cwd(), directory) || "."}\n`);
+  printFolder({ json: options.json, directory });
   return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.known?.result ?? report.verdict);
 }
 

@@ -1,11 +1,13 @@
 /** On GitHub, each cause of a failure becomes an annotation, which pull requests show. */
 import { failingCauses } from "../../api/failing-causes.ts";
 import type { Report } from "../../report/report.ts";
+import { printable } from "../../report/reporters/printable.ts";
 
 /** GitHub shows no more of one kind in a step. */
 const ANNOTATIONS_MAX = 10;
 
-export function annotationsOf(report: Report): readonly string[] {
+export function annotationsOf(given: Report): readonly string[] {
+  const report = printable(given);
   return failingCauses(report)
     .slice(0, ANNOTATIONS_MAX)
     .map(({ title, lead }) => {

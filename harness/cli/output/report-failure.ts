@@ -1,4 +1,6 @@
 /** The message and the exit code of a command that ended without a verdict. */
+
+import { escapedLines } from "../../core/escaped.ts";
 import { Failure, type FailureCode, messageOf } from "../../core/fail.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { exitCodes } from "../exit.ts";
@@ -14,14 +16,19 @@ const BY_FAILURE: Record<FailureCode, number> = {
 export function reportFailure(error: unknown): number {
   if (error instanceof Failure) {
     const prefix = error.code === "unavailable" ? "skipped: " : "";
-    console.error(`idemproof: ${prefix}${withoutEnvironment(error.message)}`);
+    console.error(`idemproof: ${prefix}${safe(error.message)}`);
     return BY_FAILURE[error.code];
   }
   if (error instanceof Error && error.name === "AbortError") {
     console.error("idemproof: interrupted");
     return exitCodes.interrupted;
   }
-  console.error(`idemproof: this is a bug of idemproof, please report it: ${withoutEnvironment(messageOf(error))}`);
-  if (error instanceof Error && error.stack) console.error(withoutEnvironment(error.stack));
+  console.error(`idemproof: this is a bug of idemproof, please report it: ${safe(messageOf(error))}`);
+  if (error instanceof Error && error.stack) console.error(safe(error.stack));
   return exitCodes.harness;
+}
+
+/** A message may quote a response or a log. */
+function safe(text: string): string {
+  return escapedLines(withoutEnvironment(text));
 }

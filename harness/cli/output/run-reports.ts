@@ -1,30 +1,52 @@
 /** The reports of a run: one is printed, and all are written beside the history. For a client, `judgement` is null. */
 
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { PAGE, saveReports } from "../../api/save-reports.ts";
+import { shownPath } from "../../api/shown-path.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { storiesOf } from "../../report/make-story.ts";
+import { columnOf } from "../../report/matrix-column.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown.ts";
 import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal.ts";
+import { briefReport } from "../../report/reporters/terminal-brief.ts";
 import { annotationsOf } from "./annotations.ts";
 import { hasColor } from "./color.ts";
 import { writeJobSummary } from "./job-summary.ts";
+import { isVerbose } from "./verbose.ts";
 
-/** `directory`: where the reports are written. Null: nowhere. */
-export function printReport(
-  report: Report,
-  judgement: Judgement | null,
-  { json = false, directory }: { readonly json?: boolean | undefined; readonly directory: string | null },
-): void {
-  process.stdout.write(json ? jsonReport(report) : terminalReport(report, terminalOptions(judgement, directory)));
+interface Printing extends Pick<TerminalOptions, "result" | "isNarrowed"> {
+  readonly json?: boolean | undefined;
+  /** Where the reports are written. Null: nowhere. */
+  readonly directory: string | null;
+}
+
+export function printReport(report: Report, judgement: Judgement | null, printing: Printing): void {
+  process.stdout.write(printing.json ? jsonReport(report) : readable(report, judgement, printing));
+}
+
+function readable(report: Report, judgement: Judgement | null, printing: Printing): string {
+  return (isVerbose() ? terminalReport : briefReport)(report, {
+    ...printing,
+    ...terminalOptions(judgement, printing.directory),
+    ...(judgement && {
+      stories: storiesOf(judgement, report),
+      cells: columnOf({ name: report.target, versions: {}, judgement, report }).cells,
+    }),
+  });
+}
+
+/** The brief report names report.html itself, and ends with its summary. */
+export function printFolder({ json, directory }: Printing & { readonly directory: string }): void {
+  if (!json && isVerbose()) process.stdout.write(`reports in ${shownPath(directory)}\n`);
 }
 
 export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {
   return {
     color: hasColor(),
     callerHeaders: judgement?.history.run?.callerHeaders ?? {},
-    ...(directory === null ? {} : { page: relative(process.cwd(), join(directory, PAGE)) }),
+    ...(directory === null ? {} : { page: shownPath(join(directory, PAGE)) }),
   };
 }
 

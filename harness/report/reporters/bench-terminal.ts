@@ -22,6 +22,7 @@ import {
 } from "./bench-words.ts";
 import { CLEANUP_HEAD, cleanupRows, cleanupText } from "./cleanup-words.ts";
 import { counted } from "./counted.ts";
+import { printable } from "./printable.ts";
 import {
   PROJECTION_HEAD,
   projectionRows,
@@ -34,7 +35,8 @@ import {
 
 type Colors = ReturnType<typeof pc.createColors>;
 
-export function benchTerminal(report: BenchReport, color: boolean): string {
+export function benchTerminal(given: BenchReport, color: boolean): string {
+  const report = printable(given);
   const colors = pc.createColors(color);
   const lines = [
     `${colors.bold("idemproof bench")}  ${loadText(report)}`,

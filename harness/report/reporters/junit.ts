@@ -6,6 +6,7 @@ import library, { type Builder, type TestSuite } from "junit-report-builder";
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
+import { stateOf } from "./known-text.ts";
 import { printable } from "./printable.ts";
 
 /** The types declare a default export, but this CommonJS module exports the builder itself. */
@@ -30,7 +31,7 @@ export function junitReport(given: Report): string {
   for (const { id, title, verdict, reasons, failed, durationMs = 0 } of report.scenarios) {
     addCase(scenarios, `${report.target}.scenarios`, {
       name: `${id}: ${title}`,
-      verdict: isKnown(report, verdict, "scenario", id) ? "pass" : verdict,
+      verdict: stateOf(report, verdict, "scenario", id) === "known" ? "pass" : verdict,
       message: failed.join(", "),
       reasons,
       text: textOf(violations.filter(({ scenario }) => scenario === id)),
@@ -48,7 +49,7 @@ export function junitReport(given: Report): string {
     const isAdvice = verdict === "fail" && level !== "must";
     addCase(invariants, `${report.target}.invariants`, {
       name: `${id}: ${statement}`,
-      verdict: isAdvice || isKnown(report, verdict, "invariant", id) ? "pass" : verdict,
+      verdict: isAdvice || stateOf(report, verdict, "invariant", id) === "known" ? "pass" : verdict,
       message: verdict === "fail" ? `${counted(violationCount, "violation")}: ${violations[0]?.message ?? ""}` : "",
       reasons,
       text: textOf(violations),
@@ -57,11 +58,6 @@ export function junitReport(given: Report): string {
     });
   }
   return junit.build().replaceAll(SKIPPED, "<skipped>$1</skipped>").replaceAll(MARKED_END, "]]]]><![CDATA[>");
-}
-
-/** An earlier report has all its violations (`--known`). */
-function isKnown({ known }: Report, verdict: Case["verdict"], kind: "scenario" | "invariant", id: string): boolean {
-  return verdict === "fail" && known !== undefined && !known.new.some((defect) => defect[kind] === id);
 }
 
 /** The library writes no text into this element, and GitLab reads nothing else. */

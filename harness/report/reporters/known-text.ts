@@ -4,15 +4,31 @@ import { counted } from "./counted.ts";
 
 type Known = NonNullable<Report["known"]>;
 
+/** The verdict that the reports show. Known failures do not count. */
+export function resultOf({ known, verdict }: Report): Report["verdict"] {
+  return known?.result ?? verdict;
+}
+
+/** The verdict of a scenario or an invariant. `known`: it failed, and none of its violations is new. */
+export function stateOf(
+  { known }: Report,
+  verdict: Report["verdict"],
+  kind: "scenario" | "invariant",
+  id: string,
+): Report["verdict"] | "known" {
+  return verdict === "fail" && known?.new.every((defect) => defect[kind] !== id) ? "known" : verdict;
+}
+
 export function knownLines({ known, verdict, scenarios }: Report): readonly string[] {
   if (known === undefined) return [];
   const fixed = known.fixed.map((one) => `fixed: ${named(one)}`);
-  const again = fixed.length === 0 ? [] : ["keep this report.json as the known one, so that they cannot come back"];
+  const again =
+    fixed.length === 0 ? [] : ["write the --known file again with `idemproof known`, so that they cannot come back"];
   if (verdict !== "fail") return [...fixed, ...again];
   if (known.new.length === 0) return [...fixed, ...again, "every violation is in the known reports"];
   return [
-    ...fixed,
     ...known.new.map((one) => `new: ${named(one)}`),
+    ...fixed,
     `${counted(known.new.length, "violation")} not in the known reports`,
     ...(isKnownElsewhere(known, scenarios) ? [PERHAPS_KNOWN] : []),
   ];

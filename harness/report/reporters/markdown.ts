@@ -3,23 +3,26 @@
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
-import { knownLines } from "./known-text.ts";
+import { gapsOf } from "./gaps.ts";
+import { knownLines, resultOf, stateOf } from "./known-text.ts";
 import { cell } from "./markdown-cell.ts";
 import { printable } from "./printable.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
-import { limitText, permitText, toldCauses } from "./told-causes.ts";
+import { limitText, permitText, sentence, toldCauses } from "./told-causes.ts";
+import { watchedText } from "./watched-text.ts";
 
-const MARKS: Record<Report["verdict"], string> = { pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖" };
+const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖" };
 
 export function markdownReport(given: Report): string {
   const report = printable(given);
   const lines = [
-    `# ${MARKS[report.verdict]} ${cell(report.target)}: ${report.verdict}`,
+    `# ${MARKS[resultOf(report)]} ${cell(report.target)}: ${resultOf(report)}`,
     "",
     `Contract ${report.contract}, ${report.starts ? counted(report.starts.length, "start") : `seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
-    ...(report.books.effects ? [] : ["**No books**: this run did not check what really took effect.", ""]),
+    `**${cell(sentence(watchedText(report)))}.**`,
+    "",
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
     ...knownLines(report).map((line) => `- ${cell(line)}`),
     ...openScenarios(report),
@@ -30,23 +33,36 @@ export function markdownReport(given: Report): string {
     "",
     ...race(report.race),
     ...keys(report.reconciliation),
+    ...gaps(report),
     "| Invariant | Verdict | Checked | |",
     "| --- | --- | ---: | --- |",
     ...report.invariants.map(
       ({ id, verdict, checked, level, ...rest }) =>
-        `| \`${id}\` | ${MARKS[verdict]} ${verdict}${level === "must" ? "" : ` (${level})`} | ${checked} | ${cell(wordsOn(verdict, rest))} |`,
+        `| \`${id}\` | ${marked(stateOf(report, verdict, "invariant", id))}${level === "must" ? "" : ` (${level})`} | ${checked} | ${cell(wordsOn(verdict, rest))} |`,
     ),
     "",
     "| Scenario | Verdict | Attempts | |",
     "| --- | --- | ---: | --- |",
     ...report.scenarios.map(
       ({ id, title, verdict, attempts, reasons, failed }) =>
-        `| \`${id}\` | ${MARKS[verdict]} ${verdict} | ${attempts} | ${cell(failed.join(", ") || reasons[0] || title)} |`,
+        `| \`${id}\` | ${marked(stateOf(report, verdict, "scenario", id))} | ${attempts} | ${cell(failed.join(", ") || reasons[0] || title)} |`,
     ),
     "",
     ...failures(report),
   ];
   return `${lines.join("\n")}\n`;
+}
+
+function marked(state: keyof typeof MARKS): string {
+  return `${MARKS[state]} ${state}`;
+}
+
+function gaps(report: Report): string[] {
+  const { unchecked, inapplicable } = gapsOf(report);
+  return [
+    ...(unchecked.length > 0 ? ["Could not be checked:", "", ...unchecked.map((gap) => `- ${cell(gap)}`), ""] : []),
+    ...(inapplicable.length > 0 ? [`Does not apply to this service: ${cell(inapplicable.join(", "))}.`, ""] : []),
+  ];
 }
 
 /** They make a run inconclusive, even if every invariant held. */
@@ -93,11 +109,12 @@ function keys(found: Report["reconciliation"]): string[] {
 
 function failures(report: Report): string[] {
   const limits = (report.limits ?? []).map((limit) => `- ${limit.harm}, ${limit.when}: ${cell(limitText(limit))}`);
-  const causes = toldCauses(report).flatMap(({ title, lead, others, isAdvice }) => {
+  const causes = toldCauses(report).flatMap(({ title, lead, others, isAdvice, isKnown }) => {
     return [
-      `## ${MARKS.fail} ${title}`,
+      `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${title}`,
       "",
       ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
+      ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),
       ...failure(lead),
       ...(permitText(lead) === "" ? [] : [`${cell(permitText(lead))}.`, ""]),
       ...(others.length === 0 ? [] : ["The same cause also shows here:", ""]),
@@ -113,7 +130,6 @@ function failure(violation: ReportedViolation): string[] {
     ({ id, request, outcome, curl }) => `# ${id}: ${outcome}\n${curl || `#   ${request}`}`,
   );
   const lines = [...curls, ...commands(violation)].flatMap((line) => line.split("\n").map((part) => `  ${part}`));
-  const fence = fenceFor(lines.join("\n"));
   return [
     `- \`${violation.id}\` **${cell(violation.message)}** (in \`${violation.scenario}\`: ${cell(violation.requirement)})`,
     `  - expected: ${cell(violation.expected)}`,
@@ -121,23 +137,17 @@ function failure(violation: ReportedViolation): string[] {
     ...adviceLines(violation).map(([label, text]) => `  - ${label}: ${cell(text)}`),
     `  - picture: \`report.html#${violation.id}\``,
     "",
-    `  ${fence}sh`,
+    "  ```sh",
     ...lines,
-    `  ${fence}`,
+    "  ```",
     "",
   ];
 }
 
-/** Longer than every fence inside the text, so that the text cannot end the block. */
-function fenceFor(text: string): string {
-  const longest = Math.max(2, ...(text.match(/^ *`+/gm) ?? []).map((line) => line.trim().length));
-  return "`".repeat(longest + 1);
-}
-
 function commands({ repeat, replay }: ReportedViolation): string[] {
   return [
-    "# play it again",
+    "# run it again",
     repeat,
-    ...(replay === "" ? [] : ["# play it several times and count how often it fails", replay]),
+    ...(replay === "" ? [] : ["# run it several times and count how often it fails", replay]),
   ];
 }

@@ -1,13 +1,17 @@
-/** Answers can contain control characters. In a report they must not break XML or move the cursor of a terminal. */
+/** Any text of a report may come from the service. It must not break XML, move a cursor, or start a line of a CI log. */
+import { escaped, escapedCommand } from "../../core/escaped.ts";
 
-/** Replaces every control character, except line ends, with U+FFFD. */
+/** People paste these fields into a shell. */
+const COMMANDS = new Set(["curl", "repeat", "replay", "command"]);
+
+/** Escapes every control character, line breaks included. */
 export function printable<Report extends object>(report: Report): Report {
-  return cleaned(report) as Report;
+  return cleaned(report, "") as Report;
 }
 
-function cleaned(value: unknown): unknown {
-  if (typeof value === "string") return value.replace(/[\p{Cs}\ufffe\uffff]|[^\P{Cc}\n]/gu, "\ufffd");
-  if (Array.isArray(value)) return value.map(cleaned);
+function cleaned(value: unknown, field: string): unknown {
+  if (typeof value === "string") return COMMANDS.has(field) ? escapedCommand(value) : escaped(value);
+  if (Array.isArray(value)) return value.map((one) => cleaned(one, field));
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, cleaned(part)]));
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [escaped(name), cleaned(part, name)]));
 }

@@ -6,30 +6,52 @@ export interface ToldCause {
   /** The harm, or the promise that was broken. */
   readonly title: string;
   readonly lead: ReportedViolation;
-  /** Further violations with this cause. */
+  /** Further examples. A report lists only the first violations of each invariant. */
   readonly others: readonly ReportedViolation[];
   /** Reported, but it does not fail the run. */
   readonly isAdvice: boolean;
+  /** `--known` covers all its listed violations. */
+  readonly isKnown: boolean;
+  /** Every scenario that shows it. */
+  readonly scenarios: readonly string[];
 }
 
 export function toldCauses(report: Report): readonly ToldCause[] {
   const byId = new Map(report.invariants.flatMap(({ violations }) => violations.map((one) => [one.id, one] as const)));
   const invariants = new Map(report.invariants.map((one) => [one.id, one]));
   const causes = report.causes ?? byInvariant(report);
-  const told = causes.flatMap(({ harm, violation, consequences }): ToldCause[] => {
+  const told = causes.flatMap(({ harm, violation, consequences, scenarios }): ToldCause[] => {
     const lead = byId.get(violation);
     const invariant = lead && invariants.get(lead.invariant);
     if (lead === undefined || invariant === undefined) return [];
+    const others = consequences.flatMap((id) => byId.get(id) ?? []);
     return [
       {
         title: harm === undefined ? invariant.statement : sentence(HARMS[harm]),
         lead,
-        others: consequences.flatMap((id) => byId.get(id) ?? []),
+        others,
+        scenarios: scenarios ?? [...new Set([lead, ...others].map(({ scenario }) => scenario))],
+        isKnown: [lead, ...others].every((one) => isKnown(report, one)),
         isAdvice: invariant.level !== "must",
       },
     ];
   });
-  return [...told.filter(({ isAdvice }) => !isAdvice), ...told.filter(({ isAdvice }) => isAdvice)];
+  const rankOf = (cause: ToldCause): number => (cause.isAdvice ? 2 : Number(cause.isKnown));
+  return told.sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+function isKnown({ known }: Report, { invariant, scenario }: ReportedViolation): boolean {
+  return known?.new.every((one) => one.invariant !== invariant || one.scenario !== scenario) ?? false;
+}
+
+/** Follows the title of a cause that does not fail the run. */
+export function standingText(cause: ToldCause): string {
+  return cause.isAdvice ? " (a recommendation)" : cause.isKnown ? " (known)" : "";
+}
+
+/** The headline for a client, whose causes have no picture. */
+export function plainHeadline({ title, lead }: ToldCause): string {
+  return lead.harm === undefined ? sentence(lead.message) : title;
 }
 
 /** Reports of the first release know no causes. */
@@ -48,6 +70,6 @@ export function limitText({ says, source, count, scenario }: NonNullable<Report[
   return `"${says}" (${source}): seen ${count} ${count === 1 ? "time" : "times"}, first in ${scenario}`;
 }
 
-function sentence(words: string): string {
+export function sentence(words: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }

@@ -1,7 +1,11 @@
-/** For `stutter`: the tests know what must be in the books, so they can see an effect that no answer shows. */
-import type { Round } from "../../../model/client/client-history.ts";
-import { verdictOf } from "../../../model/run/invariant.ts";
+/** For `stutter`: the tests know what must be in the database, so they can see an effect that no response shows. */
+
+import { grouped } from "../../../core/grouped.ts";
+import type { ClientRequest, Round } from "../../../model/client/client-history.ts";
+import { type Violation, verdictOf } from "../../../model/run/invariant.ts";
 import { type ClientInvariant, shownBy } from "../client-invariant.ts";
+
+const WITNESSES_MAX = 5;
 
 export const testsStillPass: ClientInvariant = {
   id: "tests-still-pass",
@@ -21,18 +25,41 @@ export const testsStillPass: ClientInvariant = {
           "the tests failed with repeated requests, and then also without them. They must be able to run several times against one API",
       };
     }
-    const violations = proved.map(({ requests, end }) =>
-      shownBy(requests.slice(-1), {
-        message: "the tests failed with repeated requests, and passed before and after without them",
-        expected: "the same result",
-        actual: `they ${end?.words}`,
-        repair: `Find the failed test in ${end?.log}. A request of it probably took effect twice.`,
-      }),
-    );
+    const violations = proved.map((round) => violationIn(round, rounds[rounds.indexOf(round) + 1]?.requests ?? []));
     return verdictOf(copied.length, violations, "no request was copied");
   },
 };
 
 function hasPassed(round: Round | undefined): boolean {
   return round?.end?.told === "succeeded";
+}
+
+/** `control`: the requests of the next run, which passed without duplicates. */
+function violationIn({ requests, end }: Round, control: readonly ClientRequest[]): Violation {
+  const suspect = requests.find(hasTwoResults) ?? requests.find(hasNewStatus(control));
+  const routes = [...grouped(requests, ({ route }) => route).values()];
+  const where =
+    suspect === undefined
+      ? "No response shows which request is the cause; these are the first on each route"
+      : `The first request with a different result is ${suspect.id} (${suspect.route})`;
+  return shownBy(suspect ? [suspect] : routes.slice(0, WITNESSES_MAX).flatMap((same) => same.slice(0, 1)), {
+    message: `the tests failed with repeated requests, and passed before and after without them. ${where}`,
+    expected: "the same result",
+    actual: `they ${end?.words}`,
+    repair: `Find the failed test in ${end?.log}. One of its requests probably took effect twice.`,
+  });
+}
+
+function hasTwoResults({ apiAnswers = [] }: ClientRequest): boolean {
+  const successes = apiAnswers.filter(({ kind }) => kind === "success");
+  return new Set(successes.map(({ id, digest }) => id ?? digest)).size > 1;
+}
+
+/** The route never had this status without duplicates. A duplicate's own conflict or replay is not new. */
+function hasNewStatus(control: readonly ClientRequest[]): (request: ClientRequest) => boolean {
+  const usual = new Set(control.map(({ route, status }) => `${route} ${status}`));
+  return ({ route, status, apiAnswers = [] }) =>
+    [{ status }, ...apiAnswers.filter(({ kind }) => kind === "error")].some(
+      (one) => !usual.has(`${route} ${one.status}`),
+    );
 }

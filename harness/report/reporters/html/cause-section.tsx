@@ -3,7 +3,7 @@ import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { counted } from "../counted.ts";
-import type { ToldCause } from "../told-causes.ts";
+import { standingText, type ToldCause } from "../told-causes.ts";
 import { Consequences } from "./consequences.tsx";
 import { Counts } from "./counts.tsx";
 import { curlsOf, Evidence } from "./evidence.tsx";
@@ -45,7 +45,7 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
       <Next cause={cause} story={story} isFirst={isFirst} />
       <p class="rest">
         <span>
-          {extentOf(cause, report)}
+          {`Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}.`}
           {report.causes?.length === 1 && " Nothing else failed."}
         </span>
         {next !== null && (
@@ -92,11 +92,4 @@ function Next({ cause: { lead }, story, isFirst }: Pick<CauseProps, "cause" | "s
       </div>
     </div>
   );
-}
-
-function extentOf({ lead, others }: ToldCause, { causes }: Report): string {
-  const scenarios =
-    causes?.find(({ violation }) => violation === lead.id)?.scenarios ??
-    [lead, ...others].map(({ scenario }) => scenario);
-  return `Seen in ${counted(new Set(scenarios).size, "scenario")}.`;
 }

@@ -2,7 +2,9 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { remarksOf, remarkText } from "../remarks.ts";
+import { sentence, toldCauses } from "../told-causes.ts";
+import { watchedText } from "../watched-text.ts";
+import { Coverage, Remarks } from "./coverage.tsx";
 import { Scrollable } from "./scrollable.tsx";
 
 const NOTES_MAX = 50;
@@ -12,7 +14,7 @@ type Verdict = Report["verdict"];
 const WORDS: Readonly<Record<Verdict, string>> = {
   pass: "✓ held",
   fail: "✕ violated",
-  inconclusive: "? cannot tell",
+  inconclusive: "? inconclusive",
   skip: "– not checked",
 };
 
@@ -23,11 +25,13 @@ export function Checked({ report }: { report: Report }): VNode {
   return (
     <section id="checked" aria-labelledby="checked-says">
       <h2 id="checked-says">{`${held} invariants held, ${open} not checked`}</h2>
-      {remarksOf(report)
-        .map(remarkText)
-        .map((line) => (
-          <p key={line}>{line}</p>
-        ))}
+      {toldCauses(report).length > 0 && (
+        <>
+          <p>{`${sentence(watchedText(report))}.`}</p>
+          <Remarks report={report} />
+          <Coverage report={report} />
+        </>
+      )}
       {notes.length > 0 && (
         <details>
           <summary>{counted(notes.length, "note")}</summary>

@@ -1,7 +1,7 @@
 /** report.html for a client: each cause with its requests and its repair, and then all that was checked. */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { type ToldCause, toldCauses } from "../told-causes.ts";
+import { plainHeadline, type ToldCause, toldCauses } from "../told-causes.ts";
 import { documentOf } from "./document.tsx";
 import { readable } from "./readable.ts";
 import { Scrollable } from "./scrollable.tsx";
@@ -60,7 +60,8 @@ export function clientPage(given: Report): string {
   );
 }
 
-function Cause({ cause: { title, lead, others, isAdvice }, isFirst }: { cause: ToldCause; isFirst: boolean }): VNode {
+function Cause({ cause, isFirst }: { cause: ToldCause; isFirst: boolean }): VNode {
+  const { title, lead, others, isAdvice } = cause;
   const Heading = isFirst ? "h1" : "h2";
   const began = lead.witnesses[0]?.invokedAt ?? 0;
   const message = lead.message.charAt(0).toUpperCase() + lead.message.slice(1);
@@ -68,7 +69,7 @@ function Cause({ cause: { title, lead, others, isAdvice }, isFirst }: { cause: T
     <section id={lead.id} class={isFirst ? "first" : ""}>
       <div class="head">
         <div>
-          <Heading>{lead.harm === undefined ? message : title}</Heading>
+          <Heading>{plainHeadline(cause)}</Heading>
           <p>{`${lead.harm === undefined ? title : `${message}.`}${isAdvice ? " This does not fail the run." : ""}`}</p>
         </div>
         <dl class="count plain">

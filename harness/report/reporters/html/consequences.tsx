@@ -1,4 +1,4 @@
-/** Every other violation with the same cause, each with its own address. */
+/** The other listed violations with the same cause, each with its own address. */
 import type { VNode } from "preact";
 import type { ToldCause } from "../told-causes.ts";
 import { Scrollable } from "./scrollable.tsx";
@@ -7,7 +7,7 @@ export function Consequences({ cause: { lead, others } }: { cause: ToldCause }):
   if (others.length === 0) return null;
   return (
     <details>
-      <summary>{`${others.length} more ${others.length === 1 ? "violation" : "violations"} with this cause`}</summary>
+      <summary>{`${others.length} more ${others.length === 1 ? "example" : "examples"} of this cause`}</summary>
       <Scrollable label={`Violations with the cause of ${lead.id}`}>
         <table>
           <thead>

@@ -2,6 +2,7 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
+import { resultOf } from "../known-text.ts";
 import { toldCauses } from "../told-causes.ts";
 
 const VERDICTS = { pass: "Passed", fail: "Failed", inconclusive: "Cannot tell", skip: "Nothing checked" };
@@ -13,7 +14,8 @@ const SHAPES = {
 };
 
 export function Top({ report }: { report: Report }): VNode {
-  const { verdict, target, invariants } = report;
+  const { target, invariants } = report;
+  const verdict = resultOf(report);
   const causes = toldCauses(report);
   const [first] = causes;
   const count = (wanted: Report["verdict"]): number => invariants.filter((one) => one.verdict === wanted).length;
@@ -29,7 +31,9 @@ export function Top({ report }: { report: Report }): VNode {
         </span>
         <span class="name">{target}</span>
         <nav aria-label="In this report">
-          {first && <a href={`#${first.lead.id}`}>{counted(causes.length, "problem")}</a>}
+          {first && (
+            <a href={`#${first.lead.id}`}>{counted(causes.length, first.isKnown ? "known problem" : "problem")}</a>
+          )}
           <a href="#checked">{`${count("pass")} of ${counted(invariants.length, "promise")} held`}</a>
           <a href="#checked">{`${count("skip") + count("inconclusive")} not checked`}</a>
         </nav>

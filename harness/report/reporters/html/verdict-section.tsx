@@ -3,14 +3,12 @@ import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { playedText } from "../order-text.ts";
-import { gapsOf } from "./gaps.ts";
-
-/** More gaps than this are in the list of all scenarios. */
-const GAPS_MAX = 8;
+import { sentence } from "../told-causes.ts";
+import { isResponsesOnly, watchedText } from "../watched-text.ts";
+import { Coverage, Facts, Remarks } from "./coverage.tsx";
 
 export function VerdictSection({ report }: { report: Report }): VNode {
   const { reasons, orders = [] } = report;
-  const gaps = gapsOf(report);
   const played = orders.filter((one) => one.played > 0);
   return (
     <section class="first" aria-labelledby="says">
@@ -26,31 +24,10 @@ export function VerdictSection({ report }: { report: Report }): VNode {
       <div class="next">
         <div>
           <h2>What this run proves</h2>
-          <ul class="facts">
-            {provedBy(report).map((fact) => (
-              <li key={fact}>{fact}</li>
-            ))}
-            {played.map((one) => (
-              <li key={`${one.scenario} ${one.endpoint} ${one.start}`}>{playedText(one)} of their statements</li>
-            ))}
-          </ul>
+          <Facts facts={[...provedBy(report), ...played.map((one) => playedText(one))]} />
+          <Remarks report={report} />
         </div>
-        <div>
-          <h2>{gaps.length === 0 ? "Nothing was left out" : "What it did not check, and what would add it"}</h2>
-          <ul class="facts">
-            {gaps.slice(0, GAPS_MAX).map(({ reason, extent, isOpen }) => (
-              <li key={reason}>
-                {isOpen && <strong>Cannot tell: </strong>}
-                {reason} <span class="soft">({extent})</span>
-              </li>
-            ))}
-          </ul>
-          {gaps.length > GAPS_MAX && (
-            <p>
-              <a href="#checked">{`and ${gaps.length - GAPS_MAX} more`}</a>
-            </p>
-          )}
-        </div>
+        <Coverage report={report} />
       </div>
     </section>
   );
@@ -71,10 +48,18 @@ function leadOf({ verdict, invariants, attempts, scenarios }: Report): string {
   return `${found}: ${held} of ${invariants.length} invariants held in ${counted(attempts, "request")} of ${counted(played, "scenario")}.`;
 }
 
-function provedBy({ race, books, reconciliation: { counts, reason } }: Report): readonly string[] {
+function provedBy(report: Report): readonly string[] {
+  const {
+    race,
+    reconciliation: { counts, reason },
+  } = report;
   const { duplicated, lost } = counts;
-  const compared = `The books were read: ${duplicated} operations took effect twice, and ${lost} were lost.`;
+  const compared = `${duplicated} operations took effect twice, and ${lost} were lost.`;
   const bursts =
     race === null ? [] : [`${race.overlapped} of ${counted(race.bursts, "burst")} of equal requests overlapped.`];
-  return [...(books.effects && reason === null ? [compared] : []), ...bursts];
+  return [
+    `${sentence(watchedText(report))}.`,
+    ...(!isResponsesOnly(report) && reason === null ? [compared] : []),
+    ...bursts,
+  ];
 }

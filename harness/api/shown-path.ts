@@ -1,0 +1,9 @@
+/** Paths as the output shows them. */
+import { relative, resolve, sep } from "node:path";
+
+/** Relative inside the directory, and absolute outside it: a chain of `../` is hard to read. */
+export function shownPath(path: string, directory = process.cwd()): string {
+  const whole = resolve(directory, path);
+  const inside = relative(directory, whole);
+  return inside.split(sep)[0] === ".." ? whole : inside || ".";
+}

@@ -1,0 +1,88 @@
+/** What a run did not check. It tells what does not apply to the service from what could not be checked. */
+import { grouped } from "../../core/grouped.ts";
+import type { Report } from "../report.ts";
+import { counted } from "./counted.ts";
+import { GAP_TOPICS } from "./gap-topics.ts";
+
+export interface Gaps {
+  /** Checks that ran, or should have run, and prove nothing. Each reason stands once. */
+  readonly inconclusive: readonly string[];
+  /** The most important one first, each with the line that adds it. */
+  readonly unchecked: readonly string[];
+  /** Short names, such as `signatures`. */
+  readonly inapplicable: readonly string[];
+}
+
+type Judged = Pick<Report["scenarios"][number], "id" | "verdict" | "reasons">;
+
+const INAPPLICABLE = "does not apply: ";
+const NAMES_MAX = 3;
+/** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
+const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
+
+export function gapsOf({ scenarios, invariants }: Record<"scenarios" | "invariants", readonly Judged[]>): Gaps {
+  // A scenario that passed has a reason if it left out what it is about.
+  const skipped = withoutImplied(
+    scenarios.filter(({ verdict, reasons }) => verdict === "skip" || (verdict === "pass" && reasons.length > 0)),
+  );
+  const idle = invariants.filter(({ verdict }) => verdict === "skip");
+  const found = new Set([...skipped, ...idle].map(topicOf));
+  const topics = GAP_TOPICS.filter((topic) => found.has(topic));
+  const declared = [...skipped, ...idle].filter(isDeclared);
+  const isOther = (one: Judged): boolean => topicOf(one) === undefined && !isDeclared(one);
+  const unexercised = idle.filter(isOther);
+  const open = [scenarios, invariants].map((all) => all.filter(({ verdict }) => verdict === "inconclusive"));
+  return {
+    // The scenarios repeat the reasons of their invariants.
+    inconclusive: byReason(open.find((some) => some.length > 0) ?? []),
+    unchecked: [
+      ...topics.flatMap(({ topic, fix }) => (fix === undefined ? [] : `${topic} → ${fix}`)),
+      ...byReason(skipped.filter(isOther)),
+      ...(unexercised.length > 0
+        ? [
+            `${counted(unexercised.length, "invariant")} had nothing to check: ${fewNames(unexercised.map(({ id }) => id))}`,
+          ]
+        : []),
+    ],
+    inapplicable: [
+      ...topics.flatMap(({ topic, fix }) => (fix === undefined ? topic : [])),
+      ...declared.map(({ id }) => id),
+    ],
+  };
+}
+
+/** Such as `a, b, c, and 4 more`. */
+function fewNames(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX;
+  return [...names.slice(0, NAMES_MAX), ...(more > 0 ? [`and ${more} more`] : [])].join(", ");
+}
+
+/** Without `start`, the stores of a service are unknown. Without Redis, its failover is not missing. */
+function withoutImplied(skipped: readonly Judged[]): readonly Judged[] {
+  const has = (pattern: RegExp): boolean => skipped.some((one) => pattern.test(reasonOf(one)));
+  const without = (pattern: RegExp): readonly Judged[] => skipped.filter((one) => !pattern.test(reasonOf(one)));
+  if (has(/only a target that .* starts/)) return without(/\$\{(redis|postgres)\}/);
+  return has(/uses no \$\{redis\}/) ? without(/^a failover needs/) : skipped;
+}
+
+function topicOf(one: Judged): (typeof GAP_TOPICS)[number] | undefined {
+  return isDeclared(one) ? undefined : GAP_TOPICS.find(({ pattern }) => pattern.test(reasonOf(one)));
+}
+
+function isDeclared(one: Judged): boolean {
+  return reasonOf(one).startsWith(INAPPLICABLE);
+}
+
+/** Reasons that differ only in what was measured are one reason. */
+function byReason(judged: readonly Judged[]): readonly string[] {
+  return [...grouped(judged, (one) => reasonOf(one).replace(MEASURES, "#$1")).values()]
+    .sort((one, other) => other.length - one.length)
+    .flatMap(([first, ...others]) => {
+      const also = others.length === 0 ? "" : ` (likewise ${fewNames(others.map(({ id }) => id))})`;
+      return first === undefined ? [] : `${first.id}: ${reasonOf(first)}${also}`;
+    });
+}
+
+function reasonOf({ reasons }: Judged): string {
+  return reasons[0] ?? "it did not run";
+}

@@ -1,0 +1,100 @@
+/** The default report for the terminal. A failure starts with its headline, and a pass fits on one screen. */
+import pc from "picocolors";
+import type { Report } from "../report.ts";
+import { gapsOf } from "./gaps.ts";
+import { knownLines, resultOf } from "./known-text.ts";
+import { printable } from "./printable.ts";
+import { type Remark, remarksOf, remarkText } from "./remarks.ts";
+import type { TerminalOptions } from "./terminal.ts";
+import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
+import { harmLines } from "./terminal-harms.ts";
+import type { Colors } from "./terminal-style.ts";
+import { keyLines, summaryLines, titleLine } from "./terminal-summary.ts";
+import { toldCauses } from "./told-causes.ts";
+import { watchedText } from "./watched-text.ts";
+
+/** With its progress in a log, a pass has 25 lines. */
+const LINES_MAX = 22;
+/** Further causes get one line each. */
+const CAUSES_IN_FULL_MAX = 3;
+/** A run that does not pass has no limit as a whole, only one for each list. */
+const LIST_LINES_MAX = 10;
+
+export function briefReport(given: Report, options: TerminalOptions): string {
+  const report = printable(given);
+  const colors = pc.createColors(options.color);
+  const result = options.result ?? resultOf(report);
+  const gaps = gapsOf(report);
+  const remarks = (kind: Remark["kind"]): string[] =>
+    remarksOf(report)
+      .filter((one) => one.kind === kind)
+      .map(remarkText);
+  const head = [
+    ...failureLines(report, options, colors),
+    titleLine(report, colors),
+    ...harmLines(report, options.cells ?? {}, colors),
+    watchedText(report),
+    ...(report.reconciliation.reason === null
+      ? keyLines(report, colors).slice(0, result === "pass" ? 1 : undefined)
+      : []),
+  ];
+  const tail = [
+    ...(gaps.inapplicable.length > 0 && result !== "fail"
+      ? [colors.dim(`does not apply to this service: ${gaps.inapplicable.join(", ")}`)]
+      : []),
+    ...(options.page === undefined ? [] : [`report: ${options.page}`]),
+    ...summaryLines(report, result, colors),
+  ];
+  const tolerated = toldCauses(report).filter(({ isAdvice, isKnown }) => isAdvice || isKnown);
+  const unchecked = [
+    ...(options.isNarrowed ? ["the other scenarios → run without --only and --except"] : []),
+    ...gaps.unchecked,
+  ];
+  const lists: readonly List[] = [
+    {
+      lines: [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors)],
+      share: 2,
+    },
+    { lines: knownLines(report), share: 1 },
+    { lines: gaps.inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`), share: 1 },
+    { lines: remarks("warning").map(colors.yellow), share: 4 },
+    { lines: [...remarks("partial"), ...remarks("coverage")], share: 2 },
+    { lines: report.notes.map((note) => `${colors.yellow("note:")} ${note}`), share: 1 },
+    {
+      lines: result === "fail" ? [] : unchecked.map((gap) => `${colors.yellow("could not be checked:")} ${gap}`),
+      share: 2,
+    },
+  ];
+  const room = result === "pass" ? LINES_MAX - head.length - tail.length : Infinity;
+  return `${[...head, ...fitted(lists, room, colors), ...tail].join("\n")}\n`;
+}
+
+function failureLines(report: Report, options: TerminalOptions, colors: Colors): readonly string[] {
+  const causes = toldCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
+  if (causes.length === 0) return [];
+  const others = causes.slice(CAUSES_IN_FULL_MAX).map((cause) => causeLine(cause, options, colors));
+  return [
+    ...causes.slice(0, CAUSES_IN_FULL_MAX).flatMap((cause) => causeLines(cause, options, colors)),
+    ...(others.length > 0 ? [...others, ""] : []),
+    ...secretLines(options, colors),
+  ];
+}
+
+interface List {
+  readonly lines: readonly string[];
+  /** Its weight when the room is divided. */
+  readonly share: number;
+}
+
+/** Every list keeps its first line. A list that is cut says how many lines are missing. */
+function fitted(lists: readonly List[], room: number, colors: Colors): readonly string[] {
+  const kept = lists
+    .flatMap((list) => list.lines.slice(0, LIST_LINES_MAX).map((_, index) => ({ list, rank: index / list.share })))
+    .sort((one, other) => one.rank - other.rank)
+    .filter(({ rank }, place) => rank === 0 || place < room);
+  return lists.flatMap((list) => {
+    const shown = list.lines.slice(0, kept.filter((one) => one.list === list).length);
+    const more = list.lines.length - shown.length;
+    return more === 0 ? shown : shown.with(-1, `${shown.at(-1)}  ${colors.dim(`(and ${more} more: --verbose)`)}`);
+  });
+}

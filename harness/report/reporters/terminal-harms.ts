@@ -1,0 +1,36 @@
+/** One line for each kind of harm: whether the run found it, and whether it could have. */
+import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
+import type { Cell, Column } from "../matrix.ts";
+import type { Report } from "../report.ts";
+import { counted } from "./counted.ts";
+import { type Colors, mark } from "./terminal-style.ts";
+
+const LABELS: Readonly<Record<Harm, string>> = {
+  twice: "duplicate effects",
+  lost: "lost effects",
+  "wrong-answer": "wrong responses",
+  stuck: "stuck retries",
+  "fails-for-good": "permanent failures",
+};
+const LABEL_CHARACTERS = 20;
+
+export function harmLines(report: Report, cells: Column["cells"], colors: Colors): readonly string[] {
+  return HARM_IDS.flatMap((harm) => {
+    const cell = cells[harm];
+    if (cell === undefined) return [];
+    const [state, text] = resultOf(cell, report);
+    return `  ${mark(state, colors)} ${LABELS[harm].padEnd(LABEL_CHARACTERS)}${text}`;
+  });
+}
+
+function resultOf(cell: Cell, { known }: Report): readonly [Parameters<typeof mark>[0], string] {
+  if (cell.state === "held") return ["pass", "none found"];
+  if (!("evidence" in cell))
+    return cell.state === "unchecked" ? ["skip", "not checked"] : ["inconclusive", "inconclusive"];
+  const scenarios = Object.keys(cell.evidence.seenIn);
+  const found = `found in ${counted(scenarios.length, "scenario")}`;
+  if (cell.state === "limit") return ["known", `${found}; a documented limit`];
+  if (cell.state === "advice") return ["known", `${found}; does not fail the run`];
+  const isKnown = known?.new.every(({ scenario }) => !scenarios.includes(scenario));
+  return isKnown ? ["known", `${found}; known`] : ["fail", found];
+}

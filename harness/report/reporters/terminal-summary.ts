@@ -1,0 +1,53 @@
+/** The lines that both forms of the terminal report share: the title, the keys, and the summary. */
+import type { Report } from "../report.ts";
+import { counted } from "./counted.ts";
+import { resultOf, stateOf } from "./known-text.ts";
+import { countsText, knownText } from "./reconciled-keys.ts";
+import { type Colors, MARKS, paint } from "./terminal-style.ts";
+import { isResponsesOnly } from "./watched-text.ts";
+
+type Verdict = Report["verdict"];
+
+const UNRESOLVED_SHOWN_MAX = 10;
+
+export function titleLine({ target, contract, seed, starts }: Report, colors: Colors): string {
+  return `${colors.bold(`idemproof ${target}`)}  contract ${contract}, ${starts ? counted(starts.length, "start") : `seed ${seed}`}`;
+}
+
+export function keyLines({ reconciliation }: Report, colors: Colors): string[] {
+  const { unresolved, counts } = reconciliation;
+  const shown = unresolved.slice(0, UNRESOLVED_SHOWN_MAX);
+  const more = counts["unresolved-unknown"] - shown.length;
+  return [
+    `keys: ${countsText(reconciliation)}`,
+    ...shown.map(
+      (one) =>
+        `  ${colors.yellow(`${MARKS.inconclusive} ${one.reference}`)} in ${one.scenario}, key ${one.key ?? "none"}: ${knownText(one)}`,
+    ),
+    ...(more > 0 ? [`  and ${more} more`] : []),
+  ];
+}
+
+const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
+
+/** Scripts read the last line, so its start and its end keep their form. */
+export function summaryLines(report: Report, result: Verdict, colors: Colors): string[] {
+  const count = (verdict: Verdict): number =>
+    report.invariants.filter((invariant) => invariant.verdict === verdict).length;
+  const broken = report.invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
+  const violated = broken.filter(({ id }) => stateOf(report, "fail", "invariant", id) === "fail").length;
+  const advised = count("fail") - broken.length;
+  const advice = advised === 0 ? "" : `, ${advised} not as recommended`;
+  const counts = `${count("pass")} invariants hold, ${violated} violated${advice}, ${count("inconclusive")} inconclusive, ${count("skip")} skipped`;
+  const open = (["inconclusive", "skip"] as const).flatMap((verdict) => {
+    const few = report.scenarios.filter((scenario) => scenario.verdict === verdict).length;
+    return few === 0 ? [] : [`; ${few} of ${report.scenarios.length} scenarios ${VERDICT_WORDS[verdict]}`];
+  });
+  const known = broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
+  const scope = isResponsesOnly(report) ? "; judged responses only" : "";
+  const byLimit = result === resultOf(report) ? [] : ["a documented limit was seen, and --fail-on-limits is set"];
+  return [
+    ...[...report.reasons, ...byLimit].map((reason) => colors.yellow(`because ${reason}`)),
+    `${paint(result, colors)(colors.bold(result.toUpperCase()))}  ${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s`,
+  ];
+}
