@@ -35,9 +35,10 @@ export const COMMANDS: readonly ListedCommand[] = [
   },
   {
     name: "fuzz",
+    group: "Test an API",
     usage: "[options] [target]",
     description: "run generated sequences of requests and faults, and shrink one that fails",
-    load: async () => (await import("./fuzz.ts")).fuzzCommand(),
+    load: async () => withVerbose((await import("./fuzz.ts")).fuzzCommand()),
   },
   {
     name: "replay",

@@ -4,7 +4,8 @@ import { reportOnRecord } from "../dev/testing/reports-on-record.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { judge } from "../judge/judge.ts";
 import { historyOf } from "../recording/history-builder.ts";
-import { comparedWith } from "./known.ts";
+import { comparedWith, knownFileOf } from "./known.ts";
+import { knownFileSchema, knownFileText } from "./known-file.ts";
 import { reportOf } from "./make-report.ts";
 import type { Report } from "./report.ts";
 import { knownLines } from "./reporters/known-text.ts";
@@ -86,4 +87,33 @@ test("a known invariant that fails in one more scenario is new, with advice for 
   const lastLine = (earlier: Report) => knownLines({ ...now, known: comparedWith(now, [earlier]) }).at(-1);
   expect(lastLine(then)).toContain("a second --known");
   expect(lastLine(ran(1))).toContain("not in the known reports");
+});
+
+test("the short file gives the same result as the report that it was made from", () => {
+  const reports = [
+    ran(1),
+    ran(2),
+    ran(2, { endpoint: "refund" }),
+    reportOnRecord("fail"),
+    reportOnRecord("inconclusive"),
+  ];
+  for (const then of reports) {
+    const short = knownFileSchema.parse(JSON.parse(knownFileText(knownFileOf([then]))));
+    for (const now of reports) {
+      const { result, new: fresh } = comparedWith(now, [then]);
+      expect(comparedWith(now, [short])).toMatchObject({ result, new: fresh });
+    }
+  }
+});
+
+test("a short file takes in another report, and keeps its notes", () => {
+  const first = knownFileOf([ran(2)]);
+  const refund = ran(2, { endpoint: "refund" });
+  const both = knownFileOf([
+    refund,
+    ran(2),
+    { ...first, failures: first.failures.map((one) => ({ ...one, note: "PAY-1" })) },
+  ]);
+  expect([ran(2), refund].map((now) => comparedWith(now, [both]).result)).toEqual(["pass", "pass"]);
+  expect(both.failures[0]?.note).toBe("PAY-1");
 });

@@ -10,7 +10,7 @@ import type { Report } from "./report.ts";
 const LOOKED_FOR_BY: Readonly<Record<Harm, readonly InvariantId[]>> = {
   twice: ["at-most-one-effect", "consumed-once", "one-downstream-operation", "totals-count-once"],
   lost: ["acknowledged-effect-exists", "acknowledged-message-has-its-effect", "totals-count-once"],
-  "wrong-answer": ["scopes-are-isolated", "no-replay-across-mismatch", "refusal-is-true", "effect-matches-answer"],
+  "wrong-answer": ["scopes-are-isolated", "no-replay-across-mismatch"],
   stuck: ["every-key-resolves"],
   "fails-for-good": ["every-key-resolves"],
 };

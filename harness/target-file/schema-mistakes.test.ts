@@ -104,7 +104,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "a header on two lines",
     { rest: 'callers: { alice: { headers: { x-tenant: "a\\nb" } } }' },
-    '8:42: callers.alice.headers.x-tenant: found "a\\nb", expected a header value of Latin characters on one line',
+    "8:42: callers.alice.headers.x-tenant: found a text with a line break (U+000A) at position 2, expected a header value of Latin characters on one line",
   ],
   [
     "a body that is not JSON",

@@ -156,7 +156,7 @@ test.each([
   ],
   [
     targetText({ rest: "callers: { alice: { headers: { authorization: Bearer\u00a0alice } } }" }),
-    'found "Bearer\\u00a0alice", expected a header value of Latin characters on one line',
+    "found a text with a non-breaking space (U+00A0) at position 7, expected a header value of Latin characters on one line",
   ],
   [
     targetText({ more: "\toutcome: [/amount]" }),

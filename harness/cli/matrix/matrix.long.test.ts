@@ -28,7 +28,7 @@ test("a correct target, a broken one, and one that does not start stand in one t
   const page = await read("three", "matrix.md");
   expect(page).toContain("| ✅ | ➖ | [❌](#tested-3-twice) |");
   expect(page).toContain("\n### tested-3: twice\n");
-  expect(page).toContain("| a\\|&lt;b> 1.10\ufffd |");
+  expect(page).toContain("| a\\|&lt;b> 1.10\\\\x1b |");
   expect(page + (await read("three", "matrix.json"))).not.toContain("alice-token");
   const places = [...page.matchAll(/`(\S+report\.html)#(\S+)`/g)];
   expect(places).not.toEqual([]);

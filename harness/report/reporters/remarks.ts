@@ -23,6 +23,14 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
   // A pass has 25 lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
   loadRemarks,
+  ({ warnings = [] }) =>
+    warnings.map(({ message, choices }) => ({
+      kind: "warning",
+      text: message,
+      fixes: choices.map(({ when, line }) => `${line} (${when})`),
+    })),
+  ({ watched }) => (watched?.omitted ?? []).map((text) => ({ kind: "partial", text })),
+  ({ watched }) => (watched?.tables.length ? [{ kind: "detail", text: `tables: ${watched.tables.join(", ")}` }] : []),
   (report) => excusedLines(report).map((text) => ({ kind: "detail", text })),
 ];
 

@@ -70,9 +70,7 @@ test("every violation has a unique id, and a command that replays it if the run 
 test("a run without books says so in the second line", () => {
   const report = reportOn(new HistorySketch().withoutBooks().attempt({}, 0, 20));
   const [, second] = terminalReport(report, { color: false, callerHeaders: {} }).split("\n");
-  expect(second).toBe(
-    "no books: this run did not check what really took effect, and skipped the invariants about effects",
-  );
+  expect(second).toBe("watched no effects: this run judged responses only, so it can miss a duplicate effect");
 });
 
 test("the terminal report has colours only when they are asked for", () => {
@@ -90,7 +88,7 @@ test("JUnit has failures, and errors for inconclusive verdicts, and stays XML wh
 
 test("answers cannot break Markdown tables", () => {
   const markdown = markdownReport({ ...failed, reasons: ["a | b\n<script>"] });
-  expect(markdown).toContain("because a \\| b &lt;script>");
+  expect(markdown).toContain("because a \\| b\\\\n&lt;script>");
   // GitHub takes two backslashes for one, and the bar behind them for the end of the cell.
   expect(markdownReport({ ...failed, reasons: ["a \\| b"] })).toContain("a \\\\\\| b");
 });
@@ -178,7 +176,7 @@ test("answers with ends of CDATA, control characters, or Markdown break no repor
   expect(junit.replace(/<!\[CDATA\[.*?\]\]>/gs, "")).not.toContain("]]>");
   const markdown = markdownReport(report);
   expect(markdown).toContain("\\`x\\` \\*\\*y\\*\\* \\[z](");
-  expect(markdown).toContain("\n  ````sh\n");
+  expect(markdown).toContain("\n  curl --data-raw $'\\n```\\n'\n");
   for (const text of [junit, markdown, terminalReport(report, { color: false, callerHeaders: {} })]) {
     expect(text).not.toMatch(/[^\P{Cc}\n]/u);
   }

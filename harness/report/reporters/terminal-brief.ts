@@ -17,8 +17,8 @@ import { watchedText } from "./watched-text.ts";
 const LINES_MAX = 22;
 /** Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;
-/** A run that does not pass has no limit as a whole, only one for each list. */
-const LIST_LINES_MAX = 10;
+/** Limit for each list, such as the notes. Only a pass also has a limit as a whole. */
+const LIST_LINES_MAX = 6;
 
 export function briefReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);

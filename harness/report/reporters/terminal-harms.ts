@@ -13,14 +13,24 @@ const LABELS: Readonly<Record<Harm, string>> = {
   "fails-for-good": "permanent failures",
 };
 const LABEL_CHARACTERS = 20;
+const PARTIAL = ["pass", "none found for retries; other callers and payloads not checked"] as const;
 
 export function harmLines(report: Report, cells: Column["cells"], colors: Colors): readonly string[] {
   return HARM_IDS.flatMap((harm) => {
     const cell = cells[harm];
     if (cell === undefined) return [];
-    const [state, text] = resultOf(cell, report);
+    const [state, text] = isPartial(harm, cell, report) ? PARTIAL : resultOf(cell, report);
     return `  ${mark(state, colors)} ${LABELS[harm].padEnd(LABEL_CHARACTERS)}${text}`;
   });
+}
+
+/** The matrix counts wrong responses as checked only with a second caller or payload. */
+function isPartial(harm: Harm, { state }: Cell, { invariants }: Report): boolean {
+  return (
+    harm === "wrong-answer" &&
+    state === "unchecked" &&
+    invariants.some(({ id, verdict }) => id === "refusal-is-true" && verdict === "pass")
+  );
 }
 
 function resultOf(cell: Cell, { known }: Report): readonly [Parameters<typeof mark>[0], string] {

@@ -71,18 +71,7 @@ function scenarios(report: Report, colors: Colors): string[] {
     return `  ${mark(stateOf(report, verdict, "scenario", id), colors)} ${id.padEnd(width(report.scenarios))}  ${colors.dim(why)}`;
   });
   const skips = foldedSkips(report).map((line) => `  ${mark("skip", colors)} ${colors.dim(line)}`);
-  return [colors.bold("Scenarios"), ...lines, ...skips, ...ordersText(report), ""];
-}
-
-/** Every order that was played is a pass that needs no luck. */
-function ordersText({ orders = [] }: Report): string[] {
-  const played = orders.reduce((sum, one) => sum + one.played, 0);
-  if (played === 0) return [];
-  const least = Math.min(...orders.filter((one) => one.played > 0).map(({ switches }) => switches ?? Infinity));
-  const which = least === Infinity ? "every order" : `every order with at most ${counted(least, "switch", "switches")}`;
-  return [
-    `  ${counted(played, "order")} of statements played${least < 0 ? "" : `: ${which}`}; explore plays all of them`,
-  ];
+  return [colors.bold("Scenarios"), ...lines, ...skips, ""];
 }
 
 /** Several scenarios often lack the same thing. */

@@ -2,8 +2,6 @@
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 
-type Watching = Report & { readonly watched?: { readonly tables: string[]; readonly dependencies: string[] } };
-
 /** Such as `watched 7 tables, stripe, mail`. */
 export function watchedText(report: Report): string {
   return isResponsesOnly(report)
@@ -15,13 +13,17 @@ export function isResponsesOnly(report: Report): boolean {
   return sourcesOf(report).length === 0;
 }
 
-function sourcesOf({ books, starts, watched }: Watching): readonly string[] {
+function sourcesOf({ books, starts, watched }: Report): readonly string[] {
   if (starts !== undefined) return books.effects ? ["the effects in the mock API"] : [];
-  const { tables = [], dependencies = [] } = watched ?? {};
+  // Reports of earlier releases have only `books`.
+  const { tables, dependencies, queries } = watched ?? {
+    tables: [],
+    dependencies: books.downstream ? ["processor"] : [],
+    queries: (["effects", "totals"] as const).filter((name) => books[name]),
+  };
   return [
     ...(tables.length > 0 ? [counted(tables.length, "table")] : []),
-    ...(dependencies.length === 0 && books.downstream ? ["the payment processor"] : dependencies),
-    ...(books.effects ? ["the effects query"] : []),
-    ...(books.totals ? ["the totals query"] : []),
+    ...dependencies,
+    ...queries.map((name) => `the ${name} query`),
   ];
 }

@@ -1,0 +1,30 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { progressOn } from "./progress.ts";
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllEnvs();
+});
+
+function logOfFiveMinutes(verbose: string): readonly string[] {
+  vi.useFakeTimers();
+  vi.stubEnv("IDEMPROOF_VERBOSE", verbose);
+  const lines: string[] = [];
+  const progress = progressOn({ columns: 80, write: (text) => lines.push(text) });
+  progress.step("starting");
+  for (let number = 1; number <= 50; number += 1) {
+    progress.scenario(number, 50, "title");
+    vi.advanceTimersByTime(6_000);
+  }
+  progress.end();
+  vi.advanceTimersByTime(600_000);
+  return lines;
+}
+
+test("a log gets the start of a run and signs of life until its end", () => {
+  expect(logOfFiveMinutes("0")).toEqual(["starting\n", "[1/50] title\n", "still running: [40/50] title\n"]);
+});
+
+test("with --verbose, a log gets every step", () => {
+  expect(logOfFiveMinutes("1")).toHaveLength(51);
+});

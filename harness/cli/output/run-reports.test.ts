@@ -1,0 +1,45 @@
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { idemproof } from "../../dev/testing/command.ts";
+import { FIXTURES } from "../../dev/testing/released-files.ts";
+
+const directory = await mkdtemp(join(tmpdir(), "idemproof-output-"));
+afterAll(() => rm(directory, { recursive: true }));
+
+const command = (...args: string[]) => idemproof(args, { directory, env: { IDEMPROOF_VERBOSE: "0" } });
+const check = (name: string, ...args: string[]) =>
+  command("check", join(FIXTURES, "format-1", name, "history.ndjson"), "--report-dir", "out", ...args);
+const written = (name: string): Promise<string> => readFile(join(directory, "out", name), "utf8");
+
+test("a pass shows each harm and its report, and --verbose has the lists and the same summary", async () => {
+  const { stdout } = await check("pass");
+  expect(stdout).toContain("✓ duplicate effects   none found");
+  expect(stdout).toMatch(/\nreport: out\/report.html\nPASS {2}\d+ invariants hold, .* s\n$/);
+  expect(stdout).not.toContain("\nInvariants\n");
+  const verbose = await check("pass", "--verbose");
+  expect(verbose.stdout).toContain("\nInvariants\n");
+  expect(verbose.stdout.split("\n").at(-2)).toBe(stdout.split("\n").at(-2));
+});
+
+test("a failure starts with the headline of report.html, and passes in every format once it is known", async () => {
+  const [headline] = (await check("fail")).stdout.split("\n");
+  expect(await written("report.html")).toContain(`>${headline}</h1>`);
+  const short = (await command("known", "out/report.json")).stdout;
+  expect(short.split("\n").length).toBeLessThan(20);
+  await writeFile(join(directory, "known.json"), short);
+  const { code, stdout } = await check("fail", "--known", "known.json");
+  expect(code).toBe(0);
+  expect(stdout).toContain(`! ${headline} (known)`);
+  expect(stdout + (await written("report.md"))).not.toMatch(/FAIL|✗|❌/);
+  expect(await written("report.html")).toContain('class="verdict pass"');
+});
+
+test("a misspelt field in a short known file is an error, because it would accept too much", async () => {
+  const failures = [{ invariant: "at-most-one-effect", operaton: "refund", scenarios: [] }];
+  await writeFile(join(directory, "wrong.json"), JSON.stringify({ format: 1, failures }));
+  const { code, stderr } = await command("known", "wrong.json");
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/failures\.0 .*operaton/);
+});

@@ -1,0 +1,58 @@
+import { expect, test } from "vitest";
+import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
+import { HARM_IDS } from "../../model/target/harm.ts";
+import type { Report } from "../report.ts";
+import { htmlReport } from "./html/report-page.tsx";
+import { markdownReport } from "./markdown.ts";
+import { terminalReport } from "./terminal.ts";
+import { briefReport } from "./terminal-brief.ts";
+
+const passed = reportOnRecord("pass");
+const cells = Object.fromEntries(HARM_IDS.map((harm) => [harm, { state: "held" as const }]));
+const OPTIONS = { color: false, callerHeaders: {}, page: "report.html", cells };
+const linesOf = (report: Report): string[] => briefReport(report, OPTIONS).trimEnd().split("\n");
+const formatsOf = (report: Report): string[] => [
+  briefReport(report, OPTIONS),
+  terminalReport(report, OPTIONS),
+  markdownReport(report),
+  htmlReport(report, []),
+];
+
+test("a pass has at most 22 lines however much it has to say, and counts what it leaves out", () => {
+  const notes = Array.from({ length: 40 }, (_, index) => `remark ${index}\nmore`);
+  const lines = linesOf({ ...passed, notes, warnings: notes.map((message) => ({ message, choices: [] })) });
+  expect(lines.length).toBeLessThanOrEqual(22);
+  const shown = lines.filter((line) => line.startsWith("note:"));
+  expect(shown.at(-1)).toContain(`and ${40 - shown.length} more`);
+});
+
+test("every format says what was watched, what was not, and how to settle a warning", () => {
+  const watched = { tables: ["a", "b"], dependencies: ["stripe", "mail"], queries: [], omitted: ["no stream on c"] };
+  const warnings = [{ message: "b grew twice", choices: [{ when: "if it is a log", line: "ignore: b" }] }];
+  for (const text of formatsOf({ ...passed, watched, warnings })) {
+    expect(text).toMatch(/watched 2 tables, stripe, mail/i);
+    expect(text).toContain("no stream on c");
+    expect(text).toContain("b grew twice → ignore: b (if it is a log)");
+    expect(text).not.toContain("responses only");
+  }
+});
+
+test("a run that watched nothing says so in every format, and in its last line", () => {
+  const blind = { ...passed, books: { effects: false, records: true, downstream: false } };
+  for (const text of formatsOf(blind)) expect(text).toContain("judged responses only");
+  expect(linesOf(blind).at(-1)).toContain("judged responses only");
+});
+
+test("no text of a report can start a line with a CI command", () => {
+  const hostile = JSON.parse(JSON.stringify(reportOnRecord("fail")), (name, value) =>
+    ["message", "actual", "key", "outcome", "curl"].includes(name) ? "::error::a\n::error::b" : value,
+  ) as Report;
+  for (const print of [briefReport, terminalReport]) {
+    expect(print(hostile, OPTIONS)).toContain("a\\n::error::b");
+    expect(print(hostile, OPTIONS)).not.toMatch(/^\s*::/m);
+  }
+});
+
+test("a run that --fail-on-limits fails does not print PASS", () => {
+  expect(briefReport(passed, { ...OPTIONS, result: "fail" })).toMatch(/--fail-on-limits is set\nFAIL /);
+});
