@@ -10,7 +10,7 @@ export function databaseError<Name extends DatabaseFault>(id: Name, error: Datab
   return {
     id,
 
-    prepare: (_step, surroundings) => databasePowers(surroundings).readyToFail(error),
+    prepare: (_step, surroundings) => databasePowers(surroundings).readyToFail(error, surroundings.ownWrites),
 
     async inject(_step, surroundings) {
       return { heal: await databasePowers(surroundings).failOnce() };

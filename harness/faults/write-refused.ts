@@ -12,9 +12,11 @@ const DISK_FULL: DatabaseError = { sqlState: "53100", message: "could not extend
 export const writeRefused: Fault<StepOf<"write-refused">> = {
   id: "write-refused",
 
-  prepare: (_step, surroundings) => databasePowers(surroundings).readyToFail(DISK_FULL),
+  prepare: (_step, surroundings) => databasePowers(surroundings).readyToFail(DISK_FULL, surroundings.ownWrites),
 
-  async inject({ moment }, surroundings) {
-    return { heal: await databasePowers(surroundings).failOnce(moment) };
+  async inject({ moment, at }, surroundings) {
+    // Several of these faults share one preparation, each for its own request.
+    const own = at === undefined ? surroundings.ownWrites : undefined;
+    return { heal: await databasePowers(surroundings).failOnce(moment, own) };
   },
 };

@@ -13,7 +13,9 @@ export class Gate implements AsyncDisposable {
   readonly #sessions = new Set<HeldSession>();
   /** Statements that the replica sends by itself, such as a cleanup on a timer. They pass a closed gate. */
   readonly #background = new Set<string>();
-  #keyNames: readonly string[] = [];
+  /** The tables that those statements write. */
+  readonly backgroundWrites = new Set<string>();
+  #isOfRequest: (identity: string) => boolean = () => false;
   #isClosed = false;
   #isLearning = false;
   readonly #waiters = new Set<() => void>();
@@ -64,7 +66,7 @@ export class Gate implements AsyncDisposable {
 
   /** Holds every statement from now on. One with a name of `keyNames` is held even if a timer sends the same text. */
   close(keyNames: readonly string[] = []): void {
-    this.#keyNames = keyNames;
+    this.#isOfRequest = (identity) => mentions(identity, keyNames);
     this.#hasLostSession = false;
     this.#escort = null;
     this.#isClosed = true;
@@ -80,7 +82,8 @@ export class Gate implements AsyncDisposable {
    * Gives every statement from now on to `escort`, which lets it go on. The function that it returns ends that, and the
    * escort still gets what waits by then.
    */
-  watch(escort: (step: Step) => void): () => void {
+  watch(escort: (step: Step) => void, isOfRequest: (identity: string) => boolean = () => false): () => void {
+    this.#isOfRequest = isOfRequest;
     this.#escort = escort;
     this.#isClosed = true;
     return () => {
@@ -116,9 +119,10 @@ export class Gate implements AsyncDisposable {
     await Promise.all(this.#doors.map((door) => once(door.close(), "close")));
   }
 
-  #isBackground({ text }: Statement, identity: string): boolean {
+  #isBackground({ text, writes }: Statement, identity: string): boolean {
     if (this.#isLearning) this.#background.add(text);
-    return this.#background.has(text) && !mentions(identity, this.#keyNames);
+    if (this.#isLearning) for (const table of writes) this.backgroundWrites.add(table);
+    return this.#background.has(text) && !this.#isOfRequest(identity);
   }
 
   #change(): void {

@@ -23,6 +23,8 @@ export type Decision = "go" | "cut" | "refuse";
 export interface WatchHooks {
   /** The request whose key or reference is among these values. */
   readonly ownerOf: (values: string) => string | null;
+  /** A weaker guess, for a transaction without an owner so far. */
+  readonly likelyOwnerOf: (values: string) => string | null;
   /** Resolves when the statement, or after it its answer, may go on. Null: at once. */
   readonly decide: (passing: Passing, position: Position) => Promise<Decision> | null;
 }
@@ -43,7 +45,7 @@ export class StatementWatch {
   constructor(gates: readonly Gate[], hooks: WatchHooks) {
     this.#watch = gates.map((gate, replica) => {
       const escort = (step: Step): void => void this.#accompany(step, replica);
-      return () => gate.watch(escort);
+      return () => gate.watch(escort, (values) => hooks.ownerOf(values) !== null);
     });
     this.#hooks = hooks;
   }
@@ -86,7 +88,7 @@ export class StatementWatch {
     const { session, statement, identity } = step;
     const transaction = this.#transactions.get(session) ?? { owner: null, lastWrite: null };
     this.#transactions.set(session, transaction);
-    transaction.owner = this.#hooks.ownerOf(identity) ?? transaction.owner;
+    transaction.owner = this.#hooks.ownerOf(identity) ?? transaction.owner ?? this.#hooks.likelyOwnerOf(identity);
     const { kind } = statement;
     // A Redis command has values behind its key.
     const text = SQL.test(statement.text) ? statement.text : statement.text.split(" ", 2).join(" ");

@@ -3,7 +3,9 @@ import { createHash } from "node:crypto";
 
 const HASHES = ["md5", "sha1", "sha256", "sha512"] as const;
 
-/** The key in lower case, and its hashes in hexadecimal. */
+/** The key in lower case, a UUID also without its hyphens, and its hashes in hexadecimal. */
 export function namesOfKey(key: string): readonly string[] {
-  return [key.toLowerCase(), ...HASHES.map((hash) => createHash(hash).update(key).digest("hex"))];
+  const plain = key.toLowerCase();
+  const compact = /^[0-9a-f]{8}-[0-9a-f-]{27}$/.test(plain) ? [plain.replaceAll("-", "")] : [];
+  return [plain, ...compact, ...HASHES.map((hash) => createHash(hash).update(key).digest("hex"))];
 }

@@ -11,7 +11,8 @@ import { PostgresDialect } from "../stores/postgres/dialect.ts";
 import { message } from "../stores/postgres/messages.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
 import { Keeper } from "./process/keeper.ts";
-import { type Sender, StatementFailpoints } from "./statement-failpoints.ts";
+import type { Sender } from "./request-names.ts";
+import { StatementFailpoints } from "./statement-failpoints.ts";
 
 const ENDPOINT = "create-order";
 const LONG_MS = 500;

@@ -6,18 +6,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Gate } from "../gate/gate.ts";
 import { type HeldSession, mentions } from "../gate/held-session.ts";
-import type { Moment, Moments, SeenStatement } from "../gate/moments.ts";
+import type { Moment, Moments } from "../gate/moments.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../gate/statement-watch.ts";
 import type { Directive } from "../model/run/injection.ts";
 import type { PlainWrite } from "../model/run/plain-write.ts";
-import type { Attempt, Condition } from "../model/target/operation.ts";
+import type { Condition } from "../model/target/operation.ts";
 import type { Placed, Strike } from "./failpoints.ts";
 import { namesOfKey } from "./key-names.ts";
+import type { Habits, Sighting } from "./own-statements.ts";
 import { RefusalLimit } from "./refusal-limit.ts";
+import { ownerIn, RequestNames, type Sender } from "./request-names.ts";
 import { SlowStatements } from "./slow-statements.ts";
-
-/** References of a run, UUIDs, and hashes. */
-const NAMES = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,128}/gi;
 
 /** After it has failed, a request may try for so long to undo what it did. */
 const UNDOING_MS = 200;
@@ -35,25 +34,18 @@ interface Armed extends Placed {
   readonly healed: Promise<void>;
 }
 
-export type Sender = Pick<Attempt, "key" | "reference" | "endpoint">;
-
-/** What is known of a request by its key. */
-interface Sent {
-  readonly owner: string;
-  readonly endpoint: string;
-}
-
 export class StatementFailpoints {
   /** What a plain request was seen to write, by endpoint. */
   readonly writes = new Map<string, readonly PlainWrite[]>();
+  /** By endpoint. */
+  readonly habits = new Map<string, Habits>();
   /** Keys whose connection a fault has cut. The player takes each one out when it records that. */
   readonly cutKeys = new Set<string>();
   readonly #watch: StatementWatch;
   readonly #moments = new Map<string, Moments>();
   /** Endpoints that have no failpoints of their own. */
   readonly #bare = new Set<string>();
-  /** By key and by reference. */
-  readonly #sent = new Map<string, Sent>();
+  readonly #names = new RequestNames();
   readonly #armed = new Set<Armed>();
   /** How long a slow request takes. Null: it would not be seen at work. */
   #slowMs: number | null = null;
@@ -72,7 +64,8 @@ export class StatementFailpoints {
   constructor(gates: readonly Gate[], paused: ReadonlySet<number> = new Set()) {
     this.slow = new SlowStatements(paused);
     this.#watch = new StatementWatch(gates, {
-      ownerOf: (values) => this.#ownerOf(values),
+      ownerOf: (values) => this.#names.ownerOf(values),
+      likelyOwnerOf: (values) => this.#names.likelyOwnerOf(values),
       decide: (passing, position) => this.#decide(passing, position),
     });
   }
@@ -91,6 +84,7 @@ export class StatementFailpoints {
   /** Another copy of the same target makes the same statements. */
   teach(other: StatementFailpoints): void {
     for (const [endpoint, moments] of this.#moments) other.learn(endpoint, moments, this.#bare.has(endpoint));
+    for (const [endpoint, habits] of this.habits) other.habits.set(endpoint, habits);
     if (this.#slowMs !== null) other.slowDown(this.#slowMs);
   }
 
@@ -118,16 +112,15 @@ export class StatementFailpoints {
    * Must be called before a request is sent. Its key and its reference then name its statements. `condition` is what its
    * statements have to bring about. The function that it returns is for when it has ended.
    */
-  expect({ key, reference, endpoint }: Sender, condition: Condition | null = null): () => void {
-    const owner = key ?? reference;
-    const sent = { owner, endpoint };
-    for (const name of key === null ? [] : namesOfKey(key)) this.#sent.set(name, sent);
-    this.#sent.set(reference, sent);
-    if (condition === null) return () => undefined;
+  expect(sender: Sender, condition: Condition | null = null): () => void {
+    const owner = ownerIn(sender);
+    const forget = this.#names.expect(sender);
+    if (condition === null) return forget;
     this.#count(owner, condition, 1);
     const stop = this.#watch.begin();
     const end = (): void => {
       this.#count(owner, condition, -1);
+      forget();
       stop();
     };
     return () => {
@@ -143,17 +136,18 @@ export class StatementFailpoints {
     else this.#conditions.set(owner, { condition, requests, refusals: new RefusalLimit(requests) });
   }
 
-  /** The statements that one request makes while `send` runs. */
-  async statementsOf({ key, reference }: Sender, send: () => Promise<void>): Promise<readonly SeenStatement[]> {
-    const seen: SeenStatement[] = [];
+  /** The statements that pass while `send` runs, and whether they are those of this request. */
+  async statementsOf({ key, reference }: Sender, send: () => Promise<unknown>): Promise<readonly Sighting[]> {
+    const seen: Sighting[] = [];
     const names = key === null ? [] : namesOfKey(key);
     this.#record = ({ owner, name, step: { statement, identity, publishes, isSplitCommit } }) => {
-      if (owner !== (key ?? reference)) return;
+      const ours = this.#names.ownerOf(identity) === null ? "inferred" : "named";
+      const whose = owner === null ? "unknown" : owner === (key ?? reference) ? ours : "other";
       const hasKey = mentions(identity, names);
       // A function that is called by itself, such as for a lock, is not known to write.
       const tables = isSplitCommit ? publishes.filter((table) => table !== "*") : publishes;
       const isPublished = tables.length > 0 && statement.kind !== "rollback";
-      seen.push({ name, statement, hasKey, isPublished, isSplitCommit });
+      seen.push({ name, statement, hasKey, isPublished, isSplitCommit, whose });
     };
     const stop = this.#watch.begin();
     try {
@@ -182,14 +176,6 @@ export class StatementFailpoints {
     };
   }
 
-  #ownerOf(values: string): string | null {
-    for (const [name] of values.matchAll(NAMES)) {
-      const sent = this.#sent.get(name.toLowerCase());
-      if (sent !== undefined) return sent.owner;
-    }
-    return null;
-  }
-
   #decide(passing: Passing, position: Position): Promise<Decision> | null {
     const { owner } = passing;
     if (position === "before") this.#record?.(passing);
@@ -199,7 +185,7 @@ export class StatementFailpoints {
     // A transaction that failed can always be rolled back.
     const canBeRefused = position === "before" && passing.step.statement.kind !== "rollback";
     if (canBeRefused && this.#isFailing(owner)) return Promise.resolve("refuse");
-    const endpoint = this.#sent.get(owner.toLowerCase())?.endpoint ?? "";
+    const endpoint = this.#names.endpointOf(owner);
     for (const armed of this.#bare.has(endpoint) ? this.#armed : []) {
       const moment = this.#moments.get(endpoint)?.get(armed.phase);
       if (armed.key !== owner || moment === undefined || !isDue(armed, moment, passing, position)) continue;

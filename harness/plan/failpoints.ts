@@ -24,26 +24,33 @@ const OF_CALLS = ["intent-recorded", "downstream-called", "outcome-recorded"];
 
 /** Why no fault can be placed at any of these phases. */
 export function noPlaceAt(
-  { endpoints, seesStatements }: PlanContext,
+  { endpoints, seesStatements, unrecognisedWrite }: PlanContext,
   phases: readonly string[],
 ): { readonly skip: string } {
   if (phases.every((phase) => OF_CALLS.includes(phase)) && !endpoints.some(({ isDownstream }) => isDownstream)) {
     return { skip: "no operation calls a processor (operations.<name>.downstream in the target file)" };
   }
   const [lack] = phases.flatMap((phase) => LACKS[phase] ?? []);
-  if (seesStatements && lack !== undefined) return { skip: lack };
+  if (seesStatements && lack !== undefined)
+    return { skip: unrecognisedWrite === undefined ? lack : unmatched(unrecognisedWrite, "failpoints") };
   return {
     skip: `no operation has a failpoint ${phases.join(" or ")} (operations.<name>.failpoints in the target file)`,
   };
 }
 
 /** Why no request can fail between its claim and its effect. */
-export function noFailure({ seesStatements }: PlanContext): { readonly skip: string } {
+export function noFailure({ seesStatements, unrecognisedWrite, endpoints }: PlanContext): { readonly skip: string } {
+  if (seesStatements && unrecognisedWrite !== undefined) return { skip: unmatched(unrecognisedWrite, "fails") };
   return {
-    skip: seesStatements
-      ? "a request that fails leaves no claim behind, since its claim and its effect are one transaction"
-      : "the target file names no way to make a handler fail (operations.<name>.fails)",
+    skip:
+      seesStatements && endpoints.some(({ phases }) => phases.includes("claimed"))
+        ? "a request that fails leaves no claim behind, since its claim and its effect are one transaction"
+        : "the target file names no way to make a handler fail (operations.<name>.fails)",
   };
+}
+
+function unmatched(write: string, key: string): string {
+  return `no recognised statement marks the place for this fault: ${write} cannot be matched to its request (operations.<name>.${key})`;
 }
 
 /** Every endpoint that passes one of the phases. */

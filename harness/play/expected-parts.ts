@@ -15,6 +15,7 @@ const USUAL_STATEMENTS: LabParts["statements"] = {
   phasesOf: () => ["before-claim", "claimed", "before-effect", "before-commit", "committed", "replaying"],
   slowMsOf: () => 250,
   canFail: () => true,
+  habits: new Map(),
 };
 
 export function expectedParts(file: TargetFile): LabParts {

@@ -1,7 +1,7 @@
 /** Plays the steps of a plan that inject a fault, and numbers the faults of a scenario. */
 
 import { settleAll } from "../core/settle-all.ts";
-import type { FaultStep, OrderFault } from "../model/run/fault.ts";
+import type { OrderFault } from "../model/run/fault.ts";
 import type { Step } from "../model/run/scenario.ts";
 import type { Attempt, Micros } from "../model/target/operation.ts";
 import type { AttemptBuilder } from "./attempt-builder.ts";
@@ -11,6 +11,7 @@ import { Disturbance, type DisturbanceOptions } from "./placed-fault.ts";
 import { attemptsIn } from "./planned-attempts.ts";
 import { checkRecovery } from "./recovery-check.ts";
 import { RecoveryOperations } from "./recovery-operations.ts";
+import { ownWritesOf } from "./request-identity.ts";
 import type { Sender } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 
@@ -64,7 +65,7 @@ export class FaultPlayer {
     const { retentionMs } = target.contract;
     const turnMicros = retentionMs === "undocumented" ? Infinity : retentionMs * 1000 * STRIKES_SHARE;
     let since = now();
-    const takeBack = await Disturbance.prepare(this.#disturbanceBy(first.fault));
+    const takeBack = await Disturbance.prepare(this.#disturbanceBy(first));
     try {
       for (const strike of strikes) {
         if (!(await this.during(strike, { isPrepared: true, mayMiss: strike !== first }))) return;
@@ -89,11 +90,12 @@ export class FaultPlayer {
 
   /** Resolves to whether the fault struck. */
   async during(
-    { fault, steps }: Extract<Step, { do: "during" }>,
+    step: Extract<Step, { do: "during" }>,
     how: Pick<DisturbanceOptions, "isPrepared" | "mayMiss" | "onFired"> = {},
   ): Promise<boolean> {
+    const { fault, steps } = step;
     this.#count += 1;
-    const disturbance = await Disturbance.begin({ ...this.#disturbanceBy(fault), ...how });
+    const disturbance = await Disturbance.begin({ ...this.#disturbanceBy(step), ...how });
     this.#parts.disturbances.begin(disturbance);
     const before = this.#parts.sender.throughLink.length;
     if (fault.at !== undefined) this.#parts.builder.place(fault.at);
@@ -108,12 +110,13 @@ export class FaultPlayer {
     return hasStruck;
   }
 
-  #disturbanceBy(step: FaultStep): DisturbanceOptions {
+  #disturbanceBy(step: Extract<Step, { do: "during" }>): DisturbanceOptions {
     return {
       stage: this.#parts.stage,
       scenario: this.#parts.scenario,
       id: `${this.#parts.scenario}/f${this.#count}`,
-      step,
+      step: step.fault,
+      ownWrites: ownWritesOf(this.#parts.stage, this.#parts.builder, step),
       locks: this.#locks,
       onCut: (connections) => {
         this.#cut = connections.map((count, replica) => Math.max(count, this.#cut[replica] ?? 0));

@@ -12,7 +12,16 @@ import {
   type SeenStatement,
 } from "../gate/moments.ts";
 import { readStatement } from "../gate/statement.ts";
+import {
+  anonymousWritesOf,
+  habitsOf,
+  isOwn,
+  recurringOf,
+  type Sighting,
+  type Sightings,
+} from "../lab/own-statements.ts";
 import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
+import { stretchedMs } from "../model/run/load.ts";
 import { assumedLeaseMs, isFinal, isToldToWait } from "../model/run/patience.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
 import type { Outcome } from "../model/target/operation.ts";
@@ -21,6 +30,7 @@ import { AttemptBuilder } from "./attempt-builder.ts";
 import { momentOfEffectCommit } from "./effect-commit.ts";
 import { plainWritesOf } from "./plain-writes.ts";
 import type { RunSize } from "./plan-context.ts";
+import { withIds } from "./request-identity.ts";
 import { sendAttempt } from "./send-attempt.ts";
 import type { Stage } from "./stage.ts";
 
@@ -37,6 +47,8 @@ const TOLD_MS_MAX = 600;
 const TOLD_SHARE = 1.5;
 /** A request whose statements were refused may end its process a moment later. */
 const UNDOING_MS = 100;
+/** Limit for the look at what the replicas send without a request. */
+const IDLE_MS_MAX = 5_000;
 
 /**
  * Every copy of a target makes the same statements, so one of them is asked. `withTakeovers`: these take as long as
@@ -110,18 +122,31 @@ class Lesson {
   }
 
   async learnUses(): Promise<void> {
-    // The first request on a connection may prepare it.
-    await this.#send("before");
-    this.#firstUse = await this.#send("used");
-    const replay = await this.#send("used");
+    const sightings = await this.#twoUses();
+    const ofTimers = this.#stage.running.gates.flatMap(({ backgroundWrites }) => [...backgroundWrites]);
+    this.#statements.habits.set(this.#endpoint, habitsOf(sightings, ofTimers));
+    this.#firstUse = recurringOf(sightings);
+    const replay = sightings.replay.filter(isOwn);
     const { effects } = this.#stage.target.file;
     const tables = effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : [];
-    this.#statements.writes.set(this.#endpoint, plainWritesOf(this.#firstUse, tables));
+    this.#statements.writes.set(this.#endpoint, plainWritesOf(sightings.second.filter(isOwn), tables));
     this.#learn(
       momentsOfFirstUse(this.#firstUse, tables),
       momentOfEffectCommit(this.#firstUse, tables),
       momentsOfReplay(replay),
     );
+  }
+
+  async #twoUses(): Promise<Sightings & { readonly replay: readonly Sighting[] }> {
+    await this.#builder.prepare([this.#planOf("before"), this.#planOf("used")]);
+    const from = performance.now();
+    const seen = { first: await this.#send("before"), second: await this.#send("used"), idle: [] };
+    // A timer that fired during both requests fires again within that time.
+    const idleMs = Math.min(performance.now() - from, IDLE_MS_MAX);
+    const replay = await this.#send("used");
+    if (anonymousWritesOf(seen).length === 0) return { ...seen, replay };
+    const wait = () => sleep(idleMs, undefined, { signal: this.#stage.signal });
+    return { ...seen, replay, idle: await this.#watch("used", wait) };
   }
 
   get canBeHeld(): boolean {
@@ -134,7 +159,7 @@ class Lesson {
     const { answers } = contract.inFlight;
     const phase = this.#statements.workPhaseOf(this.#endpoint);
     if (phase === null || (answers !== "undocumented" && answers.length === 0)) return null;
-    const limitMs = Math.min(TOLD_MS_MAX, documentedLeaseMs(this.#stage) / 2);
+    const limitMs = Math.min(stretchedMs(TOLD_MS_MAX, this.#stage.timeoutMs), documentedLeaseMs(this.#stage) / 2);
     let toldMs: number | null = null;
     await this.#hang("slow", phase, async () => {
       const from = performance.now();
@@ -163,7 +188,7 @@ class Lesson {
   }
 
   async learnTakeover(): Promise<void> {
-    const seen = await this.#send("lost");
+    const seen = (await this.#send("lost")).filter(isOwn);
     // A lease that is not documented may still run. Then these are the statements of a conflict.
     const isTakenOver = isFinal(this.#stage.target.contract, await this.#request("lost"));
     if (isTakenOver) this.#learn(momentsOfTakeover(seen, this.#firstUse));
@@ -178,13 +203,14 @@ class Lesson {
     return `${this.#endpoint}-${operation}`;
   }
 
-  async #send(operation: string): Promise<readonly SeenStatement[]> {
+  async #send(operation: string): Promise<readonly Sighting[]> {
     await this.#builder.prepare([this.#planOf(operation)]);
+    return this.#watch(operation, () => this.#request(operation));
+  }
+
+  #watch(operation: string, work: () => Promise<unknown>): Promise<readonly Sighting[]> {
     const { uuid: key, reference } = this.#builder.namesOf(this.#nameOf(operation));
-    const sender = { key, reference, endpoint: this.#endpoint };
-    return this.#statements.statementsOf(sender, async () => {
-      await this.#request(operation);
-    });
+    return this.#statements.statementsOf({ key, reference, endpoint: this.#endpoint }, work);
   }
 
   #planOf(operation: string): AttemptPlan {
@@ -194,7 +220,7 @@ class Lesson {
 
   #request(operation: string, timeoutMs = this.#stage.timeoutMs): Promise<Outcome> {
     const built = this.#builder.build(this.#planOf(operation));
-    this.#statements.expect(built.attempt);
-    return sendAttempt({ ...this.#stage, timeoutMs }, built);
+    const end = this.#statements.expect(withIds(this.#stage, built.attempt));
+    return sendAttempt({ ...this.#stage, timeoutMs }, built).finally(end);
   }
 }

@@ -17,7 +17,7 @@ import type { LockWatch } from "./lock-watch.ts";
 import type { OperationNames } from "./operation-names.ts";
 import type { Stage } from "./stage.ts";
 
-export interface DisturbanceOptions {
+export interface DisturbanceOptions extends Pick<Surroundings, "ownWrites"> {
   readonly stage: Stage;
   readonly scenario: string;
   /** Unique within the scenario. */
@@ -198,6 +198,7 @@ export class Disturbance {
     const { stage, namesOf } = this.#options;
     return {
       powers: stage.running.powers,
+      ownWrites: this.#options.ownWrites,
       replica: this.#replica ?? 0,
       referenceOf: (operation) => namesOf(operation).reference,
     };

@@ -35,7 +35,7 @@ export interface RunSize extends LoadLimits {
 export interface LabParts extends Pick<RunningTarget, "urls" | "http2Urls" | "powers" | "links" | "databases"> {
   readonly gates: { readonly length: number };
   readonly failpoints: object | null;
-  readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail"> | null;
+  readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail" | "habits"> | null;
 }
 
 /** Bursts that are played beside the largest one: a pair, and enough requests to fill an ordinary connection pool. */
@@ -75,6 +75,9 @@ export function planContextOf(target: Target, running: LabParts, size: RunSize, 
     },
     seesStatements:
       running.statements !== null && Object.values(file.operations).every(({ failpoints }) => failpoints === undefined),
+    unrecognisedWrite: [...(running.statements?.habits.values() ?? [])].flatMap(
+      ({ unrecognised }) => unrecognised ?? [],
+    )[0],
     orders: ordersOf(target, running, size),
     callers: nonEmpty(Object.keys(file.callers)),
     credentials: Object.fromEntries(

@@ -13,6 +13,7 @@ import { Liveness } from "./liveness.ts";
 import { conditionAtStore, type Landed, MessageRecord } from "./message-record.ts";
 import type { Tried } from "./patient-client.ts";
 import { renewingBurst, withNewTokens } from "./renewing-burst.ts";
+import { withIds } from "./request-identity.ts";
 import { Slots } from "./slots.ts";
 import type { Stage } from "./stage.ts";
 
@@ -66,7 +67,7 @@ export class Sender {
     }
     const over = built.map(({ attempt, isMessage }) => {
       const condition = conditionAtStore(target, attempt);
-      const end = isMessage ? undefined : running.statements?.expect(attempt, condition);
+      const end = isMessage ? undefined : running.statements?.expect(withIds(this.#stage, attempt), condition);
       if (end === undefined || condition !== "fails") return end;
       const endStriking = this.#disturbances.strikeRequest();
       return () => {

@@ -1,6 +1,6 @@
 /** How a fault is injected into a running target, and healed. Every fault is healed, whatever happens in between. */
 import type { FaultStep } from "./fault.ts";
-import type { Cure, Powers, Strike } from "./powers.ts";
+import type { Cure, OwnWrites, Powers, Strike } from "./powers.ts";
 
 export interface Fault<Step extends FaultStep = FaultStep> {
   readonly id: Step["fault"];
@@ -12,6 +12,8 @@ export interface Fault<Step extends FaultStep = FaultStep> {
 export interface Surroundings {
   readonly powers: Powers;
   readonly replica: number;
+  /** Of the request that the fault is for. Default: every write counts. */
+  readonly ownWrites?: OwnWrites | undefined;
   /** The text by which the run names an operation of the plan. */
   readonly referenceOf: (operation: string) => string;
 }

@@ -61,11 +61,27 @@ export interface DatabasePowers {
   /** Only a server that the lab started can crash. The cure resolves when it has recovered. */
   crash?(): Promise<Cure>;
   /** Prepares `failOnce`. Until the cure, every write and commit in the database checks whether it must fail. */
-  readyToFail(error: DatabaseError): Promise<Cure>;
+  readyToFail(error: DatabaseError, own?: OwnWrites): Promise<Cure>;
   /** One write or commit fails: the next one, or the n-th from now on (`moment`, from 1). */
-  failOnce(moment?: number): Promise<() => Promise<Strike>>;
+  failOnce(moment?: number, own?: OwnWrites): Promise<() => Promise<Strike>>;
   /** Every statement that uses a table of the target waits until the cure. */
   lockTables(): Promise<() => Promise<Strike>>;
+}
+
+/** Where the requests of an operation write. Names of tables are in lower case and have no schema. */
+export interface WrittenTables {
+  /** Null: any table, since they call a function of the database. */
+  readonly all: readonly string[] | null;
+  /** Those that they write without a key, marker, or id. */
+  readonly unnamed: readonly string[];
+  /** Those that background jobs write. */
+  readonly ofJobs: readonly string[];
+}
+
+/** Tells the writes of one request from those of background jobs, which must not absorb its fault. */
+export interface OwnWrites extends WrittenTables {
+  /** In lower case. A row with one of these texts is the request's, in any table. */
+  readonly names: readonly string[];
 }
 
 /** As PostgreSQL reports it. */

@@ -103,6 +103,8 @@ export interface PlanContext extends LoadLimits {
   readonly links: Readonly<Record<LinkName, LinkState>>;
   /** Phases come from what the target sends to its stores, so one that is missing is one that the target does not have. */
   readonly seesStatements: boolean;
+  /** A write that cannot be matched to its request, in words. It may hide a phase. */
+  readonly unrecognisedWrite?: string | undefined;
   /** How many orders of statements to play, or why none can be played. */
   readonly orders: OrderLimits | { readonly skip: string };
   readonly callers: readonly [string, ...string[]];

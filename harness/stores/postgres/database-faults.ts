@@ -12,8 +12,8 @@ const BETWEEN_LOOKS_MS = 20;
 export function databasePowers({ url, mayBeKilled }: Pick<PostgresServer, "url" | "mayBeKilled">): DatabasePowers {
   return {
     endSessions: () => endSessions(url),
-    readyToFail: (error) => readyToFail(url, error),
-    failOnce: (moment) => failOnce(url, moment),
+    readyToFail: (error, own) => readyToFail(url, error, own),
+    failOnce: (moment, own) => failOnce(url, moment, own),
     lockTables: () => lockTables(url),
     ...(mayBeKilled ? { crash: () => crash(url) } : {}),
   };

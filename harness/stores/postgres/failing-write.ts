@@ -6,12 +6,16 @@
  * count the moments down in a sequence, because a rollback does not undo a sequence and every snapshot sees its latest
  * value. The trigger that counts it down to 0 fails, and leaves the place in another sequence.
  *
+ * A transaction counts from its first write that belongs to the request.
+ *
  * Deletes are not counted: nearly all of them clean up old rows, at any time. The triggers are made before the fault
  * strikes, because PostgreSQL makes none while a transaction holds the table.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
-import type { Cure, DatabaseError, Strike } from "../../model/run/powers.ts";
+import type { Cure, DatabaseError, OwnWrites, Strike } from "../../model/run/powers.ts";
+import { isOwnFunction } from "./own-writes.ts";
 import { PostgresSession } from "./session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, LOCK_MS, sqlStateOf, type Table, tryAgainOn, userTables } from "./user-tables.ts";
 
@@ -29,6 +33,12 @@ const failWith = ({ sqlState, message }: DatabaseError): string => `
       moments bigint;
       is_commit boolean := tg_when = 'AFTER';
     begin
+      if current_setting('idemproof_faults.owner', true) is distinct from 'request' then
+        if not idemproof_faults.is_own(tg_relid, lower(new::text)) then
+          return new;
+        end if;
+        perform set_config('idemproof_faults.owner', 'request', true);
+      end if;
       select last_value into moments from idemproof_faults.moments;
       if moments <= 0 or is_commit and current_setting('idemproof_faults.commit', true) = 'counted' then
         return new;
@@ -58,9 +68,10 @@ const triggersOf = ({ oid }: Table) => ({
  * made or dropped meanwhile, PostgreSQL can believe that a dropped trigger still needs the function, and refuse to drop
  * it.
  */
-export async function readyToFail(url: string, error: DatabaseError): Promise<Cure> {
+export async function readyToFail(url: string, error: DatabaseError, own?: OwnWrites): Promise<Cure> {
   await using session = await PostgresSession.open(url);
   await session.query(SCHEMA);
+  await session.query(isOwnFunction(own));
   await session.query(failWith(error));
   const tables = await userTables(session);
   await changeTriggers(session, tables, (table) => {
@@ -128,8 +139,9 @@ const PLACE = `
   from idemproof_faults.place`;
 
 /** Needs the triggers of `readyToFail`. The cure says which write or commit failed, if any. */
-export async function failOnce(url: string, moment = 1): Promise<() => Promise<Strike>> {
+export async function failOnce(url: string, moment = 1, own?: OwnWrites): Promise<() => Promise<Strike>> {
   await using session = await PostgresSession.open(url);
+  if (own !== undefined) await session.query(isOwnFunction(own));
   await session.query("select setval('idemproof_faults.moments', $1)", [moment]);
   return () => failedWrite(url);
 }

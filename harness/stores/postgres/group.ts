@@ -5,6 +5,7 @@
 
 import { statementsIn, together } from "../../gate/batch.ts";
 import { readStatement, type Statement } from "../../gate/statement.ts";
+import { boundValues } from "./bound-values.ts";
 import { BodyReader, type Message, message } from "./messages.ts";
 
 export interface Group {
@@ -17,7 +18,7 @@ export interface Group {
   readonly statement: Statement;
   /** Several statements in one simple query run in one transaction and cannot be split from their commit. */
   readonly isSingle: boolean;
-  /** The values that were sent beside the text, to tell a repeated poll from progress. */
+  /** Its values, inline or bound. They show whose it is, and tell a repeated poll from progress. */
   readonly parameters: string;
 }
 
@@ -55,14 +56,14 @@ export class GroupReader {
 
   #groupOf(messages: readonly Message[], end: Group["end"]): Group {
     const texts: string[] = [];
-    let parameters = "";
+    const values: string[] = [];
     for (const one of messages) {
       const body = new BodyReader(one);
       if (one.type === "Q") texts.push(body.text());
       else if (one.type === "P") this.#textOf.set(body.text(), body.text());
       else if (one.type === "B") {
         this.#statementOf.set(body.text(), body.text());
-        parameters += body.rest().toString("latin1");
+        values.push(boundValues(body.rest()).join(" "));
       } else if (one.type === "E") texts.push(this.#textOf.get(this.#statementOf.get(body.text()) ?? "") ?? "");
       else if (one.type === "F") texts.push("call by number");
     }
@@ -73,7 +74,7 @@ export class GroupReader {
       executes: end === "Q" || end === "F" ? 1 : texts.length,
       statement: together(parts.map(readStatement)),
       isSingle: parts.length === 1,
-      parameters: end === "Q" ? texts.join() : parameters,
+      parameters: [...texts, ...values].join(" "),
     };
   }
 }

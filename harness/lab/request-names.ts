@@ -1,0 +1,79 @@
+/** Finds the request that has sent a statement, by the key, the marker, or the id of a resource among its values. */
+import type { Attempt } from "../model/target/operation.ts";
+import { namesOfKey } from "./key-names.ts";
+
+/** Markers of a run, UUIDs, and hashes. */
+const NAMES = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,128}/gi;
+/** A shorter id may equal an amount or another value by chance. */
+const DISTINCT_CHARACTERS = 8;
+
+export interface Sender extends Pick<Attempt, "key" | "reference" | "endpoint"> {
+  /** Values from its `setup` that no other operation has. */
+  readonly ids?: readonly string[];
+}
+
+/** In lower case: the texts that occur only in this request's statements and rows. */
+export function distinctNamesOf({ key, reference, ids = [] }: Sender): readonly string[] {
+  const names = [reference, ...(key === null ? [] : namesOfKey(key)), ...ids];
+  return names.filter(isDistinct).map((name) => name.toLowerCase());
+}
+
+/** The duplicates of a request have the same owner. */
+export function ownerIn({ key, reference }: Sender): string {
+  return key ?? reference;
+}
+
+export class RequestNames {
+  readonly #owners = new Map<string, string>();
+  readonly #endpoints = new Map<string, string>();
+  /** Ids have no common form, so each one is searched for, and only while its request is in flight. */
+  readonly #inFlight = new Set<{ readonly owner: string; readonly ids: readonly string[] }>();
+
+  /** Call the returned function when the request has ended. */
+  expect(sender: Sender): () => void {
+    const owner = ownerIn(sender);
+    for (const name of distinctNamesOf(sender)) this.#owners.set(name, owner);
+    this.#endpoints.set(owner, sender.endpoint);
+    // A key that was cut to the contract's length is no longer a UUID.
+    const isOddKey = isDistinct(owner) && owner.search(NAMES) < 0;
+    const request = { owner, ids: [...(sender.ids ?? []), ...(isOddKey ? [owner] : [])] };
+    if (request.ids.length > 0) this.#inFlight.add(request);
+    return () => void this.#inFlight.delete(request);
+  }
+
+  endpointOf(owner: string): string {
+    return this.#endpoints.get(owner) ?? "";
+  }
+
+  ownerOf(values: string): string | null {
+    for (const [name] of values.matchAll(NAMES)) {
+      const owner = this.#owners.get(name.toLowerCase());
+      if (owner !== undefined) return owner;
+    }
+    return this.#onlyOwnerWith((id) => isDistinct(id) && isWordOf(values, id));
+  }
+
+  /** By a short id, such as a serial number. */
+  likelyOwnerOf(values: string): string | null {
+    return this.#onlyOwnerWith((id) => isWordOf(values, id));
+  }
+
+  #onlyOwnerWith(isThere: (id: string) => boolean): string | null {
+    const [first = null, second] = new Set(
+      [...this.#inFlight].flatMap(({ owner, ids }) => (ids.some(isThere) ? [owner] : [])),
+    );
+    return second === undefined ? first : null;
+  }
+}
+
+function isDistinct(name: string): boolean {
+  return name.length >= DISTINCT_CHARACTERS;
+}
+
+/** 12 is not a word of `$12`, `120`, `1.12`, or a time of day. */
+function isWordOf(values: string, id: string): boolean {
+  const before = isDistinct(id) ? "" : "(?<![\\w$.-]|\\d:)";
+  return (
+    values.includes(id) && new RegExp(`${before}${id.replace(/\W/g, "\\$&")}(?![a-zA-Z0-9]|[.:-]\\d)`).test(values)
+  );
+}

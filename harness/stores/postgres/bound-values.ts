@@ -1,0 +1,32 @@
+/** The values of a Bind message as text, so that a key or an id can be found however the driver encodes it. */
+
+const BINARY = 1;
+const UUID_BYTES = 16;
+/** SHA-512 is the longest hash under which a key is looked for. */
+const HASH_BYTES_MAX = 64;
+
+/** `body`: what follows the names of the portal and the statement. The server reports a message that breaks off. */
+export function boundValues(body: Buffer): readonly string[] {
+  const int16 = (at: number): number => (at + 2 <= body.length ? body.readUInt16BE(at) : 0);
+  const formats = int16(0);
+  const count = int16(2 + 2 * formats);
+  const values: string[] = [];
+  for (let at = 4 + 2 * formats; values.length < count && at + 4 <= body.length; ) {
+    const length = body.readInt32BE(at);
+    const bytes = body.subarray(at + 4, at + 4 + Math.max(0, length));
+    // A single format applies to all values.
+    const isBinary = formats > 0 && int16(formats === 1 ? 2 : 2 + 2 * values.length) === BINARY;
+    values.push(length < 0 ? "null" : [bytes.toString("latin1"), ...(isBinary ? readingsOf(bytes) : [])].join(" "));
+    at += 4 + bytes.length;
+  }
+  return values;
+}
+
+/** The message does not name the type, so the length stands for it. */
+function readingsOf(bytes: Buffer): readonly string[] {
+  if (bytes.length === 2 || bytes.length === 4) return [String(bytes.readIntBE(0, bytes.length))];
+  if (bytes.length === 8) return [String(bytes.readBigInt64BE())];
+  if (bytes.length < UUID_BYTES || bytes.length > HASH_BYTES_MAX) return [];
+  const hex = bytes.toString("hex");
+  return bytes.length === UUID_BYTES ? [hex, hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")] : [hex];
+}
