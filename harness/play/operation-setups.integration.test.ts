@@ -17,7 +17,9 @@ const post = (path: string, body?: object) => ({ method: "POST", path, body });
 const FILES = {
   // Accounts and payments get the same numbers.
   capture: {
-    operations: { capture: { setup: { account, payment }, request: post("/accounts/${account}/payments/${payment}/capture") } },
+    operations: {
+      capture: { setup: { account, payment }, request: post("/accounts/${account}/payments/${payment}/capture") },
+    },
     effects: sql("select id, payment as operation from captures"),
   },
   cancel: {
@@ -43,7 +45,10 @@ async function run(file: object, only: string, defect = "") {
   onTestFinished(() => rm(directory, { recursive: true }));
   await writeTargetFolder(directory, {
     name: defect === "" ? "wallet" : "broken-wallet",
-    start: { command: `exec ${process.execPath} ${SERVER}`, env: { PORT: "${port}", DATABASE_URL: "${postgres}", DEFECT: defect } },
+    start: {
+      command: `exec ${process.execPath} ${SERVER}`,
+      env: { PORT: "${port}", DATABASE_URL: "${postgres}", DEFECT: defect },
+    },
     callers: { alice: { login: { request: { path: "/login" }, cookie: "session" } } },
     contract: { extends: "neutral", fingerprint: "raw", mismatch: [422] },
     ...file,
@@ -51,7 +56,11 @@ async function run(file: object, only: string, defect = "") {
   const reports = join(directory, "reports");
   const ended = await idemproof(["run", directory, "--quick", "--only", only, "--json", "--report-dir", reports]);
   const { invariants = [] } = JSON.parse(ended.stdout || "{}") as Partial<Report>;
-  return { ...ended, reports, violations: invariants.flatMap(({ id, violations }) => violations.map(({ message }) => `${id}: ${message}`)) };
+  return {
+    ...ended,
+    reports,
+    violations: invariants.flatMap(({ id, violations }) => violations.map(({ message }) => `${id}: ${message}`)),
+  };
 }
 
 describe("operations with a setup", { timeout: 180_000 }, () => {
@@ -72,7 +81,10 @@ describe("operations with a setup", { timeout: 180_000 }, () => {
   });
 
   test("a query that shows only the setup is refused", async () => {
-    const { code, stderr } = await run({ ...FILES.cancel, effects: sql("select id as operation from payments") }, ON_RESOURCES);
+    const { code, stderr } = await run(
+      { ...FILES.cancel, effects: sql("select id as operation from payments") },
+      ON_RESOURCES,
+    );
     expect(stderr).toContain("It has such a row after `setup` alone");
     expect(code).toBe(2);
   });

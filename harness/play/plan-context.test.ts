@@ -20,6 +20,7 @@ test("a plan knows of the reference target's operations what the target file say
       ...endpoint,
       isSigned: false,
       hasList: false,
+      hasSetup: false,
       delivery: null,
     })),
     callers: richTarget.callers,

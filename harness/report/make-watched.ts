@@ -2,7 +2,7 @@
 import type { Judgement } from "../judge/judge.ts";
 import type { Report } from "./report.ts";
 
-export function watchedIn({ history: { run } }: Judgement): Pick<Report, "watched" | "warnings"> {
+export function watchedIn({ history: { run } }: Judgement): Pick<Report, "watched" | "weakEvidence"> {
   if (run === null) return {};
   return {
     watched: {

@@ -173,7 +173,7 @@ export const reportSchema = z.strictObject({
   /** Left out by older releases, and for clients. */
   watched: watchedSchema.optional(),
   /** Findings that do not change the verdict until the target file settles them. */
-  warnings: z.array(warningSchema).optional(),
+  weakEvidence: z.array(warningSchema).optional(),
   /** Lines of the history that could not be used, and remarks of scenarios. */
   notes: z.array(z.string()),
   excused: z

@@ -1,5 +1,5 @@
 /** Builds the service. `serve.ts` lets it listen. */
-import { registerPayments } from "./payments/routes.ts";
+
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import type { Pool } from "pg";
 import { authenticate } from "./auth.ts";
@@ -14,6 +14,7 @@ import type { Steps, Way } from "./idempotency/steps.ts";
 import { parseJson } from "./json.ts";
 import { labNote, labWorkMs, openLab } from "./lab.ts";
 import { registerOrders } from "./orders/routes.ts";
+import { registerPayments } from "./payments/routes.ts";
 import type { Processor } from "./processor/exchange.ts";
 import type { KeyStore } from "./settings.ts";
 

@@ -28,7 +28,7 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
     onEvent: (event) => recorded.add(event),
     play: async ([first], _, size, progress) => {
       const stage = { ...first, running: (await first.running.lateLinks?.open()) ?? first.running };
-      if (hasLongLease(target.contract)) stage.background.shorten();
+      stage.background.fit(hasLongLease(target.contract), stage.timeoutMs);
       await search({
         context: planContextOf(stage.target, stage.running, size, needs),
         runBatch: batchRunner(stage, size, recorded),

@@ -30,13 +30,20 @@ async function execute(db: pg.PoolClient, path: string, amount: number): Promise
     return [201, await row(`insert into ${action} default values returning id`)];
   }
   if (action === "capture" || action === "cancel") {
-    const { status } = await row(`select status from payments where id = $1 ${defect === "no-locks" ? "" : "for update"}`, id);
+    const { status } = await row(
+      `select status from payments where id = $1 ${defect === "no-locks" ? "" : "for update"}`,
+      id,
+    );
     if (status !== "open") return [400, { error: "the payment is already closed" }];
     await row("update payments set status = $2 where id = $1", id, action);
     return [200, action === "cancel" ? {} : await row("insert into captures (payment) values ($1) returning id", id)];
   }
   const change = action === "deposit" ? amount : -amount;
-  const moved = await row("update accounts set balance = balance + $2 where id = $1 and balance + $2 >= 0 returning id", id, change);
+  const moved = await row(
+    "update accounts set balance = balance + $2 where id = $1 and balance + $2 >= 0 returning id",
+    id,
+    change,
+  );
   if (moved === undefined) return [402, { error: "insufficient funds" }];
   return [201, await row("insert into entries (account, amount) values ($1, $2) returning id", id, change)];
 }

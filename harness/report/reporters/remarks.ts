@@ -23,8 +23,8 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
   // A pass has 25 lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
   loadRemarks,
-  ({ warnings = [] }) =>
-    warnings.map(({ message, choices }) => ({
+  ({ weakEvidence = [] }) =>
+    weakEvidence.map(({ message, choices }) => ({
       kind: "warning",
       text: message,
       fixes: choices.map(({ when, line }) => `${line} (${when})`),

@@ -20,7 +20,7 @@ const formatsOf = (report: Report): string[] => [
 
 test("a pass has at most 22 lines however much it has to say, and counts what it leaves out", () => {
   const notes = Array.from({ length: 40 }, (_, index) => `remark ${index}\nmore`);
-  const lines = linesOf({ ...passed, notes, warnings: notes.map((message) => ({ message, choices: [] })) });
+  const lines = linesOf({ ...passed, notes, weakEvidence: notes.map((message) => ({ message, choices: [] })) });
   expect(lines.length).toBeLessThanOrEqual(22);
   const shown = lines.filter((line) => line.startsWith("note:"));
   expect(shown.at(-1)).toContain(`and ${40 - shown.length} more`);
@@ -28,8 +28,8 @@ test("a pass has at most 22 lines however much it has to say, and counts what it
 
 test("every format says what was watched, what was not, and how to settle a warning", () => {
   const watched = { tables: ["a", "b"], dependencies: ["stripe", "mail"], queries: [], omitted: ["no stream on c"] };
-  const warnings = [{ message: "b grew twice", choices: [{ when: "if it is a log", line: "ignore: b" }] }];
-  for (const text of formatsOf({ ...passed, watched, warnings })) {
+  const weakEvidence = [{ message: "b grew twice", choices: [{ when: "if it is a log", line: "ignore: b" }] }];
+  for (const text of formatsOf({ ...passed, watched, weakEvidence })) {
     expect(text).toMatch(/watched 2 tables, stripe, mail/i);
     expect(text).toContain("no stream on c");
     expect(text).toContain("b grew twice → ignore: b (if it is a log)");
