@@ -48,6 +48,7 @@ async function run(file: object, only: string, defect = "") {
     start: {
       command: `exec ${process.execPath} ${SERVER}`,
       env: { PORT: "${port}", DATABASE_URL: "${postgres}", DEFECT: defect },
+      replicas: 2,
     },
     callers: { alice: { login: { request: { path: "/login" }, cookie: "session" } } },
     contract: { extends: "neutral", fingerprint: "raw", mismatch: [422] },

@@ -44,7 +44,9 @@ async function runCommand(behaviour: string, ...args: readonly string[]): Promis
     "duplicates-at-once",
     ...args,
   ]);
-  expect(performance.now() - began).toBeLessThan(RUN_WITHIN_MS);
+  // On a busy machine the run chooses a longer timeout than the usual 10 s.
+  const stretch = Math.max(1, Number(/timeout (\d+) s/.exec(ran.stderr)?.[1] ?? 0) / 10);
+  expect(performance.now() - began).toBeLessThan(RUN_WITHIN_MS * stretch);
   expect(`${ran.stdout}${ran.stderr}`).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m);
   expect(ran.stderr).not.toContain("bug of idemproof");
   return ran;
