@@ -34,7 +34,7 @@ const scenario: Scenario = {
         do: "send",
         attempts: [{ operation: `${attempt.operation}-corrected`, endpoint: attempt.endpoint, caller: attempt.caller }],
       },
-      ...(attempt.condition === "fails" && failing?.isDownstream ? [finished(attempt)] : []),
+      ...(attempt.condition === "fails" ? [retried(attempt, failing?.isDownstream ?? false)] : []),
     ];
     return times(Math.max(ROUNDS_MIN, Math.ceil(rounds / 5)), (round) => [
       ...(invalid === undefined
@@ -57,9 +57,12 @@ const scenario: Scenario = {
   },
 };
 
-/** The failure may have come after the call to the processor. Only a retry that succeeds shows what that charge is for. */
-function finished({ operation, endpoint, caller }: AttemptPlan): Step {
-  return { do: "persist", attempts: [{ operation, endpoint, caller }] };
+/**
+ * A record that stays unfinished may be free or held, and only a retry shows which. If the failure may have come after a
+ * call to the processor, only a retry that succeeds shows what that charge is for.
+ */
+function retried({ operation, endpoint, caller }: AttemptPlan, isDownstream: boolean): Step {
+  return { do: isDownstream ? "persist" : "send", attempts: [{ operation, endpoint, caller }] };
 }
 
 export default scenario;

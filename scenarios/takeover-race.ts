@@ -10,7 +10,7 @@ import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { both, either, needed } from "../harness/plan/need.ts";
 import { failpoint, RESTART, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
-import { isQuick } from "../harness/plan/quick-run.ts";
+import { isQuick, leavesClaims } from "../harness/plan/quick-run.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
@@ -31,8 +31,7 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "single-takeover", "every-key-resolves"],
   faulty: true,
   isLong: true,
-  // A claim that rolls back with its transaction leaves nothing to take over.
-  isCore: ({ seesStatements, endpoints }) => !seesStatements || endpoints.some(({ canFail }) => canFail),
+  isCore: leavesClaims,
   needs: [TWO_REPLICAS, SHORT_LEASE, either(failpoint([HOLDING]), both(SLOW, RESTART))],
 
   plan(context) {

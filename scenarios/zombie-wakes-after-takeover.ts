@@ -10,6 +10,7 @@ import { copies, onReplica } from "../harness/plan/attempts.ts";
 import { type Place, placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { leavesClaims } from "../harness/plan/quick-run.ts";
 import { wavesOf } from "../harness/plan/sizes.ts";
 
 /** Before any work, before and after the call to the processor, and with everything done except the commit. */
@@ -33,6 +34,7 @@ const scenario: Scenario = {
   exercises: ["zombie-is-fenced", "single-takeover", "at-most-one-effect", "every-key-resolves"],
   faulty: true,
   isLong: true,
+  isCore: leavesClaims,
   needs: [failpoint(PHASES), PAUSE, TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {

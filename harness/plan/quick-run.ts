@@ -12,3 +12,8 @@ export function repeatsOf({ isCoreOnly, samples }: PlanContext): number {
 export function isQuick({ samples }: PlanContext): boolean {
   return samples <= QUICK_SAMPLES;
 }
+
+/** A claim that rolls back with its transaction leaves nothing to take over. */
+export function leavesClaims({ seesStatements, endpoints }: PlanContext): boolean {
+  return !seesStatements || endpoints.some(({ canFail }) => canFail);
+}

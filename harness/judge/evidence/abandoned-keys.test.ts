@@ -14,7 +14,7 @@ const notes = (leaseMs: Contract["leaseMs"], last: number) =>
 
 test("keys without a final answer are noted where no lease is documented", () => {
   expect(notes("undocumented", 409)).toEqual([
-    "tested: 1 key had no final answer when the clients stopped after up to 4.0 s, such as a2 (409). The contract documents no lease, so this is not decided",
+    "tested: 1 key had no final answer when the clients stopped after up to 4.0 s, such as a2 (409). The contract documents no lease, so this is not decided. To decide it, set patienceMs to the time that your clients wait",
   ]);
   expect(notes("undocumented", 201)).toEqual([]);
   expect(notes(1_000, 409)).toEqual([]);

@@ -21,7 +21,7 @@ export function abandonedNotes({ contract, operations, endlessKeys, scenario }: 
   if (waited >= (isLong ? assumedLeaseMs(contract) : PATIENCE_MS) * 1000) return [];
   const why = isLong ? "The lease is longer" : "The contract documents no lease";
   return [
-    `${scenario.id}: ${counted(abandoned.length, "key")} had no final answer when the clients stopped after up to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not decided`,
+    `${scenario.id}: ${counted(abandoned.length, "key")} had no final answer when the clients stopped after up to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}`,
   ];
 }
 

@@ -100,14 +100,21 @@ test("a status that means both is a mismatch", () => {
   expect(check(after(answer(400)).contract({ mismatch: [{ status: 400 }] }))).toEqual({ result: "pass", checked: 1 });
 });
 
-test("without a documented fingerprint and mismatch it is skipped and excused", () => {
-  for (const silence of [
-    { fingerprint: "none" },
-    { fingerprint: "undocumented" },
-    { mismatch: "undocumented" },
-  ] as const) {
+test("without a fingerprint or a documented mismatch it is skipped and excused", () => {
+  for (const silence of [{ fingerprint: "none" }, { mismatch: "undocumented" }] as const) {
     expect(check(after(answer(201)).contract(silence))).toMatchObject({ result: "skip", excused: true });
   }
+});
+
+test("a service that promises a mismatch must compare each field of `outcome`, but no look-alike value", () => {
+  const unknown = { fingerprint: "undocumented" } as const;
+  expect(check(after(answer(201)).contract(unknown)).result).toBe("fail");
+  const sign: AttemptSketch = {
+    payload: { kind: "changed", field: "/amount", variation: "sign" },
+    body: '{"amount":-10}',
+  };
+  expect(check(after(answer(201), sign)).result).toBe("fail");
+  expect(check(after(answer(201), sign).contract(unknown))).toMatchObject({ result: "skip", excused: true });
 });
 
 test("agrees with a brute-force checker", () => {
@@ -115,7 +122,7 @@ test("agrees with a brute-force checker", () => {
     everyOutcomeFieldIsFingerprinted,
     (history) => {
       const { fingerprint, mismatch } = history.contract;
-      if (["none", "undocumented"].includes(fingerprint) || mismatch === "undocumented") return "skip";
+      if (fingerprint === "none" || mismatch === "undocumented") return "skip";
       const seen: { thing: string; verdict: "right" | "wrong" | "invalid" | "open" }[] = [];
       for (const { owner, later } of followers(history)) {
         const [one, two] = [owner.attempt, later.attempt];
@@ -123,7 +130,7 @@ test("agrees with a brute-force checker", () => {
         const isPair =
           one.payload.kind === "pair" && two.payload.kind === "pair" && one.fingerprint !== two.fingerprint;
         const isChange = ["original", "spelling"].includes(one.payload.kind) && two.payload.kind === "changed";
-        if (!isPair && !isChange) continue;
+        if (!isChange && (!isPair || fingerprint === "undocumented")) continue;
         const thing = JSON.stringify([two.endpoint, isPair ? [one.payload, two.payload] : two.payload]);
         const verdict = succeeded(later)
           ? "wrong"
@@ -135,7 +142,7 @@ test("agrees with a brute-force checker", () => {
         seen.push({ thing, verdict });
       }
       if (seen.some(({ verdict }) => verdict === "wrong")) return "fail";
-      for (const { thing } of seen) {
+      for (const { thing } of fingerprint === "undocumented" ? [] : seen) {
         if (seen.every((one) => one.thing !== thing || one.verdict === "invalid")) return "inconclusive";
       }
       return resultOf(0, seen.filter(({ verdict }) => verdict === "right").length);

@@ -36,12 +36,16 @@ export const everyOutcomeFieldIsFingerprinted = {
     if (fingerprint === "none") {
       return { result: "skip", reason: "by the contract only the key counts, not the payload", excused: true };
     }
-    if (fingerprint === "undocumented") return undocumented("the fingerprint");
-    if (mismatch === "undocumented") return undocumented("the answer to a mismatch");
-    const tries = triesOf(history, mismatch);
+    const isUnknown = fingerprint === "undocumented";
+    if (mismatch === "undocumented") return undocumented(isUnknown ? "the fingerprint" : "the answer to a mismatch");
+    // `outcome` names the fields that count. Only the fingerprint says which look-alike values are equal.
+    const tries = triesOf(history, mismatch).filter(({ isLookAlike }) => !(isUnknown && isLookAlike));
+    if (isUnknown && tries.every(({ judged }) => judged === 0)) return undocumented("the fingerprint");
     const violations = tries.flatMap(({ violation }) => violation ?? []);
     const neverValid = tries.filter(({ judged, open, advice }) => judged === 0 && open === 0 && advice !== null);
-    if (violations.length === 0 && neverValid.length > 0) return { result: "inconclusive", reason: advice(neverValid) };
+    if (violations.length === 0 && neverValid.length > 0 && !isUnknown) {
+      return { result: "inconclusive", reason: advice(neverValid) };
+    }
     const checked = tries.reduce((sum, { judged }) => sum + judged, 0);
     return verdictOf(checked, violations, "no field was changed alone after its request had succeeded");
   },
@@ -53,11 +57,14 @@ interface Tries {
   readonly what: string;
   /** What to write in the target's file when the changed request is never valid. Null: it need not be. */
   readonly advice: string | null;
+  readonly isLookAlike: boolean;
   judged: number;
   /** Neither judged nor refused as invalid: conflicts, failures. */
   open: number;
   violation: Violation | null;
 }
+
+type Change = Pick<Tries, "what" | "advice" | "isLookAlike">;
 
 function triesOf(history: History, mismatch: readonly AnswerPattern[]): readonly Tries[] {
   const byWhat = new Map<string, Tries>();
@@ -78,7 +85,7 @@ function triesOf(history: History, mismatch: readonly AnswerPattern[]): readonly
 }
 
 /** The one thing in which a request differs from the owner's, if it is one that the target's file names. */
-function changeBetween(owner: Recorded, later: Recorded): Pick<Tries, "what" | "advice"> | null {
+function changeBetween(owner: Recorded, later: Recorded): Change | null {
   const { payload: first, reference } = owner.attempt;
   const { payload: second, endpoint } = later.attempt;
   // Another reference would be another difference, and the mismatch could be due to that one.
@@ -87,21 +94,21 @@ function changeBetween(owner: Recorded, later: Recorded): Pick<Tries, "what" | "
   if (second.kind === "changed" && (first.kind === "original" || first.kind === "spelling")) {
     const { field } = second;
     const advice = `every try of another ${field} of ${endpoint} was refused as invalid: give another valid value in \`outcome\``;
-    return { what: `changing ${field} alone`, advice };
+    return { what: `changing ${field} alone`, advice, isLookAlike: false };
   }
   if (second.kind !== "pair" || first.kind !== "pair") return null;
   if (second.index !== first.index || second.side === first.side) return null;
   const pair = `pair ${second.index + 1}`;
   const advice = `${pair} of ${endpoint} was refused as invalid every time: give two valid requests in \`different\``;
-  return { what: `the ${second.side} request of ${pair}`, advice };
+  return { what: `the ${second.side} request of ${pair}`, advice, isLookAlike: true };
 }
 
 /** From the plain value, or from a long text to one that is longer by a character. */
-function variationBetween(first: Payload, second: Payload): Pick<Tries, "what" | "advice"> | null {
+function variationBetween(first: Payload, second: Payload): Change | null {
   if (second.kind !== "changed") return null;
   const isFromLong = first.kind === "changed" && first.field === second.field && first.variation === "long";
   if (isFromLong ? second.variation !== "longer" : first.kind !== "original") return null;
-  return { what: `changing ${second.field} alone (${second.variation})`, advice: null };
+  return { what: `changing ${second.field} alone (${second.variation})`, advice: null, isLookAlike: true };
 }
 
 function count(

@@ -156,6 +156,11 @@ test("a killed holder that leaves its key free at once leaves no lease to take o
   expect(singleTakeover.check(sketch(1_500))).toMatchObject({ result: "skip", excused: false });
 });
 
+test("a takeover whose responses cannot be compared leaves no doubt about the run", () => {
+  const replay = { body: "current-state" as const, marker: null, headers: [], statuses: [] };
+  expect(check(takeover().contract({ replay }))).toMatchObject({ result: "skip", excused: true });
+});
+
 test("agrees with a brute-force checker", () => {
   agreesWith(
     singleTakeover,

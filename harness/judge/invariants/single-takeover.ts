@@ -24,7 +24,8 @@ export const singleTakeover = {
     const requests = new Map(referenceUses(history).map((use) => [use.reference, use.requests]));
     const violations: Violation[] = [];
     let checked = 0;
-    for (const takeover of takeoversOf(history)) {
+    const takeovers = takeoversOf(history);
+    for (const takeover of takeovers) {
       const readsBooks = takeover.observed !== null && isRemembered(history, takeover);
       if (!readsBooks && !(canCompare && takeover.successes.length > 1)) continue;
       checked += 1;
@@ -35,6 +36,13 @@ export const singleTakeover = {
       return {
         result: "skip",
         reason: "holders that died left their keys free at once, and no lease to take over",
+        excused: true,
+      };
+    }
+    if (checked === 0 && takeovers.length > 0 && !canCompare) {
+      return {
+        result: "skip",
+        reason: "by the contract a replay may differ from the first response, so only the effects of a takeover count",
         excused: true,
       };
     }

@@ -105,6 +105,8 @@ export const confirmAfterCommit: Repair = {
     );
     if (fault === undefined || !successes.includes(first) || effects?.length !== 0 || hasLostStore(incident))
       return null;
+    // The success may be the replay of another payload.
+    if (successes.some(({ attempt }) => attempt.fingerprint !== first.attempt.fingerprint)) return null;
     return {
       facts: [
         `${name(first)} reported success ${isDuring(fault, first) ? "under" : "before"} ${faultWords(fault)}.`,
