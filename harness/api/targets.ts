@@ -18,6 +18,8 @@ export interface ZooTarget extends ShippedTarget {
   readonly seenIn: readonly string[];
   /** The id of the repair that its defect needs. The reference has none. */
   readonly repair?: string;
+  /** Only generated sequences show its defect. The search with this seed finds it soon. */
+  readonly fuzzSeed?: number | undefined;
 }
 
 /** The file `violates.json` of a target in the zoo. */
@@ -26,6 +28,7 @@ interface Violates {
   readonly repair: string;
   readonly mayViolate?: readonly string[];
   readonly seenIn?: readonly string[];
+  readonly fuzzSeed?: number;
 }
 
 const ROOT = join(packageRoot, "targets");
@@ -51,8 +54,8 @@ export async function zooTargets(): Promise<readonly ZooTarget[]> {
   return Promise.all(
     zoo.map(async (target) => {
       const text = await readFile(join(ROOT, "zoo", target.id, "violates.json"), "utf8");
-      const { violates, repair, mayViolate = [], seenIn = [] } = JSON.parse(text) as Violates;
-      return { ...target, declared: violates, possible: mayViolate, seenIn, repair };
+      const { violates, repair, mayViolate = [], seenIn = [], fuzzSeed } = JSON.parse(text) as Violates;
+      return { ...target, declared: violates, possible: mayViolate, seenIn, repair, fuzzSeed };
     }),
   );
 }

@@ -2,6 +2,7 @@
 
 import { type RunOptions, run } from "../api/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../api/engine-options.ts";
+import { fuzzRun } from "../api/fuzz/fuzz-run.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Scenario } from "../model/run/scenario.ts";
@@ -19,12 +20,24 @@ export interface NamedRunOptions extends EngineChoices, Pick<RunOptions, "size" 
   readonly scenarios: readonly Scenario[];
 }
 
-export function namedRun({ name, path, target }: NamedTarget, options: NamedRunOptions): Promise<Judgement> {
+export function namedRun(named: NamedTarget, options: NamedRunOptions): Promise<Judgement> {
+  return withProgress(named, options, (runOptions) => run(named.target, options.scenarios, invariants, runOptions));
+}
+
+export function namedFuzz(named: NamedTarget, options: NamedRunOptions): Promise<Judgement> {
+  return withProgress(named, options, (runOptions) => fuzzRun(named.target, runOptions));
+}
+
+function withProgress(
+  { name, path, target }: NamedTarget,
+  options: NamedRunOptions,
+  work: (options: RunOptions) => Promise<Judgement>,
+): Promise<Judgement> {
   const { step, end } = progressOn(process.stderr);
   const progress: RunOptions["progress"] = {
     step: (text) => step(`${name}: ${text}`),
     scenario: (number, of, title) => step(`${name}: [${number}/${of}] ${title}`),
   };
   const runOptions = engineOptionsOf({ target, source: { kind: "file", path } }, options, { ...options, progress });
-  return run(target, options.scenarios, invariants, runOptions).finally(end);
+  return work(runOptions).finally(end);
 }

@@ -1,12 +1,16 @@
 /** Sequences mostly wait for leases, so several run at the same time, as one scenario. */
 import { counted } from "../core/counted.ts";
+import { grouped } from "../core/grouped.ts";
 import type { PlanContext, Scenario, Step } from "../model/run/scenario.ts";
 import { type Batch, faultOf, isShared, requestsOf, type Sequence } from "../model/run/sequence.ts";
+import { times } from "./attempts.ts";
 import { sequenceSteps } from "./sequence-steps.ts";
 
-/** Sequences begin this far apart, so that a batch is not a burst. */
+/** More sequences at once would make each of them late. A target with smaller bursts gets fewer. */
+const LANES_MAX = 24;
+/** Lanes begin this far apart, so that a batch is not a burst. */
 const STAGGER_MS = 40;
-/** A stalled request may hold a connection, and a pool may be small. */
+/** For each replica. A stalled request may hold a connection, and a pool may be small. */
 const STALLS_MAX = 3;
 
 const TITLES = { search: "Search", shrink: "Shrink", confirm: "Confirm", replay: "Replay" };
@@ -26,21 +30,45 @@ export function batchScenario(id: string, batch: Batch): Scenario {
     plan(context) {
       const [lack] = sequences.flatMap((sequence) => lacksOf(context, sequence));
       if (lack !== undefined) return { lacking: `the sequence needs ${lack}, which is not there: run \`fuzz\` again` };
-      const lanes = sequences.map((sequence, index): readonly Step[] => [
-        { do: "wait", ms: index * STAGGER_MS },
-        ...sequenceSteps({ context, sequence, index }),
+      const lanes = lanesOf(sequences, laneCountOf(context)).map((lane, number): readonly Step[] => [
+        { do: "wait", ms: number * STAGGER_MS },
+        ...lane.flatMap((sequence) => sequenceSteps({ context, sequence, index: sequences.indexOf(sequence) })),
       ]);
       return [{ do: "together", lanes }];
     },
   };
 }
 
-/** The first sequence, and those of the others that can run beside it. */
-export function firstBatch(sequences: readonly Sequence[], sizeMax: number): readonly Sequence[] {
+export function laneCountOf({ bursts }: PlanContext): number {
+  return Math.min(LANES_MAX, Math.max(...bursts));
+}
+
+/** The first sequence, and those of the others that fit beside it. Each lane takes `depth` of them, one after another. */
+export function firstBatch(sequences: readonly Sequence[], laneCount: number, depth = 1): readonly Sequence[] {
   if (sequences[0]?.steps.some(isShared)) return sequences.slice(0, 1);
   const own = sequences.filter(({ steps }) => !steps.some(isShared));
-  const surplus = own.filter(({ steps }) => steps.some((step) => faultOf(step)?.kind === "stall")).slice(STALLS_MAX);
-  return own.filter((one) => !surplus.includes(one)).slice(0, sizeMax);
+  const fitting = new Set(lanesOf(own, laneCount).flatMap((lane) => lane.slice(0, depth)));
+  return own.filter((one) => fitting.has(one));
+}
+
+/** Sequences that stall a request share a few lanes, so that only a few stall at once. */
+function lanesOf(sequences: readonly Sequence[], laneCount: number): readonly (readonly Sequence[])[] {
+  const stalling = sequences.filter((one) => stalledReplica(one) !== undefined);
+  const stallLanes = [...grouped(stalling, stalledReplica).values()].flatMap((some) =>
+    dealt(some, Math.min(STALLS_MAX, Math.ceil(laneCount / 4))),
+  );
+  const others = sequences.filter((one) => !stalling.includes(one));
+  return [...stallLanes, ...dealt(others, Math.max(1, laneCount - stallLanes.length))];
+}
+
+function stalledReplica({ steps }: Sequence): number | undefined {
+  return steps.filter((step) => faultOf(step)?.kind === "stall").flatMap(requestsOf)[0]?.replica;
+}
+
+function dealt(sequences: readonly Sequence[], laneCount: number): readonly (readonly Sequence[])[] {
+  return times(Math.min(laneCount, sequences.length), (number) =>
+    sequences.filter((_, index) => index % laneCount === number - 1),
+  );
 }
 
 /** A stored sequence can outlive a part of its target. Without its fault it would pass, and prove nothing. */

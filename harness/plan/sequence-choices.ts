@@ -31,8 +31,8 @@ export function ownFaults({ contract, hasProcessor }: PlanContext, endpoint: End
   const hasClient = endpoint.delivery !== "queue";
   const calls: Family = CALL_FAULTS.map((behaviour) => ({ kind: "call", behaviour }));
   const families: Family[] = [
-    ...atPhases(endpoint, "fail", "fail", "slow"),
-    ...(hasLongLease(contract) ? [] : atPhases(endpoint, "die", "die", "die", "die-late", "stall")),
+    ...atPhases(endpoint, "fail", "fail", "fail", "slow"),
+    ...(hasLongLease(contract) ? [] : atPhases(endpoint, "die", "die", "die", "die-late", "stall", "stall")),
     ...(hasClient ? atPhases(endpoint, "disconnect") : []),
     ...(hasProcessor && endpoint.isDownstream ? [calls, calls, calls] : []),
     hasClient && !hasPhases ? momentsOf(endpoint).map((ms) => ({ kind: "abort-after", ms })) : [],

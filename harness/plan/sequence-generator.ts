@@ -1,11 +1,18 @@
 /**
- * Generates sequences with fast-check. Each one draws from only two kinds of faults and one rival (swarm testing), so the
- * same fault often hits one key twice. Faults come first, because a completed key reaches few of them.
+ * Generates sequences with fast-check. Each one draws from only two kinds of faults and one rival (swarm testing). It
+ * usually begins with one fault of each kind: a completed key reaches few faults, and `run` already tries them one by one.
  */
 import fc, { type Arbitrary } from "fast-check";
 import { hasLongLease } from "../model/run/patience.ts";
 import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
-import { faultOf, isShared, type Sequence, type SequenceRequest, type SequenceStep } from "../model/run/sequence.ts";
+import {
+  faultOf,
+  isShared,
+  type Sequence,
+  type SequenceFault,
+  type SequenceRequest,
+  type SequenceStep,
+} from "../model/run/sequence.ts";
 import { type Family, ownFaults, sharedFaults, variantsOf } from "./sequence-choices.ts";
 
 /** A longer sequence would hold up its whole batch. */
@@ -14,6 +21,8 @@ const LEASES_MAX = 2;
 const SHARED_STEPS_MAX = 2;
 /** After these faults a key is usually held until its lease ends. */
 const LEAVE_CLAIMS: readonly string[] = ["die", "stall", "kill", "kill-after", "call"];
+/** The first request with a key never gets to these phases. */
+const NEED_RECORD: readonly string[] = ["taking-over", "replaying"];
 
 export interface Draw {
   readonly seed: number;
@@ -43,18 +52,25 @@ function stepsAt(context: PlanContext, endpoint: Endpoint, isAlone: boolean): Ar
   const rival = fc.constantFrom<Rival>({ key: "A", variant: "plain" }, { key: "B", variant: "plain" }, ...rivals);
   return fc
     .tuple(oneOf(isAlone ? sharedFaults(context, endpoint) : own), oneOf(own), rival)
-    .chain(([first, second, other]) => stepsWith(context, [...first, ...first, ...second], other, isAlone))
+    .chain(([first, second, other]) =>
+      fc.oneof(
+        stepsWith(context, [first, second], other, isAlone),
+        stepsWith(context, [second, first], other, isAlone),
+        // Two kills of one key are too rare otherwise.
+        { arbitrary: stepsWith(context, [first, first], other, isAlone), weight: isAlone ? 1 : 0 },
+      ),
+    )
     .map((steps) => withinLimits(context, steps))
     .filter((steps) => steps.some(isShared) === isAlone);
 }
 
-function oneOf(families: readonly Family[]): Arbitrary<readonly Family[]> {
-  return families.length === 0 ? fc.constant([]) : fc.constantFrom(...families).map((family) => [family]);
+function oneOf(families: readonly Family[]): Arbitrary<Family> {
+  return families.length === 0 ? fc.constant([]) : fc.constantFrom(...families);
 }
 
 function stepsWith(
   { replicas, canKill }: PlanContext,
-  families: readonly Family[],
+  [early, late]: readonly [Family, Family],
   rival: Rival,
   isAlone: boolean,
 ): Arbitrary<SequenceStep[]> {
@@ -63,27 +79,33 @@ function stepsWith(
   const requestOf = (...choices: Rival[]): Arbitrary<SequenceRequest> =>
     fc.tuple(fc.constantFrom(...choices), replica).map(([one, number]) => ({ ...one, replica: number }));
   const request = requestOf(plain, rival);
-  const valid = rival.variant === "invalid" ? requestOf(plain) : requestOf(plain, plain, rival);
+  const valid = rival.variant === "invalid" ? requestOf(plain) : requestOf(plain, plain, plain, rival);
   const send = (from: typeof request) => from.map((one): SequenceStep[] => [{ do: "send", request: one }]);
   const atOnce = fc
     .array(request, { minLength: 2, maxLength: 6 })
     .map((requests): SequenceStep[] => [{ do: "send-at-once", requests }]);
-  const faulted = families.length === 0 ? send(valid) : faultedSend(valid, families);
+  const faulted = (faults: Family) => (faults.length === 0 ? send(valid) : faultedSend(valid, faults));
   const restart = fc
     .tuple(fc.constantFrom("kill", "restart"), replica)
     .map(([how, number]): SequenceStep[] => [{ do: how, replica: number }]);
-  const first = fc.oneof({ arbitrary: faulted, weight: 6 }, send(request), atOnce);
-  const second = fc.oneof({ arbitrary: faulted, weight: 3 }, send(request), atOnce);
-  const later = fc.oneof(faulted, send(request), atOnce, { arbitrary: restart, weight: isAlone && canKill ? 2 : 0 });
-  return fc.tuple(first, second, fc.array(later, { maxLength: 3 })).map((moves) => moves.flat(2));
+  const first = fc.oneof({ arbitrary: faulted(early.filter(reachesFreshKey)), weight: 14 }, send(request), atOnce);
+  const second = fc.oneof({ arbitrary: faulted(late), weight: 5 }, send(requestOf(rival)), atOnce);
+  const later = fc.oneof(faulted([...early, ...late]), send(request), atOnce, {
+    arbitrary: restart,
+    weight: isAlone && canKill ? 2 : 0,
+  });
+  return fc.tuple(first, second, fc.array(later, { maxLength: 2 })).map((moves) => moves.flat(2));
 }
 
-/** The end of the lease follows three times in four if the fault leaves a claim, and otherwise once in four. */
-function faultedSend(request: Arbitrary<SequenceRequest>, families: readonly Family[]): Arbitrary<SequenceStep[]> {
-  const faults = fc.oneof(...families.map((family) => fc.constantFrom(...family)));
-  return fc.tuple(request, faults, fc.nat(3)).map(([one, fault, chance]): SequenceStep[] => {
+function reachesFreshKey(fault: SequenceFault): boolean {
+  return !("phase" in fault && NEED_RECORD.includes(fault.phase));
+}
+
+/** The end of the lease follows seven times in eight if the fault leaves a claim, and otherwise once in eight. */
+function faultedSend(request: Arbitrary<SequenceRequest>, faults: Family): Arbitrary<SequenceStep[]> {
+  return fc.tuple(request, fc.constantFrom(...faults), fc.nat(7)).map(([one, fault, chance]): SequenceStep[] => {
     const sent: SequenceStep = { do: "send", request: one, fault };
-    return chance < (LEAVE_CLAIMS.includes(fault.kind) ? 3 : 1) ? [sent, { do: "end-lease" }] : [sent];
+    return chance < (LEAVE_CLAIMS.includes(fault.kind) ? 7 : 1) ? [sent, { do: "end-lease" }] : [sent];
   });
 }
 

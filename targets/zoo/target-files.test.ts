@@ -93,6 +93,8 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
 
 const reference = withoutBenchParts(withoutRedeploy((await readTarget(join(TARGETS, "reference"))).file));
 const zoo = await zooTargets();
+/** They have one operation and no reconciler, so that the search spends its time on their defect. */
+const FOR_FUZZ = zoo.filter(({ fuzzSeed }) => fuzzSeed !== undefined).map(({ id }) => id);
 
 const inboxes = {
   webhook: (await readTarget(join(TARGETS, "stores", "inbox-webhook"))).file,
@@ -136,7 +138,7 @@ test.each(zooFiles.filter(({ id }) => id in OF_STORES))(
   },
 );
 
-test.each(zooFiles.filter((one) => !isReceiver(one) && !(one.id in OF_STORES)))(
+test.each(zooFiles.filter((one) => !isReceiver(one) && !(one.id in OF_STORES) && !FOR_FUZZ.includes(one.id)))(
   "the file of $id differs from the reference only in its name, its commands, and what its defect needs",
   ({ id, file }) => {
     const { [id]: own = (same: TargetFile) => same } = OWN_DIFFERENCES;

@@ -10,6 +10,7 @@ import { planContextOf } from "../../play/plan-context.ts";
 import { HistoryBuilder } from "../../recording/history-builder.ts";
 import { STORES } from "../../stores/list.ts";
 import { type RunOptions, run } from "../engine.ts";
+import { ownCommand } from "../own-command.ts";
 import { batchRunner } from "./batch-runner.ts";
 import { search } from "./search.ts";
 
@@ -23,8 +24,10 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
   const recorded = new HistoryBuilder();
   // It tells the engine what to start. The store proxy can lose a response too, so most targets need no Toxiproxy.
   const needs = { ...batchScenario("fuzz", { purpose: "search", sequences: [] }), usesLinks: !usesStore(target) };
+  const flag = budgetMs === undefined ? "" : ` --budget ${Math.ceil(budgetMs / 1000)}s`;
   return run(target, [needs], invariants, {
     ...options,
+    command: ownCommand("fuzz") + options.command.slice(ownCommand().length) + flag,
     onEvent: (event) => recorded.add(event),
     play: async ([first], _, size, progress) => {
       const stage = { ...first, running: (await first.running.lateLinks?.open()) ?? first.running };

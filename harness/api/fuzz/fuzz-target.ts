@@ -7,7 +7,6 @@ import { reportOf } from "../../report/make-report.ts";
 import { type EngineChoices, engineOptionsOf } from "../engine-options.ts";
 import { type FinishedRun, finish, type Observer } from "../finished-run.ts";
 import { checkHosts } from "../hosts.ts";
-import { ownCommand } from "../own-command.ts";
 import { withRepeatCalls } from "../repeat-calls.ts";
 import { sizeOf } from "../run-size.ts";
 import type { TargetPart, TargetParts } from "../target-parts.ts";
@@ -48,9 +47,7 @@ async function fuzzPart(part: TargetPart, choices: FuzzChoices, observer: Observ
   await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
   const size = sizeOf(choices, false);
   const options = engineOptionsOf(part, choices, { size, directory, signal, progress });
-  const flag = choices.budgetMs === undefined ? "" : ` --budget ${Math.ceil(choices.budgetMs / 1000)}s`;
-  const command = ownCommand("fuzz") + options.command.slice(ownCommand().length) + flag;
-  const judgement = await fuzzRun(part.target, { ...options, command }, choices.budgetMs);
+  const judgement = await fuzzRun(part.target, options, choices.budgetMs);
   const found = reportOf(judgement);
   const budget = choices.budgetMs === undefined ? "" : `, budgetMs: ${Math.ceil(choices.budgetMs)}`;
   const call = `await fuzz(target, { seed: ${size.seed}${budget} })`;

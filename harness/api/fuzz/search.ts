@@ -5,7 +5,7 @@ import type { History } from "../../model/run/history.ts";
 import { assumedLeaseMs, isFinal, isToldToWait, LEASE_MS_MAX } from "../../model/run/patience.ts";
 import type { PlanContext } from "../../model/run/scenario.ts";
 import type { Sequence } from "../../model/run/sequence.ts";
-import { firstBatch } from "../../plan/sequence-batch.ts";
+import { firstBatch, laneCountOf } from "../../plan/sequence-batch.ts";
 import { leftOutOf } from "../../plan/sequence-choices.ts";
 import { generateSequences } from "../../plan/sequence-generator.ts";
 import type { Progress } from "../../play/progress.ts";
@@ -13,8 +13,8 @@ import { SEED_MAX } from "../run-size.ts";
 import type { RunBatch } from "./batch-runner.ts";
 import { shrinkAndConfirm } from "./shrink.ts";
 
-/** More sequences at once would make each of them late. A target with smaller bursts gets fewer. */
-const BATCH_SIZE_MAX = 24;
+/** A batch waits for its longest lane. With several sequences in each, the lanes end at about the same time. */
+const DEPTH_MAX = 3;
 /** A failure at the end of the budget still gets this long to shrink. */
 const SHRINK_MS = 60_000;
 
@@ -27,7 +27,7 @@ interface Search {
 }
 
 export async function search({ context, runBatch, until, progress }: Search): Promise<void> {
-  const batchSize = Math.min(BATCH_SIZE_MAX, Math.max(...context.bursts));
+  const batchSize = laneCountOf(context);
   const durations: number[] = [];
   const waits: number[] = [];
   let count = 0;
@@ -35,7 +35,8 @@ export async function search({ context, runBatch, until, progress }: Search): Pr
     const from = performance.now();
     progress.step(`${counted(count, "sequence")} so far, ${Math.max(0, Math.round((until - from) / 1000))} s left`);
     const leaseMs = Math.min(Math.max(assumedLeaseMs(context.contract), median(waits)), LEASE_MS_MAX);
-    const sequences = nextBatch(context, durations.length, batchSize, Math.round(leaseMs));
+    const depth = Math.min(DEPTH_MAX, Math.max(1, Math.floor((until - from) / (durations[0] ?? Infinity))));
+    const sequences = nextBatch(context, durations.length, depth, Math.round(leaseMs));
     const leftOut = count === 0 ? { leftOut: leftOutOf(context) } : {};
     const { history, failures } = await runBatch({ purpose: "search", sequences, ...leftOut });
     // The environment has lost a part, and every further batch would be skipped too.
@@ -45,15 +46,17 @@ export async function search({ context, runBatch, until, progress }: Search): Pr
     if (context.contract.leaseMs === "undocumented") waits.push(...leasesSeenIn(history));
     const shrinkUntil = Math.max(until, performance.now() + SHRINK_MS);
     if (await shrinkAndConfirm(failures, { runBatch, batchSize, until: shrinkUntil, progress })) return;
-  } while (performance.now() + median(durations) < until);
+  } while (performance.now() + (durations[0] ?? 0) < until);
 }
 
-/** Every second batch is one sequence that must run alone. The seed decides, never the clock. */
-function nextBatch(context: PlanContext, number: number, size: number, leaseMs: number): readonly Sequence[] {
+/** Every second batch is one sequence that must run alone. The clock decides only how many sequences run. */
+function nextBatch(context: PlanContext, number: number, depth: number, leaseMs: number): readonly Sequence[] {
   const seed = context.random.fork(String(number)).below(SEED_MAX);
   const alone = number % 2 === 1 ? generateSequences(context, { seed, leaseMs, count: 1, isAlone: true }) : [];
   if (alone.length > 0) return alone;
-  return firstBatch(generateSequences(context, { seed, leaseMs, count: 2 * size, isAlone: false }), size);
+  const laneCount = laneCountOf(context);
+  const count = 2 * laneCount * depth;
+  return firstBatch(generateSequences(context, { seed, leaseMs, count, isAlone: false }), laneCount, depth);
 }
 
 /** For each client that had to wait: the milliseconds from the death of its request to its final response. */

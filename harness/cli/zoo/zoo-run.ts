@@ -7,7 +7,7 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import type { ZooResult } from "../../report/kill-matrix.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import { namedRun } from "../named-run.ts";
+import { namedFuzz, namedRun } from "../named-run.ts";
 import { writeReports } from "../output/run-reports.ts";
 
 export const REFERENCE = "reference";
@@ -20,14 +20,14 @@ export interface ZooRunOptions extends SizeOptions, LabChoices {
 }
 
 export async function judged(
-  { id, declared, possible, path, seenIn, repair }: ZooTarget,
+  { id, declared, possible, path, seenIn, repair, fuzzSeed }: ZooTarget,
   options: ZooRunOptions,
 ): Promise<ZooResult> {
   const named = { name: id, path: relative(process.cwd(), path), target: await readTarget(path) };
-  const judgement = await namedRun(named, {
+  const judgement = await (fuzzSeed === undefined ? namedRun : namedFuzz)(named, {
     ...options,
     scenarios: chosenOf(options.scenarios, seenIn, options),
-    size: sizeOf(options, id === REFERENCE),
+    size: sizeOf(fuzzSeed === undefined ? options : { seed: options.seed ?? fuzzSeed }, id === REFERENCE),
     timeoutMs: 10_000,
   });
   const report = reportOf(judgement);

@@ -34,6 +34,39 @@ export const comparePayloads: Repair = {
   },
 };
 
+export const compareBeforeTakeover: Repair = {
+  id: "compare-before-takeover",
+  title: "let only the same payload take over an unfinished key",
+  code: "update keys set … where key = $1 and lease_end < now() and fingerprint = $2",
+  text: "The first request may have done a part of its work. Another payload must not continue it.",
+  requires:
+    "a request called the provider and was interrupted, and another payload got a success for its key without a call",
+  evidence({ attempts, successes, faults, history: { downstream } }) {
+    if (!downstream.known) return null;
+    const hasCalled = ({ attempt }: Recorded): boolean =>
+      downstream.value.get(attempt.reference)?.calls.some(({ kind }) => kind === "charge") ?? false;
+    const second = successes.find((one) => !hasCalled(one));
+    const first = attempts.find(
+      (one) =>
+        second !== undefined &&
+        one.invokedAt < second.invokedAt &&
+        one.attempt.caller === second.attempt.caller &&
+        one.attempt.fingerprint !== second.attempt.fingerprint &&
+        faults.some(({ operation }) => operation === one.attempt.operation) &&
+        hasCalled(one),
+    );
+    if (first === undefined || second === undefined) return null;
+    if (successes.some(({ attempt }) => attempt.fingerprint === first.attempt.fingerprint)) return null;
+    return {
+      facts: [
+        `${name(first)} met a fault and never succeeded. The provider got a call for its payload.`,
+        `${name(second)} used its key with another payload, for which the provider got no call.`,
+      ],
+      attempts: [first, second],
+    };
+  },
+};
+
 export const canonicalPayloads: Repair = {
   id: "canonical-payloads",
   title: "compare the meaning of payloads, not their spelling",

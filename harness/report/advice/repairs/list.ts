@@ -22,6 +22,7 @@ import {
 } from "./forgotten-keys.ts";
 import {
   canonicalPayloads,
+  compareBeforeTakeover,
   compareExactNumbers,
   comparePayloads,
   scopeByCaller,
@@ -74,6 +75,7 @@ const KEYS = [caseSensitiveKeys, storeWholeKeys, separateKeySuffixes];
 const LOST = [
   ...SCOPES,
   ...PAYLOADS,
+  compareBeforeTakeover,
   ...KEYS,
   confirmOnlyCharges,
   commitKeyWithEffect,
@@ -91,7 +93,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [countOnce],
   "acknowledged-effect-exists": LOST,
-  "no-effect-without-acceptance": [refusalLeavesNothing],
+  "no-effect-without-acceptance": [refusalLeavesNothing, compareBeforeTakeover],
   "refusal-is-true": [...REFUSED, resumeAfterFailure],
   "effect-matches-answer": [],
   "one-downstream-operation": PROVIDER,
