@@ -6,8 +6,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PROJECT, runProcess } from "../dev/testing/command.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
-const readme = await readFile(join(PROJECT, "README.md"), "utf8");
-const commands = [...readme.matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, block = ""]) => block.trim().split("\n"));
+const pages = await Promise.all(["README.md", "docs/commands.md"].map((name) => readFile(join(PROJECT, name), "utf8")));
+const commands = [...pages.join("").matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, block = ""]) => block.trim().split("\n"));
 /** The whole zoo takes minutes. `zoo.integration.test.ts` runs a part of it. */
 const ZOO = "npm run -s idemproof -- zoo --quick";
 /** Measures for a minute, and would disturb other tests. `bench.long.test.ts` runs a short bench. */
@@ -56,7 +56,7 @@ function canonical(body: string): string {
   return JSON.stringify(Object.entries(JSON.parse(body) as object).sort());
 }
 
-describe("the commands of the README", () => {
+describe("the commands of the README and the manual", () => {
   test.each(commands.filter((command) => !NOT_FROM_HERE.includes(command)))(
     "%s",
     { tags: "toxiproxy" },
