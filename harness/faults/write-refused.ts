@@ -12,11 +12,14 @@ const DISK_FULL: DatabaseError = { sqlState: "53100", message: "could not extend
 export const writeRefused: Fault<StepOf<"write-refused">> = {
   id: "write-refused",
 
-  prepare: (_step, surroundings) => databasePowers(surroundings).readyToFail(DISK_FULL, surroundings.ownWrites),
+  async prepare(_step, surroundings) {
+    if (surroundings.powers.sqlite !== undefined) return async () => undefined;
+    return databasePowers(surroundings).readyToFail(DISK_FULL, surroundings.ownWrites);
+  },
 
   async inject({ moment, at }, surroundings) {
     // Several of these faults share one preparation, each for its own request.
     const own = at === undefined ? surroundings.ownWrites : undefined;
-    return { heal: await databasePowers(surroundings).failOnce(moment, own) };
+    return { heal: await (surroundings.powers.sqlite ?? databasePowers(surroundings)).failOnce(moment, own) };
   },
 };

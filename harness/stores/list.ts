@@ -6,6 +6,8 @@ import { redis } from "./redis/store.ts";
 import { type FileContext, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
 import type { SqlAccess, Store } from "./store.ts";
 
+export { sqlitePowers } from "./sqlite/refused-writes.ts";
+
 /** Network faults and a bench's costs apply to one database: that of the first store here that supports them. */
 export const STORES: readonly Store[] = [postgres, mysql, redis];
 

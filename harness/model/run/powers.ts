@@ -21,6 +21,8 @@ export interface Powers {
    */
   readonly instruct?: (reference: string, behaviours: readonly ProcessorBehaviour[]) => Promise<() => Promise<Strike>>;
   readonly database?: DatabasePowers;
+  /** For a SQLite file of the lab, if the target has no `database`. */
+  readonly sqlite?: SqlitePowers;
   /** The store in which a target keeps its keys, where that is not PostgreSQL. */
   readonly store?: StorePowers;
 }
@@ -66,6 +68,11 @@ export interface DatabasePowers {
   failOnce(moment?: number, own?: OwnWrites): Promise<() => Promise<Strike>>;
   /** Every statement that uses a table of the target waits until the cure. */
   lockTables(): Promise<() => Promise<Strike>>;
+}
+
+export interface SqlitePowers extends Pick<DatabasePowers, "failOnce"> {
+  /** Prepares `failOnce`. It calls `send` twice, for one plain request each time. */
+  learnWrites(send: () => Promise<unknown>): Promise<void>;
 }
 
 /** Where the requests of an operation write. Names of tables are in lower case and have no schema. */

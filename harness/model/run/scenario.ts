@@ -90,6 +90,8 @@ export interface PlanContext extends LoadLimits {
   readonly canRedeploy: boolean;
   /** The target uses the lab's database. */
   readonly hasDatabase: boolean;
+  /** Instead of that, a SQLite file can refuse writes. */
+  readonly hasSqlite?: boolean;
   readonly canCrashDatabase: boolean;
   /** The target keeps its keys in a store that the lab started, such as Redis or MySQL. */
   readonly canRestartStore: boolean;
