@@ -8,13 +8,13 @@ import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harn
 import { numbered } from "../harness/plan/attempts.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { both, either } from "../harness/plan/need.ts";
-import { failpoint, POSTGRES, SHORT_LEASE } from "../harness/plan/needs.ts";
+import { failpoint, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 
 const PHASE = "before-commit";
 /** Each sample is one client that asks again, or one that does not. */
 const SAMPLES_MAX = 2;
-const REFUSED_WRITES = both(POSTGRES, SHORT_LEASE);
+const REFUSED_WRITES = both(REFUSABLE_WRITES, SHORT_LEASE);
 
 const scenario: Scenario = {
   id: "acknowledged-once",

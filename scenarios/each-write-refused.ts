@@ -4,7 +4,7 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { POSTGRES, SHORT_LEASE } from "../harness/plan/needs.ts";
+import { REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 
 const scenario: Scenario = {
@@ -15,8 +15,8 @@ const scenario: Scenario = {
   faulty: true,
   isLong: true,
   // Without failpoints, only this reaches the writes between the first and the last one.
-  isCore: ({ seesStatements }) => seesStatements,
-  needs: [POSTGRES, SHORT_LEASE],
+  isCore: ({ seesStatements, hasSqlite = false }) => seesStatements || hasSqlite,
+  needs: [REFUSABLE_WRITES, SHORT_LEASE],
 
   /** The clients ask again whatever answer they got. One endpoint at a time, so that no key outlives its retention. */
   plan(context) {

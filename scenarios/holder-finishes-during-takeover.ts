@@ -5,16 +5,15 @@
 
 import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica } from "../harness/plan/attempts.ts";
+import { numbered, onReplica, otherReplica } from "../harness/plan/attempts.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { failpoint, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { failpoint, SHORT_LEASE, TAKEOVER } from "../harness/plan/needs.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
 
 const HOLDING = "claimed";
 const TAKING_OVER = "taking-over";
 const OLD_REPLICA = 0;
-const NEW_REPLICA = 1;
 /** The lease has certainly expired this long after its end. */
 const TAKEOVER_MS = 100;
 /**
@@ -32,7 +31,7 @@ const scenario: Scenario = {
   exercises: ["at-most-one-effect", "replay-is-identical", "every-key-resolves"],
   isBackground: true,
   isLong: true,
-  needs: [failpoint([TAKING_OVER], HOLDING), TWO_REPLICAS, SHORT_LEASE],
+  needs: [failpoint([TAKING_OVER], HOLDING), TAKEOVER, SHORT_LEASE],
 
   plan(context) {
     const places = placesAt(context, [TAKING_OVER]).filter(({ endpoint }) => endpoint.phases.includes(HOLDING));
@@ -51,7 +50,7 @@ const scenario: Scenario = {
         { do: "until-struck" },
         ...underFaults(placedAt(TAKING_OVER, { fault: "delay", ms: NEW_IS_HELD_MS }, attempts), [
           { do: "wait", ms: leaseMs + TAKEOVER_MS },
-          { do: "persist", attempts: onReplica(NEW_REPLICA, attempts) },
+          { do: "persist", attempts: onReplica(otherReplica(context), attempts) },
         ]),
         { do: "join" },
       ]),

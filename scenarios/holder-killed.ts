@@ -3,17 +3,18 @@
  * key must be free when the lease has expired, and half of the work must not count.
  */
 
-import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
+import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { atAllEndpoints, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
-import { needed } from "../harness/plan/need.ts";
-import { RESTART, SHORT_LEASE, SLOW } from "../harness/plan/needs.ts";
+import { RESTART, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 const KILLED_REPLICA = 0;
 const KEYS_PER_KILL = 6;
+/** The operations of the client whose last response starts the kill. */
+const LEAD = 2;
 
 const scenario: Scenario = {
   id: "holder-killed",
@@ -23,10 +24,11 @@ const scenario: Scenario = {
   faulty: true,
   isLong: true,
   isCore: hasNoPhaseAfterEffect,
-  needs: [SLOW, RESTART, SHORT_LEASE],
+  needs: [RESTART, SHORT_LEASE],
 
   plan(context) {
-    const endpoint = needed(slowEndpoint(context));
+    const endpoint = slowEndpoint(context);
+    if (endpoint === null) return times(context.samples, (kill) => amidRequests(context, kill)).flat();
     const kills = times(Math.ceil(context.samples / 3), (kill) => {
       const plain = { operation: `kill${kill}`, endpoint: endpoint.name, caller: context.callers[0] };
       return oneKill(numbered(keysAtOnce(context, KEYS_PER_KILL), plain), endpoint.slowMs);
@@ -44,6 +46,28 @@ function oneKill(attempts: readonly AttemptPlan[], slowMs: number): readonly Ste
       fault: { fault: "kill-replica", replica: KILLED_REPLICA },
       steps: [{ do: "join" }, { do: "observe" }],
     },
+    { do: "persist", attempts },
+    { do: "send", attempts },
+    { do: "observe" },
+  ];
+}
+
+/**
+ * Nothing makes a request slow, as with SQLite. So several clients keep the replica busy, and it is killed when one more
+ * has its responses. That finds some request at work, however fast the target is.
+ */
+function amidRequests(context: PlanContext, kill: number): readonly Step[] {
+  const operationsOf = (client: number, count: number) =>
+    onReplica(KILLED_REPLICA, atAllEndpoints(context, count, `kill${kill}-client${client}`));
+  const busy = times(keysAtOnce(context, KEYS_PER_KILL, 1.5), (client) => operationsOf(client, 2 * LEAD + 1));
+  const lead = operationsOf(0, LEAD);
+  const attempts = [...lead, ...busy.flat()];
+  const killing: readonly Step[] = [
+    { do: "send", attempts: lead },
+    { do: "during", fault: { fault: "kill-replica", replica: KILLED_REPLICA }, steps: [{ do: "observe" }] },
+  ];
+  return [
+    { do: "together", lanes: [killing, ...busy.map((own): readonly Step[] => [{ do: "send", attempts: own }])] },
     { do: "persist", attempts },
     { do: "send", attempts },
     { do: "observe" },

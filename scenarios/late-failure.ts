@@ -6,14 +6,13 @@
 
 import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica } from "../harness/plan/attempts.ts";
+import { numbered, onReplica, otherReplica } from "../harness/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { endpointNeed, needed } from "../harness/plan/need.ts";
-import { FAILURE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { FAILURE, SHORT_LEASE, TAKEOVER } from "../harness/plan/needs.ts";
 
 const PHASE = "claimed";
 const HOLDER_REPLICA = 0;
-const OTHER_REPLICA = 1;
 /** The lease has certainly expired this long after its end. */
 const TAKEOVER_MS = 100;
 /**
@@ -39,7 +38,7 @@ const scenario: Scenario = {
       canFailLate,
       "no operation that can fail has a failpoint claimed (operations.<name>.failpoints in the target file)",
     ),
-    TWO_REPLICAS,
+    TAKEOVER,
     SHORT_LEASE,
   ],
 
@@ -51,7 +50,7 @@ const scenario: Scenario = {
     return [
       ...underFaults(
         placedAt(PHASE, { fault: "delay", ms: leaseMs + BEYOND_LEASE_MS }, attempts),
-        failingHolders(attempts, leaseMs),
+        failingHolders(context, attempts, leaseMs),
       ),
       { do: "persist", attempts },
       { do: "send", attempts },
@@ -65,17 +64,18 @@ function canFailLate({ phases, canFail }: Endpoint): boolean {
   return canFail && phases.includes(PHASE);
 }
 
-function failingHolders(attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
+function failingHolders(context: PlanContext, attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
   const failing = attempts.map((attempt): AttemptPlan => ({ ...attempt, condition: "fails" }));
   return [
     { do: "start", attempts: onReplica(HOLDER_REPLICA, failing) },
     { do: "wait", ms: leaseMs + TAKEOVER_MS },
-    { do: "persist", attempts: onReplica(OTHER_REPLICA, attempts) },
+    { do: "persist", attempts: onReplica(otherReplica(context), attempts) },
     { do: "join" },
   ];
 }
 
-function duringCall({ callers, endpoints, hasProcessor, samples }: PlanContext, leaseMs: number): readonly Step[] {
+function duringCall(context: PlanContext, leaseMs: number): readonly Step[] {
+  const { callers, endpoints, hasProcessor, samples } = context;
   const endpoint = endpoints.find(
     ({ phases, canFail, isDownstream }) => isDownstream && canFail && phases.includes(PHASE),
   );
@@ -86,7 +86,7 @@ function duringCall({ callers, endpoints, hasProcessor, samples }: PlanContext, 
       ...placedAt(PHASE, { fault: "delay", ms: leaseMs + IN_CALL_MS }, attempts),
       ...processorWill({ do: "late", ms: CALL_MS }, attempts),
     ],
-    [...failingHolders(attempts, leaseMs), { do: "send", attempts }],
+    [...failingHolders(context, attempts, leaseMs), { do: "send", attempts }],
   );
 }
 

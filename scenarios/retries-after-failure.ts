@@ -8,7 +8,7 @@ import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/
 import { copies, numbered, times } from "../harness/plan/attempts.ts";
 import { gateOf } from "../harness/plan/bursts.ts";
 import { either } from "../harness/plan/need.ts";
-import { FAILURE, POSTGRES, SHORT_LEASE } from "../harness/plan/needs.ts";
+import { FAILURE, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
@@ -26,7 +26,7 @@ const scenario: Scenario = {
     "Of several retries that arrive together after a failure, one executes, and the operation takes effect once",
   exercises: ["at-most-one-effect", "every-key-resolves"],
   faulty: true,
-  needs: [either(FAILURE, POSTGRES), SHORT_LEASE],
+  needs: [either(FAILURE, REFUSABLE_WRITES), SHORT_LEASE],
 
   plan(context) {
     const { endpoints, callers } = context;

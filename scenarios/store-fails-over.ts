@@ -12,7 +12,12 @@ const scenario: Scenario = {
   faulty: true,
   needs: [
     need(
-      "`${redis}`, with Redis 7 or Valkey on `PATH`",
+      "`${redis}`",
+      ({ canEvict }) => canEvict,
+      "the target uses no ${redis} that the lab started, so none fails over",
+    ),
+    need(
+      "Redis 7 or Valkey on `PATH`",
       ({ canFailOver }) => canFailOver,
       "a failover needs a ${redis} that the lab starts with redis-server 7 or newer, or valkey-server, on PATH",
     ),

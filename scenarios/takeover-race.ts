@@ -9,7 +9,7 @@ import { abortedAfter, copies, numbered, onReplica, slowly, times } from "../har
 import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { both, either, needed } from "../harness/plan/need.ts";
-import { failpoint, RESTART, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
+import { failpoint, RESTART, SHORT_LEASE, SLOW, TAKEOVER, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { isQuick, leavesClaims } from "../harness/plan/quick-run.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
@@ -32,7 +32,7 @@ const scenario: Scenario = {
   faulty: true,
   isLong: true,
   isCore: leavesClaims,
-  needs: [TWO_REPLICAS, SHORT_LEASE, either(failpoint([HOLDING]), both(SLOW, RESTART))],
+  needs: [TAKEOVER, SHORT_LEASE, either(failpoint([HOLDING]), both(both(SLOW, RESTART), TWO_REPLICAS))],
 
   plan(context) {
     const leaseMs = assumedLeaseMs(context.contract);

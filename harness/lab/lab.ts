@@ -4,6 +4,8 @@
  */
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { filledIn } from "../core/placeholder.ts";
+import type { SqlitePowers } from "../model/run/powers.ts";
 import { passwordIn } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { startBaseline, startCounted } from "./bench-replicas.ts";
@@ -16,6 +18,7 @@ import { LockWaits } from "./lock-waits.ts";
 import { checkLab } from "./platform.ts";
 import { powersOver } from "./powers.ts";
 import { Preparation } from "./preparation.ts";
+import { cpuMsOfGroup } from "./process/cpu-time.ts";
 import { Keeper } from "./process/keeper.ts";
 import { Supervision } from "./process/supervision.ts";
 import type { Replica } from "./replica.ts";
@@ -23,6 +26,7 @@ import { startReplicas } from "./replicas.ts";
 import { replicaRoutes, withLinks } from "./routes.ts";
 import { alreadyRunning, type RunningTarget } from "./running-target.ts";
 import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
+import { sqliteFileOf } from "./sqlite-file.ts";
 import { namedPorts, usedNames, withUrlParts } from "./start-names.ts";
 import { runStep } from "./start-step.ts";
 import { StatementFailpoints } from "./statement-failpoints.ts";
@@ -31,6 +35,7 @@ import type { TargetStart } from "./target-command.ts";
 interface OpenOptions extends LabOptions {
   /** Shared by the environments of one run. */
   readonly preparation?: Preparation;
+  readonly sqlitePowers?: (path: string) => SqlitePowers;
 }
 
 export class Lab implements AsyncDisposable {
@@ -133,6 +138,9 @@ async function startTarget(
   for (const gate of gates) gate.learnBackground();
   const paused = new Set<number>();
   const baseline = options.isBench ? await startBaseline(keeper, start, shared) : [];
+  const powers = powersOver(replicas, servers, start.redeploy?.env ?? null, paused);
+  const sqliteFile = powers.database === undefined ? sqliteFileOf(file) : undefined;
+  const sqlite = sqliteFile === undefined ? undefined : options.sqlitePowers?.(filledIn(sqliteFile, names));
   return {
     ...given,
     names: withUrlParts(names),
@@ -143,10 +151,11 @@ async function startTarget(
     failpoints: servers.failpoints,
     broker: servers.broker,
     statements: gates.length === 0 ? null : new StatementFailpoints(gates, paused),
-    powers: powersOver(replicas, servers, start.redeploy?.env ?? null, paused),
+    powers: { ...powers, ...(sqlite && { sqlite }) },
     supervision: new Supervision(replicas),
     baselineUrls: baseline.map(({ url }) => url),
     counted: options.isBench ? await startCounted(keeper, start, shared, servers.databases, options.database) : null,
+    cpuMs: () => cpuMsOfGroup(replicas[0].process.pid),
     ended: () => endedReplica(replicas) ?? endedReplica(baseline),
   };
 }

@@ -26,3 +26,11 @@ test.each(["$12", "120", "1.12", "12.5", "2030-12-01", "09:12:00", "12:00"])(
     expect(inFlight("12").likelyOwnerOf(`update payments ${value}`)).toBe(null);
   },
 );
+
+test("a marker names its request inside a bytea value", () => {
+  const reference = "ip0123abcd-0123456789abcdef";
+  const names = new RequestNames();
+  names.expect({ key: null, reference, endpoint: "order" });
+  const body = Buffer.from(`{"comment":"${reference}"}`).toString("hex");
+  expect(names.ownerOf(`update calls set body = '\\x${body}'::bytea`)).toBe(reference);
+});

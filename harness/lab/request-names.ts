@@ -46,7 +46,7 @@ export class RequestNames {
   }
 
   ownerOf(values: string): string | null {
-    for (const [name] of values.matchAll(NAMES)) {
+    for (const [name] of withBytesAsText(values).matchAll(NAMES)) {
       const owner = this.#owners.get(name.toLowerCase());
       if (owner !== undefined) return owner;
     }
@@ -64,6 +64,14 @@ export class RequestNames {
     );
     return second === undefined ? first : null;
   }
+}
+
+/** A stored response often has the type `bytea`, which drivers write as `\x` and hex digits. */
+function withBytesAsText(values: string): string {
+  return values.replace(
+    /\\x((?:[0-9a-f]{2}){16,})/gi,
+    (all, hex) => `${all} ${Buffer.from(hex, "hex").toString("latin1")}`,
+  );
 }
 
 function isDistinct(name: string): boolean {

@@ -43,6 +43,8 @@ export interface RunningTarget {
   readonly powers: Powers;
   /** Null: the lab did not start the target. */
   readonly supervision: Supervision | null;
+  /** The CPU time that the first replica has used. Absent or null: it is not known. */
+  readonly cpuMs?: () => number | null;
   /** Says which replica has ended, or null while all run. Always null for a target that the lab did not start. */
   readonly ended: () => string | null;
   /** Says which other server of the lab has ended. The target is not to blame for that. */

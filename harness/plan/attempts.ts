@@ -32,6 +32,11 @@ export function onReplica(replica: number, attempts: readonly AttemptPlan[]): re
   return attempts.map((attempt) => ({ ...attempt, replica }));
 }
 
+/** Where clients ask while the first replica holds their key: at the second one, if there is one. */
+export function otherReplica({ replicas }: PlanContext): number {
+  return Math.min(1, replicas - 1);
+}
+
 /** The same attempts, with a handler that is asked to take its time. */
 export function slowly(attempts: readonly AttemptPlan[]): readonly AttemptPlan[] {
   return attempts.map((attempt) => ({ ...attempt, condition: "slow" }));

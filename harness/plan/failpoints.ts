@@ -9,10 +9,12 @@ export interface Place {
 /** Only statements show this phase: the effect is committed, and the request has more statements to send. */
 export const EFFECT_COMMITTED = "effect-committed";
 
+export const NOT_IN_CORE = "left out, because --quick runs only the core of the long scenarios";
+const TAKING_OVER = "taking-over";
+
 /** What a target does not do if its statements do not show a phase. */
 const LACKS: Readonly<Record<string, string>> = {
   "before-claim": "no request writes its key to a store of the lab",
-  "taking-over": "no request was seen to take a key over",
   claimed: "no request writes to a store of the lab",
   "before-effect": "no request writes anything before its effect",
   "before-completion": "no request writes anything between its effect and its answer",
@@ -24,12 +26,15 @@ const OF_CALLS = ["intent-recorded", "downstream-called", "outcome-recorded"];
 
 /** Why no fault can be placed at any of these phases. */
 export function noPlaceAt(
-  { endpoints, seesStatements, unrecognisedWrite }: PlanContext,
+  { endpoints, seesStatements, unrecognisedWrite, isCoreOnly }: PlanContext,
   phases: readonly string[],
 ): { readonly skip: string } {
   if (phases.every((phase) => OF_CALLS.includes(phase)) && !endpoints.some(({ isDownstream }) => isDownstream)) {
     return { skip: "no operation calls a processor (operations.<name>.downstream in the target file)" };
   }
+  // A quick run does not look for a takeover, and an unrecognised write of a first use hides none.
+  if (seesStatements && phases.every((phase) => phase === TAKING_OVER))
+    return { skip: isCoreOnly ? NOT_IN_CORE : "no request was seen to take a key over" };
   const [lack] = phases.flatMap((phase) => LACKS[phase] ?? []);
   if (seesStatements && lack !== undefined)
     return { skip: unrecognisedWrite === undefined ? lack : unmatched(unrecognisedWrite, "failpoints") };

@@ -10,7 +10,7 @@ import type { Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts
 import { everyPlaceAt, type Place, placesAt } from "./failpoints.ts";
 import type { Cell } from "./fault-cells.ts";
 import { type Approach, groupSteps, type Strike } from "./grid-steps.ts";
-import { failpoint, link, PROCESSOR, SHORT_LEASE, TWO_REPLICAS } from "./needs.ts";
+import { failpoint, link, PROCESSOR, SHORT_LEASE, TAKEOVER } from "./needs.ts";
 import { wavesOf } from "./sizes.ts";
 import { warmUp } from "./warm-up.ts";
 
@@ -63,7 +63,7 @@ function needsOf(faults: PhaseFaults): readonly Need[] {
   return [
     phases === "anywhere" ? PROCESSOR : failpoint(phases),
     ...(faults.link === undefined ? [] : [link(faults.link)]),
-    ...(before === undefined ? [] : [TWO_REPLICAS]),
+    ...(before === undefined ? [] : [TAKEOVER]),
     core === undefined ? SHORT_LEASE : leaseOutsideCore,
   ];
 }

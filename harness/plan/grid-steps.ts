@@ -1,6 +1,6 @@
 import { assumedLeaseMs } from "../model/run/patience.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
-import { onReplica, started, times } from "./attempts.ts";
+import { onReplica, otherReplica, started, times } from "./attempts.ts";
 import type { Cell } from "./fault-cells.ts";
 import { failing } from "./fault-cells.ts";
 import { placedAt, underFaults } from "./fault-steps.ts";
@@ -19,8 +19,6 @@ export type Approach = (operations: readonly AttemptPlan[], leaseMs: number) => 
 const PATIENCE_MS = 400;
 /** Faults of the kinds `alone` and `held` strike this replica. */
 const STRUCK_REPLICA = 0;
-/** The other clients ask here, if there is a second replica. */
-const OTHER_REPLICA = 1;
 /** Time for a replica that was frozen or delayed to finish what it still can. */
 const AFTERMATH_MS = 400;
 /** Each operation that waits for a kill holds a connection, and a pool may be small. */
@@ -28,7 +26,7 @@ const OPERATIONS_PER_KILL = 4;
 
 export function groupSteps(context: PlanContext, strikes: readonly Strike[], before?: Approach): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
-  const otherReplica = Math.min(OTHER_REPLICA, context.replicas - 1);
+  const other = otherReplica(context);
   const alone = ofKind(strikes, "alone");
   // A frozen replica cannot be struck a second time.
   const held = ofKind(strikes, "held").slice(0, 1);
@@ -41,11 +39,11 @@ export function groupSteps(context: PlanContext, strikes: readonly Strike[], bef
     ...(before?.(all, leaseMs) ?? []),
     ...oneAfterAnother(alone, leaseMs),
     ...under([...held, ...own], leaseMs, [
-      ...(inTurn.length > 0 ? [{ do: "send", attempts: struckOn(otherReplica, inTurn) } as const] : []),
+      ...(inTurn.length > 0 ? [{ do: "send", attempts: struckOn(other, inTurn) } as const] : []),
       ...started(struckOn(STRUCK_REPLICA, held)),
-      ...started(struckOn(otherReplica, atOnce)),
+      ...started(struckOn(other, atOnce)),
       ...(held.length + atOnce.length > 0 ? [{ do: "wait", ms: PATIENCE_MS } as const] : []),
-      { do: "persist", attempts: onReplica(otherReplica, all) },
+      { do: "persist", attempts: onReplica(other, all) },
     ]),
     { do: "join" },
     { do: "wait", ms: AFTERMATH_MS },

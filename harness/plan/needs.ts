@@ -23,6 +23,13 @@ export const TWO_REPLICAS = need(
   "the scenario needs a second replica (start.replicas)",
 );
 
+/** A duplicate must get past a holder that does not go on. In the holder's own process it may wait for it instead. */
+export const TAKEOVER = need(
+  "two replicas, or one that tells duplicates to wait",
+  ({ replicas, holdsDuplicates }) => replicas > 1 || !holdsDuplicates,
+  "the only replica tells no duplicate to wait, so a takeover needs a second replica (start.replicas)",
+);
+
 export const TWO_CALLERS = need(
   "two `callers`",
   ({ callers }) => callers.length > 1,
@@ -33,6 +40,12 @@ export const POSTGRES = need(
   "`${postgres}`",
   ({ hasDatabase }) => hasDatabase,
   "the target does not use the lab's database (${postgres})",
+);
+
+export const REFUSABLE_WRITES = need(
+  "`${postgres}`, or SQLite in `${scratch}`",
+  ({ hasDatabase, hasSqlite = false }) => hasDatabase || hasSqlite,
+  "the target does not use the lab's database (${postgres}), or a SQLite file in ${scratch}",
 );
 
 export const PROCESSOR = both(

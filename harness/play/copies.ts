@@ -9,7 +9,7 @@ import { Preparation } from "../lab/preparation.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
-import { STORES } from "../stores/list.ts";
+import { STORES, sqlitePowers } from "../stores/list.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
 import { needsStatements } from "./learn-statements.ts";
 import type { RunSize } from "./plan-context.ts";
@@ -78,6 +78,7 @@ export async function openLabs(
     const lab = Lab.open(target, {
       ...shared,
       stores: STORES,
+      sqlitePowers,
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
       // The gate costs the calm copy time, so it is there only if it is needed.

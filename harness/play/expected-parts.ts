@@ -4,6 +4,7 @@ import { linkedDatabase } from "../lab/routes.ts";
 import { alreadyRunning } from "../lab/running-target.ts";
 import { databasesOf, namesInStart } from "../lab/servers.ts";
 import { skewedClock } from "../lab/skewed-clock.ts";
+import { sqliteFileOf } from "../lab/sqlite-file.ts";
 import { type Database, databasesIn } from "../lab/store.ts";
 import type { Powers } from "../model/run/powers.ts";
 import type { TargetFile } from "../model/target/target.ts";
@@ -54,6 +55,7 @@ function expectedPowers(file: TargetFile, databases: readonly Database[]): Power
     ...(file.start?.redeploy && { redeployed: file.start.redeploy.env }),
     ...(namesInStart(file).has("processor") && { instruct: never }),
     ...(database.length > 0 && { database: placeholders(database) }),
+    ...(database.length === 0 && sqliteFileOf(file) && { sqlite: placeholders(["learnWrites", "failOnce"]) }),
     ...(store.length > 0 && { store: placeholders(store) }),
   };
 }

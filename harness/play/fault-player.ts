@@ -6,6 +6,7 @@ import type { Step } from "../model/run/scenario.ts";
 import type { Attempt, Micros } from "../model/target/operation.ts";
 import type { AttemptBuilder } from "./attempt-builder.ts";
 import type { Disturbances } from "./disturbances.ts";
+import { learnSqliteWrites } from "./learn-sqlite-writes.ts";
 import { LockWatch } from "./lock-watch.ts";
 import { Disturbance, type DisturbanceOptions } from "./placed-fault.ts";
 import { attemptsIn } from "./planned-attempts.ts";
@@ -64,6 +65,7 @@ export class FaultPlayer {
     const { now, target } = this.#parts.stage;
     const { retentionMs } = target.contract;
     const turnMicros = retentionMs === "undocumented" ? Infinity : retentionMs * 1000 * STRIKES_SHARE;
+    await learnSqliteWrites(this.#parts.stage, `${this.#parts.scenario}-${this.#count}`, first.steps);
     let since = now();
     const takeBack = await Disturbance.prepare(this.#disturbanceBy(first));
     try {

@@ -20,6 +20,8 @@ const WAVE_SIZE = 4;
 const ENOUGH_MS = 3_000;
 /** Longer than several time slices of the scheduler. */
 const SPIN_MS = 60;
+/** A process that has just started uses about half of its CPU time to compile and load its code. */
+const CPU_SHARE = 0.5;
 
 /** The slowest operation decides. */
 export async function measureSpeed(stage: Stage, inFlightMax = Infinity): Promise<Speed> {
@@ -51,8 +53,11 @@ async function speedOf(sampler: Sampler, waveSize: number, slowdownOf: () => Pro
   if (isFast(alone(latencyMs))) return alone(latencyMs);
   const slowdown = await slowdownOf();
   const costOf = (waveMs: number): number => Math.min(latencyMs, Math.max(0, waveMs - latencyMs) / (waveSize - 1));
-  const waveMs = await sampler.best(WAVES, waveSize, (ms) => costOf(ms) / slowdown <= FAST_MS);
-  return { ...alone(latencyMs), costMs: costOf(waveMs), slowdown };
+  // On a busy machine, or after a cold start, a wave can be as quick as a single request was. The CPU time shows that.
+  const leastMs = (): number => (sampler.cpuMs ?? 0) * CPU_SHARE * slowdown;
+  const isGood = (ms: number): boolean => Math.max(costOf(ms), leastMs()) / slowdown <= FAST_MS;
+  const waveMs = await sampler.best(WAVES, waveSize, isGood);
+  return { ...alone(latencyMs), costMs: Math.max(costOf(waveMs), leastMs()), slowdown };
 }
 
 /** Compares the time that a short computation takes with the CPU time that it gets. */
@@ -74,6 +79,8 @@ class Sampler {
   readonly #endpoint: string;
   #samples = 0;
   setupMs: number;
+  /** The least CPU time that a request of a wave took. Null: it is not known. */
+  cpuMs: number | null = null;
 
   constructor(stage: Stage, scenario: string, endpoint: string) {
     this.#stage = stage;
@@ -101,9 +108,14 @@ class Sampler {
     );
     const began = performance.now();
     await this.#builder.prepare(plans);
+    this.setupMs = Math.min(this.setupMs, (performance.now() - began) / count);
+    const cpuMs = (): number | null => (count > 1 ? (this.#stage.running.cpuMs?.() ?? null) : null);
+    const before = cpuMs();
     const from = performance.now();
-    this.setupMs = Math.min(this.setupMs, (from - began) / count);
     await settleAll(plans.map((plan) => sendAttempt(this.#stage, this.#builder.build(plan))));
-    return performance.now() - from;
+    const tookMs = performance.now() - from;
+    const after = cpuMs();
+    if (before !== null && after !== null) this.cpuMs = Math.min(this.cpuMs ?? Infinity, (after - before) / count);
+    return tookMs;
   }
 }

@@ -3,11 +3,10 @@
 import type { FaultStep } from "../model/run/fault.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import type { Plan, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
+import { NOT_IN_CORE } from "../plan/failpoints.ts";
 import { planIfPossible } from "../plan/need.ts";
 import { withinLimit } from "../plan/within-limit.ts";
 import type { RunSize } from "./plan-context.ts";
-
-const NOT_IN_CORE = "left out, because --quick runs only the core of the long scenarios";
 
 export function planOf(scenario: Scenario, context: PlanContext): Plan {
   const plan = planIfPossible(scenario, context);

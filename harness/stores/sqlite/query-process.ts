@@ -1,4 +1,4 @@
-/** Runs queries on a SQLite file in one read-only transaction, sends the result to its parent, and ends. */
+/** Runs queries on a SQLite file in one transaction, sends the result to its parent, and ends. */
 import { pathToFileURL } from "node:url";
 import type Libsql from "libsql";
 import { messageOf } from "../../core/fail.ts";
@@ -8,6 +8,8 @@ export interface QueryJob {
   readonly path: string;
   readonly queries: readonly string[];
   readonly timeoutMs: number;
+  /** Default: the file is opened read-only. */
+  readonly isWrite?: true;
 }
 
 export type QueryResult =
@@ -18,16 +20,19 @@ process.once("message", (job) => {
   void run(job as QueryJob).then((result) => process.send?.(result, () => process.exit(0)));
 });
 
-async function run({ path, queries, timeoutMs }: QueryJob): Promise<QueryResult> {
+async function run({ path, queries, timeoutMs, isWrite }: QueryJob): Promise<QueryResult> {
   const readings: Reading[] = [];
   try {
     // Here, so that a platform without the driver's binary gets its message.
     const { default: Database } = await import("libsql");
     // The driver ignores its option `readonly`.
-    const database = new Database(`${pathToFileURL(path).href}?mode=ro`);
-    database.exec(`pragma busy_timeout = ${timeoutMs}; begin`);
-    for (const sql of queries) readings.push(read(database, sql));
-    database.exec("rollback");
+    const database = new Database(`${pathToFileURL(path).href}?mode=${isWrite ? "rw" : "ro"}`);
+    database.exec(`pragma busy_timeout = ${timeoutMs}; begin ${isWrite ? "immediate" : ""}`);
+    for (const sql of queries) {
+      if (isWrite) database.prepare(sql).run();
+      else readings.push(read(database, sql));
+    }
+    database.exec(isWrite ? "commit" : "rollback");
     return { readings };
   } catch (error) {
     return { index: Math.min(readings.length, queries.length - 1), error: messageOf(error) };

@@ -1,4 +1,4 @@
-/** Reads a SQLite file that is in use. The driver blocks its thread, so it runs in a process that a timeout can end. */
+/** Uses a SQLite file of the target. The driver blocks its thread, so it runs in a process that a timeout can end. */
 import { fork } from "node:child_process";
 import { existsSync } from "node:fs";
 import { QueryFailed } from "../../probes/query-failed.ts";
@@ -15,6 +15,12 @@ export async function readSqlite(
   const result = await resultOf({ path, queries, timeoutMs }, signal);
   if ("readings" in result) return result.readings;
   throw new QueryFailed(result.index, result.error);
+}
+
+/** In one transaction. */
+export async function writeSqlite(path: string, queries: readonly string[], timeoutMs: number): Promise<void> {
+  const result = await resultOf({ path, queries, timeoutMs, isWrite: true }, new AbortController().signal);
+  if ("error" in result) throw new Error(`cannot inject a fault into ${path}: ${result.error}`);
 }
 
 function resultOf(job: QueryJob, signal: AbortSignal): Promise<QueryResult> {

@@ -1,0 +1,72 @@
+/**
+ * Refuses a write in a SQLite file with a trigger. A rollback would also undo a trigger's count of the writes. So two
+ * plain requests first show which kinds of write they make, and each kind is then refused during one whole request.
+ */
+import type { SqlitePowers } from "../../model/run/powers.ts";
+import { readSqlite, writeSqlite } from "./query.ts";
+
+const TIMEOUT_MS = 30_000;
+const LOG = "idemproof_writes";
+const REFUSAL = "idemproof_refusal";
+const WORDS = { insert: "an insert into", update: "an update of", delete: "a delete from" };
+/** Virtual tables and their shadow tables can have no triggers. */
+const TABLES =
+  "select name from pragma_table_list where schema = 'main' and type = 'table' and name not like 'sqlite%'";
+
+interface Write {
+  readonly table: string;
+  readonly verb: keyof typeof WORDS;
+}
+
+export function sqlitePowers(path: string): SqlitePowers {
+  let writes: readonly Write[] = [];
+  return {
+    async learnWrites(send) {
+      writes = await recurringWrites(path, send);
+    },
+    async failOnce(moment = 1) {
+      const write = writes[moment - 1];
+      if (write === undefined) return async () => ({ hasStruck: false });
+      await run(path, [trigger(REFUSAL, "before", write, "select raise(fail, 'database or disk is full')")]);
+      return async () => {
+        await run(path, [`drop trigger if exists ${REFUSAL}`]);
+        return { hasStruck: true, place: `${WORDS[write.verb]} ${write.table}` };
+      };
+    },
+  };
+}
+
+/** In the order of their first rows. A background job rarely makes the same write during both requests. */
+async function recurringWrites(path: string, send: () => Promise<unknown>): Promise<readonly Write[]> {
+  const all = (await column(path, TABLES)).flatMap((table) =>
+    (["insert", "update", "delete"] as const).map((verb) => ({ table, verb })),
+  );
+  const logging = all.map((write, index) =>
+    trigger(`${LOG}_${index}`, "after", write, `insert into ${LOG} values (${index})`),
+  );
+  const madeByOne = async (): Promise<readonly string[]> => {
+    await run(path, [`delete from ${LOG}`]);
+    await send();
+    return column(path, `select kind from ${LOG} group by kind order by min(rowid)`);
+  };
+  await run(path, [`create table ${LOG} (kind integer)`, ...logging]);
+  try {
+    const first = await madeByOne();
+    return (await madeByOne()).filter((kind) => first.includes(kind)).flatMap((kind) => all[Number(kind)] ?? []);
+  } finally {
+    await run(path, [...all.map((_, index) => `drop trigger if exists ${LOG}_${index}`), `drop table ${LOG}`]);
+  }
+}
+
+function trigger(name: string, when: "before" | "after", { table, verb }: Write, body: string): string {
+  return `create trigger ${name} ${when} ${verb} on "${table.replaceAll('"', '""')}" begin ${body}; end`;
+}
+
+async function column(path: string, query: string): Promise<readonly string[]> {
+  const [reading] = await readSqlite(path, [query], new AbortController().signal, TIMEOUT_MS);
+  return (reading?.rows ?? []).map((row) => String(Object.values(row)[0]));
+}
+
+function run(path: string, statements: readonly string[]): Promise<void> {
+  return writeSqlite(path, statements, TIMEOUT_MS);
+}
