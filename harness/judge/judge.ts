@@ -267,11 +267,13 @@ function inconclusiveReasons(findings: readonly Finding[]): string[] {
 function overall(invariant: Invariant, scenarios: readonly ScenarioVerdict[]): InvariantVerdict {
   const findings = scenarios.flatMap(({ findings }) => findings.filter((finding) => finding.invariant === invariant));
   let checked = 0;
+  const result = combine(findings.map(({ verdict }) => verdict.result));
   const reasons = new Set<string>();
   const violations: { scenario: string; violation: Violation }[] = [];
   for (const { verdict, history } of findings) {
     if ("checked" in verdict) checked += verdict.checked;
-    if ("reason" in verdict) reasons.add(verdict.reason);
+    // Why another scenario skipped it does not say why it is inconclusive.
+    if ("reason" in verdict && (result !== "inconclusive" || verdict.result === result)) reasons.add(verdict.reason);
     if (verdict.result !== "fail") continue;
     for (const violation of verdict.violations) violations.push({ scenario: history.scenario.id, violation });
   }
@@ -279,7 +281,7 @@ function overall(invariant: Invariant, scenarios: readonly ScenarioVerdict[]): I
     invariant,
     // Harm fails a run, so it is a `must` for the reader too.
     level: findings.some((finding) => weight(finding) === "fail") ? "must" : (findings[0]?.level ?? invariant.level),
-    result: combine(findings.map(({ verdict }) => verdict.result)),
+    result,
     checked,
     reasons: [...reasons],
     violations,

@@ -6,7 +6,7 @@ import { assumedLeaseMs, hasLongLease, isFinal, isToldToWait } from "../../model
 import { PATIENCE_MS } from "../../model/run/tolerances.ts";
 import { name } from "./answers.ts";
 
-export function abandonedNotes({ contract, operations, endlessKeys, scenario }: History): readonly string[] {
+export function abandonedNotes({ contract, operations, endlessKeys, scenario, run }: History): readonly string[] {
   const isLong = hasLongLease(contract);
   if ((contract.leaseMs !== "undocumented" && !isLong) || !scenario.finished) return [];
   const abandoned = operations.flatMap(({ attempts }) => {
@@ -18,7 +18,7 @@ export function abandonedNotes({ contract, operations, endlessKeys, scenario }: 
   const [first] = abandoned;
   if (first === undefined) return [];
   const waited = Math.max(...abandoned.map(({ tries }) => waitedFor(tries)));
-  if (waited >= (isLong ? assumedLeaseMs(contract) : PATIENCE_MS) * 1000) return [];
+  if (waited >= (isLong ? assumedLeaseMs(contract) : (run.patienceMs ?? PATIENCE_MS)) * 1000) return [];
   const why = isLong ? "The lease is longer" : "The contract documents no lease";
   return [
     `${scenario.id}: ${counted(abandoned.length, "key")} had no final answer when the clients stopped after up to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}`,

@@ -56,6 +56,18 @@ describe("a retry that executes again", () => {
     expect(repairOf(inTurn(replicas, ids))).toBe(repair);
   });
 
+  test.each([
+    ["recognise-retries", false],
+    ["count-once", true],
+  ])("and adds to a total gets %s if a write has the key: %s", (repair, hasKey) => {
+    const sketch = inTurn([0, 0], [1, 2])
+      .books(rows(1))
+      .totals({ quantity: "1" }, [effect("op", { quantity: "2" })]);
+    expect(repairOf(sketch, { writes: [{ text: "insert into items", commit: 1, hasKey, isEffect: true }] })).toBe(
+      repair,
+    );
+  });
+
   test.each(["store-evicts", "kill-replica"])("needs durable keys after %s", (fault) => {
     expect(repairOf(inTurn([0, 0], [1, 2]).fault(fault, {}, 22, 25))).toBe("durable-keys");
   });

@@ -1,7 +1,7 @@
 /** Repairs for a retry that executes again after the first request has succeeded. */
 
 import { counted } from "../../../core/counted.ts";
-import { isSuccess, name } from "../../../judge/evidence/answers.ts";
+import { endpointOf, isSuccess, name } from "../../../judge/evidence/answers.ts";
 import type { FaultWindow, Recorded } from "../../../model/run/history.ts";
 import { addedHeaders } from "../../request-difference.ts";
 import { CREDENTIAL_SCENARIO, hasOtherCredential, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";
@@ -145,9 +145,10 @@ export const recogniseRetries: Repair = {
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "Check that the service reads the key where the client sends it, and that nothing in its lookup changes between attempts. A key that is completed gets the first response, and no work.",
   requires:
-    "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed",
+    "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed; or a retry added to a total and got a new response, and no write has the key",
   explains: [...SYMPTOMS],
   evidence(incident) {
+    if (incident.invariant === "totals-count-once") return addedWithoutKey(incident);
     const { successes, effects, controls, first } = incident;
     if (plainRepeat(incident) === null || effects?.length !== successes.length) return null;
     const retry = successes.find((one) => isBefore(first, one) && !isElsewhere([first, one]));
@@ -159,6 +160,21 @@ export const recogniseRetries: Repair = {
 
 function faultFreeRepeat(incident: Incident): Pair | null {
   return incident.history.faults.length + incident.faults.length === 0 ? repeatedAfterSuccess(incident) : null;
+}
+
+/** An operation that adds to a row leaves one effect, however often it executes. */
+function addedWithoutKey({ history, violation, attempts, successes, first, faults }: Incident): Evidence | null {
+  const { writes = [] } = endpointOf(history, first);
+  if (violation.harm !== "twice" || faults.length > 0 || writes.length === 0) return null;
+  if (writes.some(({ hasKey }) => hasKey) || !attempts.every((one) => isSameRequest(first, one))) return null;
+  const retry = successes.find((one) => isBefore(first, one) && !isElsewhere([first, one]));
+  if (retry === undefined || !successes.includes(first) || isSameResponse(first, retry)) return null;
+  const facts = [
+    `${violation.message}.`,
+    `${name(retry)} got another response than ${name(first)}, from the same replica.`,
+    "No write of a fault-free request was seen to contain the client’s key.",
+  ];
+  return { facts, attempts: [first, retry] };
 }
 
 function plainRepeat(incident: Incident): Pair | null {

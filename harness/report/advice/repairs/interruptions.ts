@@ -55,7 +55,7 @@ export const finishFailedWork: Repair = {
   title: "confirm a retry only if the work was done",
   code: "retry of an unfinished key: do the work, then respond",
   text: "That a key or message id was seen does not mean that its work was committed.",
-  requires: "a request got a 5xx or no response, its retry got a success, and there is no effect",
+  requires: "a request got an error or no response, its retry got a success, and there is no effect",
   evidence: (incident) => failedAndSkipped(incident),
 };
 
@@ -163,7 +163,8 @@ function failedAndSkipped(incident: Incident): Evidence | null {
     effects,
     faults,
   } = incident;
-  if (retry === undefined || !isInDoubt(first) || effects?.length !== 0 || mayFinishLater(incident)) return null;
+  const hasFailed = isInDoubt(first) || isRejected(incident.history, first);
+  if (retry === undefined || !hasFailed || effects?.length !== 0 || mayFinishLater(incident)) return null;
   // The retry may have done the work and lost it to a fault of its own.
   const hasOwnFault = faults.some(
     (one) =>

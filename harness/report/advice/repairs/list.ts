@@ -91,7 +91,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "acknowledged-message-has-its-effect": LOST,
   "poison-does-not-block": [parkPoisonMessages],
   "at-most-one-effect": DUPLICATED,
-  "totals-count-once": [countOnce],
+  "totals-count-once": [recogniseRetries, countOnce],
   "acknowledged-effect-exists": LOST,
   "no-effect-without-acceptance": [refusalLeavesNothing, compareBeforeTakeover],
   "refusal-is-true": [...REFUSED, resumeAfterFailure],

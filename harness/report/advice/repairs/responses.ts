@@ -50,7 +50,7 @@ export const replayFirstResponse: Repair = {
 
 /** Many services use one status for a mismatch or a conflict and for a business rule. Only the body tells them apart. */
 const BUSINESS_RULE = /funds|balance|quota|limit|stock|credit|already.exists/i;
-const KEY_RULE = /idempoten|key|progress|flight|duplicate/i;
+const KEY_RULE = /idempoten|key|progress|flight|duplicate(?!.*already.exists)/i;
 
 export const keyBeforeBusinessRules: Repair = {
   id: "key-before-business-rules",
