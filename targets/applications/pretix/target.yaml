@@ -35,5 +35,6 @@ contract: # what pretix documents under "Idempotency"
   scope: { caller: [separate], endpoint: [shared] }
   inFlight: { answers: [409], retryAfter: required }
   stored: { validation: [stored], failedBeforeEffect: [released] }
+patienceMs: 10000 # pretix asks for a retry after five seconds
 effects: { sql: "select code, comment as operation from pretixbase_order", on: postgres }
 records: { sql: "select idempotency_key as key, case when locked is null then 'completed' else 'locked' end as state from pretixapi_apicall", on: postgres }

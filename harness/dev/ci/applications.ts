@@ -1,0 +1,64 @@
+/**
+ * `npm run test:applications`: runs the targets in `targets/applications/`, and compares each verdict and its causes
+ * with `expected.json`. The arguments choose applications by their folders.
+ */
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Report } from "../../report/report.ts";
+import { recordResult } from "./results.ts";
+
+interface Result {
+  readonly verdict: string;
+  /** Each one as its harm and its repair. */
+  readonly causes: readonly string[];
+}
+
+const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
+const FOLDER = join("targets", "applications");
+
+const expected = JSON.parse(readFileSync(join(FOLDER, "expected.json"), "utf8")) as Record<string, Result>;
+const known = [...new Set(Object.keys(expected).map(dirname))];
+const chosen = process.argv.length > 2 ? process.argv.slice(2) : known;
+const unknown = chosen.find((name) => !known.includes(name));
+if (unknown !== undefined) {
+  console.error(`found ${unknown}, expected applications out of: ${known.join(" ")}`);
+  process.exit(2);
+}
+
+const files = Object.entries(expected).filter(([file]) => chosen.includes(dirname(file)));
+const passed = files.filter(([file, result]) => isRight(file, result)).length;
+process.stdout.write(`applications: ${passed} passed, ${files.length - passed} failed\n`);
+if (passed < files.length) process.exitCode = 1;
+
+function isRight(file: string, right: Result): boolean {
+  const from = performance.now();
+  let found = resultOf(file);
+  // A stalled machine can cause that. No other wrong result gets a second try.
+  if (found.verdict === "inconclusive") {
+    recordResult("retried", `application ${file}: inconclusive`);
+    found = resultOf(file);
+  }
+  const isSame = inWords(found) === inWords(right);
+  const line = `application ${file}: ${inWords(found)}${isSame ? "" : `, expected ${inWords(right)}`}`;
+  process.stdout.write(`${isSame ? "✓" : "✗"} ${line} (${Math.round((performance.now() - from) / 1000)} s)\n`);
+  recordResult(isSame ? "passed" : "failed", line);
+  return isSame;
+}
+
+function resultOf(file: string): Result {
+  const reports = join("reports", "latest", "applications", file.replace(/\.yaml$/, ""));
+  const args = [MAIN, "run", join(FOLDER, file), "--quick", "--json", "--report-dir", reports];
+  const { status, stdout } = spawnSync(process.execPath, args, {
+    stdio: ["ignore", "pipe", "inherit"],
+    encoding: "utf8",
+    maxBuffer: Infinity,
+  });
+  if (![0, 1, 3].includes(status ?? -1)) return { verdict: `exit code ${status}`, causes: [] };
+  const { verdict, causes = [] } = JSON.parse(stdout) as Report;
+  return { verdict, causes: causes.map(({ harm = "promise", repair = "unknown" }) => `${harm} ${repair}`) };
+}
+
+function inWords({ verdict, causes }: Result): string {
+  return causes.length === 0 ? verdict : `${verdict} (${causes.toSorted().join(", ")})`;
+}
