@@ -6,7 +6,8 @@
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { atAllEndpoints, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
-import { RESTART, SHORT_LEASE } from "../harness/plan/needs.ts";
+import { either, need } from "../harness/plan/need.ts";
+import { RESTART, SHORT_LEASE, SLOW } from "../harness/plan/needs.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
@@ -16,6 +17,13 @@ const KEYS_PER_KILL = 6;
 /** The operations of the client whose last response starts the kill. */
 const LEAD = 2;
 
+/** The broker, and not the sender, chooses the replica of a message. */
+const ONLY_REQUESTS = need(
+  "no queue",
+  ({ endpoints }) => endpoints.every(({ delivery }) => delivery !== "queue"),
+  "a message cannot be sent to one replica",
+);
+
 const scenario: Scenario = {
   id: "holder-killed",
   title: "The holder of a key is killed",
@@ -24,7 +32,7 @@ const scenario: Scenario = {
   faulty: true,
   isLong: true,
   isCore: hasNoPhaseAfterEffect,
-  needs: [RESTART, SHORT_LEASE],
+  needs: [either(SLOW, ONLY_REQUESTS), RESTART, SHORT_LEASE],
 
   plan(context) {
     const endpoint = slowEndpoint(context);

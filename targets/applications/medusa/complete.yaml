@@ -3,7 +3,8 @@ name: medusa-complete-cart
 versions: { medusa: "1.20.11" }
 start:
   install: cmp -s package-lock.json node_modules/installed || (npm ci --ignore-scripts && cp package-lock.json node_modules/installed)
-  migrate: { command: node_modules/.bin/medusa seed -f seed.json, inputs: [package-lock.json, medusa-config.js, seed.json] }
+  migrate:
+    { command: node_modules/.bin/medusa seed -f seed.json, inputs: [package-lock.json, medusa-config.js, seed.json] }
   prepareMs: 1800000
   command: exec node_modules/.bin/medusa start --port ${port}
   env: { DATABASE_URL: "${postgres}", MEDUSA_DISABLE_TELEMETRY: true }

@@ -21,7 +21,10 @@ callers:
       flow: { request: { path: /api/flows/, body: { name: billing } }, value: /id }
 operations:
   create-flow-run:
-    request: { method: POST, path: /api/flow_runs/, body: { flow_id: "${flow}", name: "${operation}", parameters: { amount: 5 } } }
+    request:
+      method: POST
+      path: /api/flow_runs/
+      body: { flow_id: "${flow}", name: "${operation}", parameters: { amount: 5 } }
     success: [201, 200]
     outcome: [/parameters/amount]
     invalid: { flow_id: none }

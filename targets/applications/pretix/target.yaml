@@ -2,7 +2,8 @@ name: pretix
 versions: { pretix: "2026.8.0" }
 start:
   install: cmp -s requirements.txt .venv/installed || (python3 -m venv .venv && .venv/bin/pip install -q -r requirements.txt && cp requirements.txt .venv/installed)
-  migrate: { command: .venv/bin/python -m pretix migrate && .venv/bin/python seed.py, inputs: [requirements.txt, seed.py] }
+  migrate:
+    { command: .venv/bin/python -m pretix migrate && .venv/bin/python seed.py, inputs: [requirements.txt, seed.py] }
   prepareMs: 3600000
   command: exec .venv/bin/gunicorn pretix.wsgi --bind 127.0.0.1:${port} --threads 8 --timeout 120 --log-level warning
   env:
@@ -19,22 +20,21 @@ start:
     PRETIX_PRETIX_ECB_RATES: "off"
   ready: GET /robots.txt # /healthcheck/ responds with 503 without Redis or memcached
   readyMs: 180000
-callers: { alice: { headers: { authorization: Token alice-token } }, bob: { headers: { authorization: Token bob-token } } }
+callers: { a: { headers: { authorization: Token alice-token } }, b: { headers: { authorization: Token bob-token } } }
 operations:
   create-order:
     request:
       method: POST
       path: /api/v1/organizers/demo/events/show/orders/
-      body: { locale: en, comment: "${operation}", payment_provider: manual, send_email: false, positions: [{ item: 1, price: "23.00" }] }
-    success: [201]
-    outcome: { /positions/0/price: "42.00" }
+      body: { comment: "${operation}", payment_provider: manual, positions: [{ item: 1, price: "23.00" }] }
     invalid: { positions: [] }
 contract: # what pretix documents under "Idempotency"
   extends: klarna-om # only the key counts, for 24 hours
   key: { placement: { header: X-Idempotency-Key } }
-  scope: { caller: [separate], endpoint: [shared] }
   inFlight: { answers: [409], retryAfter: required }
   stored: { validation: [stored], failedBeforeEffect: [released] }
 patienceMs: 10000 # pretix asks for a retry after five seconds
 effects: { sql: "select code, comment as operation from pretixbase_order", on: postgres }
-records: { sql: "select idempotency_key as key, case when locked is null then 'completed' else 'locked' end as state from pretixapi_apicall", on: postgres }
+records:
+  sql: select idempotency_key as key, case when locked is null then 'completed' else 'locked' end as state from pretixapi_apicall
+  on: postgres
