@@ -2,38 +2,29 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { burst } from "../burst/burst.ts";
-import { lossInWords, sendOnce } from "../burst/send-once.ts";
+import { lossInWords } from "../burst/send-once.ts";
 import { Failure } from "../core/fail.ts";
 import { parseJson, valueAt } from "../core/json.ts";
 import { retryAfterMs } from "../model/run/patience.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
 import { meaningOf } from "../model/target/meaning.ts";
-import type { HttpRequest, Outcome, Responded } from "../model/target/operation.ts";
+import type { Outcome, Responded } from "../model/target/operation.ts";
+import type { Values } from "../model/target/payload-format.ts";
 import { redactedOutcome, secretsOf } from "../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 import { AttemptBuilder, type BuiltAttempt } from "../play/attempt-builder.ts";
 import { CallerSessions } from "../play/caller-sessions.ts";
 import { SentNames } from "../play/sent-names.ts";
-import { newRunId } from "../play/stage.ts";
+import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "./traffic.ts";
 
-const TIMEOUT_MS = 10_000;
-const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+/** How often a new operation is tried while it gets server errors. */
+const ERROR_TRIES = 3;
 const SHOWN_CHARACTERS = 100;
 /** Of all clients together: requests that are sent again after a 429 or an expired token. */
-export const REPEATS_MAX = 20;
-
-/** What all clients of one command share. */
-export interface Traffic {
-  readonly urls: readonly URL[];
-  readonly signal: AbortSignal;
-  readonly runId: string;
-  sent: number;
-  repeats: number;
-}
-
-export function trafficTo(urls: readonly URL[], signal: AbortSignal): Traffic {
-  return { urls, signal, runId: newRunId(), sent: 0, repeats: 0 };
-}
+const REPEATS_MAX = 20;
+/** The same after server errors. */
+const ERROR_REPEATS_MAX = 100;
+export const ALL_REPEATS_MAX = REPEATS_MAX + ERROR_REPEATS_MAX;
 
 export interface Exchange {
   /** A request with this `operation` is a retry. */
@@ -46,6 +37,8 @@ export interface Exchange {
   readonly isSuccess: boolean;
   /** A 4xx that is about the request, and not about its caller. */
   readonly isRefusal: boolean;
+  /** A 5xx, or no response. */
+  readonly isError: boolean;
   /** The answer in one short line. */
   readonly shown: string;
 }
@@ -86,7 +79,7 @@ export class Client {
       target,
       url: urls[0],
       secrets: secretsOf(target.file),
-      timeoutMs: TIMEOUT_MS,
+      timeoutMs: TIMEOUT_MS.most,
       signal,
     });
     await sessions.open();
@@ -98,12 +91,58 @@ export class Client {
     return new Client(this.traffic, target, endpoint, this.#sessions);
   }
 
-  /** A new operation with a new key, unless the plan says otherwise. Throws if the service cannot be reached. */
-  async send(given: Partial<AttemptPlan> = {}): Promise<Exchange> {
+  /** Runs the `setup` of an operation once. Throws what it got: a run would repeat it for 20 seconds after a 5xx. */
+  async trySetup(): Promise<void> {
+    const { setup } = this.operation;
+    if (setup === undefined) return;
+    this.traffic.sent += Object.keys(setup).length;
+    await this.#sessions.setUp(this.#defaults.caller, setup, { place: "setup", tries: 2 }, { operation: randomUUID() });
+  }
+
+  /** Runs the `setup` of a new operation. `marks`: what may name that operation in a table, by the name of the step. */
+  async prepare(): Promise<{ readonly operation: string; readonly marks: Values }> {
+    const { operation } = await this.#prepared({});
+    const { reference } = this.#builder.namesOf(operation);
+    return { operation, marks: { operation: reference, ...this.#sessions.setups.valuesOf(reference) } };
+  }
+
+  async #prepared(given: Partial<AttemptPlan>): Promise<AttemptPlan> {
     const plan = { operation: randomUUID(), ...this.#defaults, ...given };
+    const before = [...this.#sessions.setups.finished].length;
+    await this.#builder.prepare([plan]);
+    if ([...this.#sessions.setups.finished].length > before)
+      this.traffic.sent += Object.keys(this.operation.setup ?? {}).length;
+    return plan;
+  }
+
+  /** A new operation with a new key, unless the plan says otherwise. Throws if the service cannot be reached. */
+  send(given: Partial<AttemptPlan> = {}): Promise<Exchange> {
+    const isNew = [given.operation, given.key ?? undefined, given.condition].every((one) => one === undefined);
+    return isNew ? this.sendNew(() => given) : this.#sendPatiently(given);
+  }
+
+  /** The request of an earlier operation with another key. */
+  sendTwin({ operation }: Pick<Exchange, "operation">): Promise<Exchange> {
+    return this.sendNew(() => ({ operation, key: `\${uuid:${randomUUID()}}` }));
+  }
+
+  /** After a server error, it sends the next plan. A sporadic error must not pass for the rule, and must not be lost. */
+  async sendNew(next: () => Partial<AttemptPlan>): Promise<Exchange> {
+    const errors: string[] = [];
+    for (;;) {
+      const exchange = await this.#sendPatiently(next());
+      if (exchange.isSuccess) this.traffic.sporadicErrors.push(...errors);
+      if (exchange.answer.status < 500 || errors.push(exchange.shown) === ERROR_TRIES) return exchange;
+      if (this.traffic.errorRepeats >= ERROR_REPEATS_MAX) return exchange;
+      this.traffic.errorRepeats += 1;
+    }
+  }
+
+  async #sendPatiently(given: Partial<AttemptPlan>): Promise<Exchange> {
+    const plan = await this.#prepared(given);
     for (let tries = 1; ; tries += 1) {
       const built = this.#builder.build(plan);
-      const exchange = this.#exchangeOf(plan, built, await sendCounted(this.traffic, built.request));
+      const exchange = this.#exchangeOf(plan, built, await sendCounted(this.traffic, built.request, plan.replica));
       const { status } = exchange.answer;
       const isExpired = status === 401 && tries === 1 && this.target.file.callers[plan.caller]?.login !== undefined;
       if (status !== 429 && !isExpired) return exchange;
@@ -121,7 +160,7 @@ export class Client {
 
   /** Equal requests of a new operation at the same moment. */
   async sendTogether(copies: number, given: Partial<AttemptPlan>): Promise<readonly Exchange[]> {
-    const plan = { operation: randomUUID(), ...this.#defaults, ...given };
+    const plan = await this.#prepared(given);
     const built = this.#builder.build(plan);
     const { urls, signal } = this.traffic;
     this.traffic.sent += copies;
@@ -133,7 +172,7 @@ export class Client {
       })),
       {
         gate: "last-body-byte",
-        timeoutMs: TIMEOUT_MS,
+        timeoutMs: timeoutOf(this.traffic),
         urls,
         http2Urls: [],
         now: () => performance.now() * 1000,
@@ -167,6 +206,7 @@ export class Client {
       answer,
       isSuccess,
       isRefusal: !isSuccess && status >= 400 && status < 500 && ![401, 408, 429].includes(status),
+      isError: !isSuccess && (status === 0 || status >= 500),
       shown: `${status || ""} ${text}`.trim(),
     };
   }
@@ -174,7 +214,12 @@ export class Client {
   #answerOf(outcome: Outcome): Responded {
     const clean = redactedOutcome(outcome, this.#secrets, this.target.file.redact);
     if (clean.kind === "responded") return clean;
-    return { kind: "responded", status: 0, headers: {}, body: { text: lossInWords(clean, TIMEOUT_MS), bytes: 0 } };
+    return {
+      kind: "responded",
+      status: 0,
+      headers: {},
+      body: { text: lossInWords(clean, timeoutOf(this.traffic)), bytes: 0 },
+    };
   }
 }
 
@@ -185,23 +230,6 @@ function reasonIn(body: string): string {
     ["/detail", "/message", "/error/message", "/error", "/title"]
       .map((pointer) => valueAt(error, pointer))
       .find((one) => typeof one === "string") ?? body
-  );
-}
-
-/** To the first replica. Throws if nothing listens there. */
-export async function sendCounted(traffic: Traffic, request: HttpRequest): Promise<Outcome> {
-  const [url] = traffic.urls;
-  if (url === undefined) throw new Error("there is no URL");
-  traffic.sent += 1;
-  const outcome = await sendOnce(url, request, {
-    timeoutMs: TIMEOUT_MS,
-    bytesMax: ANSWER_BYTES_MAX,
-    signal: traffic.signal,
-  });
-  if (outcome.kind !== "refused") return outcome;
-  throw new Failure(
-    "target-lost",
-    `found ${lossInWords(outcome, TIMEOUT_MS)} at ${url.origin}, expected the service to run there`,
   );
 }
 

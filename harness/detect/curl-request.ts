@@ -1,7 +1,9 @@
 /** Reads a curl command, as browsers and documentation give it. */
-import { readFileSync } from "node:fs";
 import { unescape as percentDecoded } from "node:querystring";
-import { Failure, messageOf } from "../core/fail.ts";
+import { Failure } from "../core/fail.ts";
+import { type CurlOption, optionsIn } from "./curl/options.ts";
+import { cookiesOf, dataOf, headerLines, withNames } from "./curl/values.ts";
+import { commandWords } from "./curl/words.ts";
 import type { Sample } from "./sample.ts";
 
 export interface CurlRequest {
@@ -10,93 +12,86 @@ export interface CurlRequest {
   readonly sample: Sample;
 }
 
-/** Options that take a value and say nothing about the request. */
-const WITH_VALUE =
-  /^(-[omwxAecDE]|--(output|max-time|max-redirs|connect-timeout|write-out|retry(-delay|-max-time)?|proxy|noproxy|cacert|cert|key|user-agent|referer|cookie-jar|dump-header|resolve))$/;
 /** Headers that every client writes for itself. */
-const OWN_HEADERS = /^(content-length|host|connection|accept-encoding|sec-.*|priority)$/i;
+const OWN_HEADERS = /^(content-length|connection|accept-encoding|sec-.*|priority)$/i;
+/** Without these options the request would be another one, or go to another server. */
+const UNSUPPORTED: readonly (readonly [names: RegExp, advice: string])[] = [
+  [/^(form|form-string|upload-file)$/, "a JSON body or a form with -d: write the target file by hand for others"],
+  [/^(config|variable|expand-.*|next|request-target)$/, "one request with all its options in the command"],
+  [/^(netrc.*|digest|ntlm|negotiate|aws-sigv4)$/, "credentials in a header or with -u"],
+  [/^(.*unix-socket|connect-to|resolve)$/, "the address of the service in the URL, and its name in -H 'Host: …'"],
+];
 
 /** `words`: as a shell has split the command, or the whole command as one word. */
 export function curlRequest(words: readonly string[]): CurlRequest {
-  const headers: Record<string, string> = {};
-  const data: string[] = [];
-  let [method, address]: (string | undefined)[] = [];
-  const rest = (words.length === 1 ? shellWords(words[0] ?? "") : words).slice(1).flatMap(apart).values();
-  const value = (): string => rest.next().value ?? "";
-  for (const word of rest) {
-    if (word === "-X" || word === "--request") method = value().toUpperCase();
-    else if (word === "-H" || word === "--header") addHeader(headers, value());
-    else if (/^(-d|--data(-raw|-binary|-ascii|-urlencode)?|--json)$/.test(word)) data.push(dataOf(word, value()));
-    else if (word === "-u" || word === "--user") headers["authorization"] = basic(value());
-    else if (word === "--oauth2-bearer") headers["authorization"] = `Bearer ${value()}`;
-    else if (word === "-b" || word === "--cookie") headers["cookie"] = value();
-    else if (word === "--url") address = value();
-    else if (WITH_VALUE.test(word)) value();
-    else if (!word.startsWith("-")) address ??= word;
-    else if (/^(-F|--form|-T|--upload-file|-G|--get)$/.test(word)) {
-      throw new Failure(
-        "usage",
-        `found ${word} in the curl command, expected a JSON body or a form with -d: write the target file by hand for others`,
-      );
-    }
+  const options = optionsIn((words.length === 1 ? commandWords(words[0] ?? "") : words).slice(1));
+  for (const { name } of options) {
+    const [, advice] = UNSUPPORTED.find(([names]) => names.test(name)) ?? [];
+    if (advice !== undefined) throw new Failure("usage", `found --${name} in the curl command, expected ${advice}`);
   }
-  const url = urlOf(address ?? "");
-  if (url.username !== "") headers["authorization"] ??= basic(percentDecoded(`${url.username}:${url.password}`));
-  const path = `${url.pathname}${url.search}`.replaceAll("$%7Boperation%7D", () => "${operation}");
+  const all = (names: RegExp): readonly CurlOption[] => options.filter(({ name }) => names.test(name));
+  const url = urlOf(all(/^url$/));
+  const data = all(/^(data(-.*)?|json)$/).map(dataOf);
+  const isGet = all(/^get$/).length > 0;
+  const query = [url.search.slice(1), ...(isGet ? data : []), ...all(/^url-query$/).map(dataOf)].filter(Boolean);
+  const usual = all(/^head$/).length > 0 ? "HEAD" : isGet || data.length === 0 ? "GET" : "POST";
   return {
     origin: url.origin,
-    sample: { method: method ?? (data.length === 0 ? "GET" : "POST"), path, headers, body: data.join("&") },
+    sample: {
+      method:
+        all(/^request$/)
+          .at(-1)
+          ?.value.toUpperCase() ?? usual,
+      path: withNames(`${url.pathname}${query.length > 0 ? "?" : ""}${query.join("&")}`).replaceAll(
+        /%7B(\w+)%7D/g,
+        "{$1}",
+      ),
+      headers: headersOf(options, url),
+      body: isGet ? "" : data.join(all(/^json$/).length > 0 ? "" : "&"),
+    },
   };
 }
 
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
-const PART = /\$'((?:\\.|[^'\\])*)'|'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/gs;
-
-/** Removes quotes as a POSIX shell does, and expands nothing. */
-function shellWords(command: string): readonly string[] {
-  const words = command.replaceAll(/\\\r?\n/g, "").match(new RegExp(`(?:${PART.source}|\\S)+`, "gs")) ?? [];
-  return words.map((word) =>
-    word.replaceAll(
-      PART,
-      (_, ansi?: string, single?: string, double?: string, escaped?: string) =>
-        ansi?.replaceAll(/\\([nrt'"\\])/g, (_, one: string) => ESCAPES[one] ?? one) ??
-        single ??
-        double?.replaceAll(/\\(["\\$`])/g, "$1") ??
-        escaped ??
-        "",
-    ),
-  );
-}
-
-/** `-XPOST`, `-sXPOST`, and `--request=POST` are an option and its value. */
-function apart(word: string): readonly string[] {
-  const [, short, joined] = /^-[sSLkivf]*([XHdub])(.*)$/s.exec(word) ?? [];
-  if (short !== undefined) return joined ? [`-${short}`, joined] : [`-${short}`];
-  const [, long, value] = /^(--[a-z-]+)=(.*)$/s.exec(word) ?? [];
-  return long === undefined || value === undefined ? [word] : [long, value];
-}
-
-function addHeader(headers: Record<string, string>, line: string): void {
-  const at = line.indexOf(":");
-  const name = line.slice(0, at).trim().toLowerCase();
-  if (at > 0 && !OWN_HEADERS.test(name)) headers[name] = line.slice(at + 1).trim();
-}
-
-function dataOf(option: string, text: string): string {
-  if (option === "--data-urlencode") return text.replace(/(?<==).*/s, encodeURIComponent);
-  if (option === "--data-raw" || !text.startsWith("@")) return text;
-  try {
-    return readFileSync(text.slice(1), "utf8");
-  } catch (error) {
-    throw new Failure("usage", `${option} ${text}: the file cannot be read (${messageOf(error)})`, { cause: error });
+/** `-H` replaces what other options set. */
+function headersOf(options: readonly CurlOption[], url: URL): Record<string, string> {
+  const headers: Record<string, string> = {};
+  if (url.username !== "") headers["authorization"] = basic(percentDecoded(`${url.username}:${url.password}`));
+  for (const { name, value } of options) {
+    if (name === "user") headers["authorization"] = basic(value);
+    if (name === "oauth2-bearer") headers["authorization"] = `Bearer ${value}`;
+    if (name === "user-agent") headers[name] = value;
+    if (name === "referer") headers[name] = value.replace(/;auto$/, "");
+    if (name === "json") headers["accept"] = "application/json";
   }
+  const cookies = options.filter(({ name }) => name === "cookie").flatMap((one) => cookiesOf(one, url));
+  if (cookies.length > 0) headers["cookie"] = cookies.join("; ");
+  for (const line of options.filter(({ name }) => name === "header").flatMap(headerLines)) {
+    const [, given = "", sign, value = ""] = /^\s*([^\s:;]+)\s*([:;])\s*(.*?)\s*$/s.exec(line) ?? [];
+    const name = given.toLowerCase();
+    // `Name:` removes a header, and `Name;` sends it empty.
+    if (sign === ":" && value === "") delete headers[name];
+    else if (sign !== undefined && !OWN_HEADERS.test(name)) headers[name] = value;
+  }
+  if (headers["host"] === url.host) delete headers["host"];
+  return headers;
 }
 
 function basic(user: string): string {
-  return `Basic ${Buffer.from(user.includes(":") ? user : `${user}:`).toString("base64")}`;
+  const plain = user.replaceAll(/\$\{env:(\w+)\}/g, (_, name: string) => {
+    const value = process.env[name];
+    if (value !== undefined) return value;
+    throw new Failure("usage", `found $${name} in the user of the curl command, expected the environment to have it`);
+  });
+  return `Basic ${Buffer.from(plain.includes(":") ? plain : `${plain}:`).toString("base64")}`;
 }
 
-function urlOf(address: string): URL {
+function urlOf([first, second]: readonly CurlOption[]): URL {
+  if (second !== undefined)
+    throw new Failure(
+      "usage",
+      "found several words without an option in the curl command, expected one URL: check its quotes",
+    );
+  const address = (first?.value ?? "").replace(/^\$\{env:(\w+)\}/, (whole, name: string) => process.env[name] ?? whole);
   const whole = /^https?:\/\//i.test(address) ? address : `http://${address}`;
   if (URL.canParse(whole)) return new URL(whole);
   throw new Failure("usage", "found no URL in the curl command, expected curl https://… with its options");

@@ -3,19 +3,22 @@ import { Failure } from "../core/fail.ts";
 import { parseJson, pointerTo, valueAt } from "../core/json.ts";
 import { withValue } from "../core/payload-text.ts";
 import type { Headers } from "../model/target/operation.ts";
-import { isKeyField, isKeyHeader, type KeyPlace, USUAL_PLACE } from "./key-place.ts";
+import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE, USUAL_PLACE } from "./key-place.ts";
 import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "./sample.ts";
 
 /** `place`: where the user says that the key is. */
 export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate {
   const type = given.headers["content-type"];
-  const isUsual = type === undefined || /^application\/(json|x-www-form-urlencoded)\b/i.test(type);
+  const isUsual = type === undefined || /^application\/(json|x-www-form-urlencoded)\s*(;|$)/i.test(type);
   const sample = withBody({ ...given, headers: isUsual ? {} : { "content-type": type } }, given.body);
-  const key = place ?? keyIn(given.headers, sample.body);
+  const found = place ?? keyIn({ ...sample, headers: given.headers });
+  const key = found ?? USUAL_PLACE;
   return {
     line: `${given.method} ${given.path.replace(/\?.*/, "")}`,
     name: operationName(given.path),
     key,
+    isKeyAssumed: found === null,
+    isNamed: true,
     samples: [withoutKey(sample, key)],
     success: 201,
   };
@@ -54,11 +57,13 @@ function formAsJson(text: string): string {
   }, "{}");
 }
 
-function keyIn(headers: Headers, body: string): KeyPlace {
-  const header = Object.keys(headers).find(isKeyHeader);
+/** `${key}` marks the place. Null: the request shows none. */
+function keyIn({ path, headers, body }: Sample): KeyPlace | null {
+  if (path.includes("${key}")) return PATH_PLACE;
+  const header = Object.keys(headers).find((name) => isKeyHeader(name) || headers[name]?.includes("${key}"));
   if (header !== undefined) return { header, ...(headers[header]?.startsWith('"') && { quoted: true }) };
-  const field = leavesIn(body).find(({ pointer }) => isKeyField(nameAt(pointer)));
-  return field === undefined ? USUAL_PLACE : { body: field.pointer };
+  const field = leavesIn(body).find(({ pointer, value }) => value === "${key}" || isKeyField(nameAt(pointer)));
+  return field === undefined ? null : { body: field.pointer };
 }
 
 /** Else a request "without a key" would have the key of the sample. */

@@ -1,7 +1,11 @@
-/** Where a request carries its key: in a header, or at a JSON pointer of the body. */
-export type KeyPlace = { readonly header: string; readonly quoted?: boolean } | { readonly body: string };
+/** Where a request carries its key: in a header, at a JSON pointer of the body, or as `${key}` in the path. */
+export type KeyPlace =
+  | { readonly header: string; readonly quoted?: boolean | undefined }
+  | { readonly body: string }
+  | { readonly path: string };
 
 export const USUAL_PLACE: KeyPlace = { header: "Idempotency-Key" };
+export const PATH_PLACE: KeyPlace = { path: "${key}" };
 
 const HEADER = /idempot|^paypal-request-id$|^repeatability-request-id$/i;
 /** Headers that say something about a key, such as `Idempotency-Expiration`. */
@@ -18,5 +22,21 @@ export function isKeyField(name: string): boolean {
 
 /** Equal for equal places. */
 export function placeInWords(place: KeyPlace): string {
+  if ("path" in place) return "path";
   return "header" in place ? `header ${place.header.toLowerCase()}` : `field ${place.body}`;
+}
+
+/** The place that a refusal names, as in "the header X-Idempotency-Key is required". */
+export function placeNamedIn(refusal: string, hasFields: boolean): KeyPlace | null {
+  const [name] = /\b(?:[a-z]+-)*idempoten(?:cy|ce)[-_]?(?:key|token|id)\b/i.exec(refusal) ?? [];
+  if (name === undefined) return null;
+  if (name.includes("-")) return { header: name };
+  return hasFields ? { body: `/${name}` } : null;
+}
+
+const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signature|credential|jwt/i;
+
+/** It identifies the caller, as opposed to the operation. */
+export function isCredentialHeader(name: string): boolean {
+  return SECRET_HEADER.test(name) && !isKeyHeader(name);
 }

@@ -15,6 +15,8 @@ export interface Sample {
   readonly isForm?: boolean;
   /** `setup` of the caller: what must exist before this request. */
   readonly setup?: Written;
+  /** `setup` of the operation: what each operation acts on. */
+  readonly ownSetup?: Written;
 }
 
 /** An operation before it was tried. */
@@ -25,6 +27,12 @@ export interface Candidate {
   readonly key: KeyPlace;
   /** Nothing declares the key, so the service has to show that it honours one. */
   readonly isGuess?: boolean;
+  /** Nothing names the place of the key, so other usual places are tried too. */
+  readonly isKeyAssumed?: boolean;
+  /** The user chose it, so it stays in the file. */
+  readonly isNamed?: boolean;
+  /** The operation as the user's partial target file has it. */
+  readonly own?: Written;
   /** The likeliest first. */
   readonly samples: readonly [Sample, ...Sample[]];
   readonly success: number;
@@ -66,6 +74,12 @@ export function writtenRequest({ method, path, headers, body, isForm }: Sample):
   const fields = parseJson(body);
   const content = isForm ? { form: fields } : { body: isMap(fields) && !FRAGILE_NUMBER.test(body) ? fields : body };
   return { method, path, ...(Object.keys(headers).length > 0 && { headers }), ...(body !== "" && content) };
+}
+
+/** The first `{name}` in a path of the request or its setup that still needs a value. */
+export function openParameter({ path, setup, ownSetup }: Sample): string | undefined {
+  const paths = leavesOf([setup, ownSetup], "").filter(({ pointer }) => pointer.endsWith("/request/path"));
+  return /(?<!\$)\{[\w%.-]+\}/.exec([path, ...paths.map(({ value }) => value)].join(" "))?.[0];
 }
 
 /** `orders` for `/v1/orders`, and `create-order` for `createOrder`. */

@@ -2,22 +2,63 @@
 
 import { bodyText, headerOf } from "../../api/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
+import { withoutCredentials } from "../../detect/curl/credentials.ts";
+import { isCurl } from "../../detect/curl/words.ts";
 import { curlRequest } from "../../detect/curl-request.ts";
 import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
 import { needlessByMethod } from "../../detect/proposal/key-need.ts";
 import type { Sample } from "../../detect/sample.ts";
+import { keepSecret } from "../../model/target/secrets.ts";
+import { mapIn } from "../../target-file/file-value.ts";
 import type { Dialog } from "./init-dialog.ts";
 import type { InitOptions } from "./init-options.ts";
+import { keyPlaceOf, ownCandidates, type PartialFile, partialAt } from "./init-partial.ts";
+import { isStartedBy } from "./init-place.ts";
 import type { InitSource, Wishes } from "./init-wishes.ts";
 
-export async function initSource(words: readonly string[], options: InitOptions, dialog: Dialog): Promise<InitSource> {
-  const [first, second] = words;
-  const wishes = await wishesOf(options);
-  if (first !== undefined && /^\s*curl(\s|$)/.test(first)) {
-    const { sample, origin } = curlRequest(words);
-    return fromSample(sample, wishes, origin);
+/** Takes a partial target file out of the arguments. It may stand before or after a document. */
+export async function partialIn(
+  words: readonly string[],
+): Promise<{ readonly partial: PartialFile | null; readonly words: readonly string[] }> {
+  for (const [index, word] of words.slice(0, 2).entries()) {
+    if (isCurl(word)) break;
+    const partial = await partialAt(word);
+    if (partial !== null) return { partial, words: words.toSpliced(index, 1) };
   }
+  return { partial: null, words };
+}
+
+/** The operations of a partial file come first. */
+export async function initSource(
+  words: readonly string[],
+  options: InitOptions,
+  partial: PartialFile | null,
+  dialog: Dialog,
+): Promise<InitSource> {
+  const given = await wishesOf(options);
+  const wishes = { ...given, key: given.key ?? (partial && keyPlaceOf(partial.value)) };
+  const own = partial === null ? [] : ownCandidates(partial, wishes.key);
+  const [first = "", second] = words;
+  const isDocument = first !== "" && second === undefined && !isCurl(first) && !/^https?:\/\//i.test(first);
+  if (isDocument) {
+    const isStarted = isStartedBy(options, partial);
+    const urls = options.url ?? [partial?.value["urls"] ?? []].flat().map(String);
+    const hasCallers = Object.keys(mapIn(partial?.value, ["callers"])).length > 0;
+    // Its libraries take long to load.
+    const { fromDocument } = await import("./init-document.ts");
+    return fromDocument(first, wishes, { isStarted, urls, own, hasCallers }, dialog);
+  }
+  if (words.length === 0 && wishes.requests.length === 0 && own[0] !== undefined)
+    return { candidates: own, caller: { headers: callerHeaders(wishes.headers, own[0].key) }, origin: null, notes: [] };
+  const source = fromWords(words, wishes);
+  const added = source.candidates.filter(({ line }) => !own.some((one) => one.line === line));
+  return { ...source, candidates: [...own, ...added] };
+}
+
+function fromWords(words: readonly string[], wishes: Wishes): InitSource {
+  const [first, second] = words;
+  if (first !== undefined && isCurl(first)) return fromCurl(words, wishes);
   if (second !== undefined)
     throw new Failure(
       "usage",
@@ -27,20 +68,28 @@ export async function initSource(words: readonly string[], options: InitOptions,
     if (wishes.requests.length > 0) return fromSample({ method: "", path: "", headers: {}, body: "" }, wishes, null);
     throw new Failure(
       "usage",
-      "found no request, expected an OpenAPI document, --request 'POST /orders', or -- and a curl command",
+      "found no request, expected an OpenAPI document, `operations` in a partial target file, --request 'POST /orders', or -- and a curl command",
     );
   }
-  // The parser takes long to load.
-  if (!/^https?:\/\//i.test(first))
-    return (await import("./init-document.ts")).fromDocument(first, wishes, options, dialog);
   if (wishes.body === null && /\.(json|ya?ml)$|api-docs/i.test(first)) {
     throw new Failure(
       "usage",
       "found the URL of a document, expected a file: init downloads nothing, so save the document first",
     );
   }
-  const { sample, origin } = curlRequest(["curl", "-XPOST", first]);
-  return fromSample(sample, wishes, origin);
+  return fromCurl(["curl", "-XPOST", first], wishes);
+}
+
+function fromCurl(words: readonly string[], wishes: Wishes): InitSource {
+  const { sample: pasted, origin } = curlRequest(words);
+  const keyHeader = wishes.key !== null && "header" in wishes.key ? wishes.key.header : "";
+  const { sample, moved } = withoutCredentials(pasted, process.env, keyHeader);
+  // The trial reads them as a run will.
+  for (const { name, value } of moved) process.env[name] = value;
+  keepSecret(moved.map(({ value }) => value));
+  const source = fromSample(sample, wishes, origin);
+  const notes = moved.map(({ name, place }) => `the file holds no credentials: set ${name} to ${place} before a run`);
+  return { ...source, notes: [...notes, ...source.notes] };
 }
 
 async function wishesOf({ request = [], body, header = [], keyHeader, keyField }: InitOptions): Promise<Wishes> {
@@ -72,7 +121,8 @@ function fromSample(given: Sample, wishes: Wishes, origin: string | null): InitS
     caller: { headers: callerHeaders(sample.headers, candidates[0]?.key ?? USUAL_PLACE) },
     origin,
     notes: reads.map(
-      ({ method, path }) => `${method} ${path.replace(/\?.*/, "")} needs no key: ${needlessByMethod(method)}`,
+      ({ method, path }) =>
+        `${method} ${path.replace(/\?.*/, "")} needs no key: ${needlessByMethod({ method, path: "" })}`,
     ),
   };
 }

@@ -1,19 +1,25 @@
 /** Asks for permission, starts the service if necessary, and tries the proposals of `init` at it. */
 
 import { checkHosts } from "../../api/hosts.ts";
-import { WatchedDatabase } from "../../detect/books/watched-database.ts";
-import { REPEATS_MAX, trafficTo } from "../../detect/client.ts";
+import { Failure } from "../../core/fail.ts";
+import { ALL_REPEATS_MAX } from "../../detect/client.ts";
+import { withoutBooks } from "../../detect/proposal/books.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
 import type { Given, Proposal } from "../../detect/proposal/proposal.ts";
 import { type Candidates, triedProposal } from "../../detect/proposal/propose.ts";
 import { READY_REQUESTS_MAX, readyRequest } from "../../detect/proposal/ready.ts";
+import { SHARE_NOTHING, SHARING_REQUESTS_MAX, shareNothing } from "../../detect/proposal/replicas.ts";
 import { requestsAtMost } from "../../detect/proposal/try-operation.ts";
-import type { RunningTarget } from "../../lab/running-target.ts";
+import type { Written } from "../../detect/sample.ts";
+import { trafficTo } from "../../detect/traffic.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { storeAt } from "../../stores/list.ts";
+import type { DescribedTarget } from "../../model/target/target.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
+import { hasTables, lookedDatabase } from "./init-database.ts";
 import type { Dialog } from "./init-dialog.ts";
-import { databaseOf, type InitOptions, startOf } from "./init-options.ts";
+import { databaseOf, type InitOptions } from "./init-options.ts";
+import { isPostgresAssumed } from "./init-place.ts";
 
 export interface Findings {
   readonly given: Given;
@@ -21,46 +27,94 @@ export interface Findings {
   readonly requests: number;
 }
 
-export async function tryAtService(
-  given: Given,
-  candidates: Candidates,
-  options: InitOptions,
-  dialog: Dialog,
-): Promise<Findings> {
-  const [{ samples, key }] = candidates;
-  const isStarted = options.start !== undefined;
-  const backend = databaseOf(options);
-  const draft = draftTarget(given, samples[0], { placement: key });
-  checkHosts(draft.file, options.allowHost ?? []);
+export interface Trial {
+  readonly given: Given;
+  readonly candidates: Candidates;
+  readonly options: InitOptions;
+  /** Paths that may show when the service is ready. */
+  readonly readyPaths: readonly string[];
+}
+
+/** Throws a `usage` failure if the trial is not described rightly, or is not allowed. */
+export async function askPermission({ given, candidates, options }: Trial, dialog: Dialog): Promise<void> {
+  const isStarted = "start" in given.place;
+  databaseOf(options, isStarted);
+  const { file } = labTarget(given, candidates);
+  checkHosts(file, options.allowHost ?? []);
+  const callers = Object.values(file.callers);
   const most = candidates.reduce(
-    (sum, one) => sum + requestsAtMost(one),
-    REPEATS_MAX + (isStarted ? READY_REQUESTS_MAX : 0),
+    (sum, one) => sum + requestsAtMost(one, callers.length),
+    ALL_REPEATS_MAX + (isStarted ? READY_REQUESTS_MAX + SHARING_REQUESTS_MAX : 0),
   );
-  const where = draft.file.urls?.map((url) => new URL(url).origin).join(", ") ?? "the service that it starts";
-  const logins = "login" in given.caller ? " and its logins" : "";
+  const where = file.urls?.map((url) => new URL(url).origin).join(", ") ?? "the service that it starts";
+  const logins = callers.some(({ login }) => login !== undefined) ? " and its logins" : "";
   await dialog.allow(
     withoutEnvironment(`init sends at most ${most} requests${logins} to ${where}, and they really take effect`),
   );
+}
 
+/** A service that cannot run twice is tried again with one replica. */
+export async function tryAtService(trial: Trial): Promise<Findings> {
+  try {
+    return await tryOnce(trial);
+  } catch (error) {
+    const isChosen = valueIn(trial.given.place, ["start", "replicas"]) !== undefined;
+    if (isChosen || !(error instanceof Failure) || !/^replica 1 /m.test(error.message)) throw error;
+    const why = `the service runs with one replica, because a second did not start: ${error.message.split("\n")[0]}`;
+    const found = await tryOnce({ ...trial, given: withStart(trial.given, { replicas: 1 }) });
+    return { ...found, proposal: { ...found.proposal, notes: [why, ...found.proposal.notes] } };
+  }
+}
+
+function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Findings> {
+  const isStarted = "start" in given.place;
+  const isReadyKnown = !isStarted || valueIn(given.place, ["start", "ready"]) !== undefined;
   const lab = {
-    ...(isStarted && { database: backend }),
-    takesAnyAnswer: options.ready === undefined,
+    ...(isStarted && { database: databaseOf(options, true) }),
+    takesAnyAnswer: !isReadyKnown,
     showsChanges: true,
   };
-  return firstLook(draft, lab, async (running, signal) => {
-    const [on = "", url] =
-      !isStarted && backend.kind === "url" ? [options.database, backend.url] : onlyDatabase(running);
-    await using database = url === undefined ? null : await WatchedDatabase.open(url, signal);
+  const sinceMs = Date.now();
+  return firstLook(labTarget(given, candidates), lab, async (running, signal) => {
     const traffic = trafficTo(running.urls, signal);
-    const ready = isStarted ? (options.ready ?? (await readyRequest(traffic, samples[0].path))) : null;
-    const proposal = await triedProposal({ given, traffic, database, processor: running.processor }, candidates, on);
-    const place = ready === null ? given.place : { start: startOf(options, ready, options.output) };
-    return { given: { ...given, place }, proposal, requests: traffic.sent };
+    const ready = isReadyKnown ? {} : { ready: await readyRequest(traffic, candidates[0].samples[0].path, readyPaths) };
+    const known = withStart(given, ready);
+    const looked = await lookedDatabase(options, { given, running, sinceMs, signal });
+    await using database = looked?.database ?? null;
+    const explored = { given: known, traffic, database, processor: running.processor };
+    const isAssumed = isStarted && isPostgresAssumed(options, given.own);
+    const mayRunAlone = isAssumed && Object.keys(running.databases).length === 1 && running.urls.length > 1;
+    const isChosen = valueIn(given.place, ["start", "replicas"]) !== undefined;
+    const isAlone = mayRunAlone && !isChosen && (await shareNothing(explored, candidates[0]));
+    if (isAlone) traffic.urls = running.urls.slice(0, 1);
+    const tried = await triedProposal(explored, candidates, looked?.on ?? "");
+    const proposal = { ...tried, notes: [...(isAlone ? [SHARE_NOTHING] : []), ...tried.notes] };
+    const isUnused = looked?.on.startsWith("sqlite") || (looked?.on === "postgres" && !(await hasTables(looked)));
+    const { DATABASE_URL: _, ...env } = mapIn(given.place, ["start", "env"]);
+    const isDropped = isUnused && isAssumed;
+    const changes = { ...(isDropped && { env }), ...(isAlone && { replicas: 1 }) };
+    return {
+      given: withStart(known, changes),
+      proposal:
+        isDropped && looked?.on === "postgres"
+          ? {
+              ...proposal,
+              ...withoutBooks("the service made no table in ${postgres}, so init saw no database"),
+              tables: null,
+            }
+          : proposal,
+      requests: traffic.sent,
+    };
   });
 }
 
-/** Its name and its URL. Of several databases, one would show only a part of the effects. */
-function onlyDatabase({ databases }: RunningTarget): readonly string[] {
-  const [first = [], second] = Object.entries(databases).filter(([, url]) => storeAt(url)?.sql);
-  return second === undefined ? first : [];
+/** The lab needs a `ready`. Until one is found, any response to `GET /` will do. */
+function labTarget(given: Given, [{ samples, key, own }]: Candidates): DescribedTarget {
+  const ready = valueIn(given.place, ["start", "ready"]) ?? "GET /";
+  return draftTarget(withStart(given, { ready }), samples[0], { placement: key }, own);
+}
+
+function withStart(given: Given, more: Written): Given {
+  if (!("start" in given.place)) return given;
+  return { ...given, place: { start: { ...mapIn(given.place, ["start"]), ...more } } };
 }

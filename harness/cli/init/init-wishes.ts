@@ -18,4 +18,8 @@ export interface InitSource {
   /** Where a curl command sent its request. Never a server of a document. */
   readonly origin: string | null;
   readonly notes: readonly string[];
+  /** Paths of a document that may show when the service is ready. */
+  readonly readyPaths?: readonly string[];
+  /** Why nothing can be tried. The candidates are then only for a draft. */
+  readonly problem?: string;
 }

@@ -16,11 +16,17 @@ export interface Ledger {
   readonly columns: readonly string[];
   /** Where the keys are, if the effects are here. */
   readonly records: Records;
+  /** The reference is a short id from this step of `setup`. Other steps may give the same ids. */
+  readonly counter?: string;
 }
 
 /** Rows of these tables are removed again, or are written for each attempt. */
 const PASSING = /idempot|dedup|(^|-)(outbox|inbox|audits?|logs?|jobs?|queues?|cache|keys)(-|$)/;
-const OF_A_RECORD = /fingerprint|response|answer|request_?hash/i;
+export const OF_A_RECORD = /fingerprint|response|answer|request_?hash/i;
+
+export function isPassing(table: string): boolean {
+  return PASSING.test(operationName(table.replaceAll(/["`]/g, "")));
+}
 
 /** The likeliest first. `body`: the request as JSON. */
 export function ledgersIn(
@@ -40,9 +46,7 @@ export function ledgersIn(
     const isOneOfSeveral = inserted.some((one) => one.table === row.table && one !== row);
     return 100 * Number(mayBeRecord) + 50 * Number(isOneOfSeveral) - 200 * Number(isNamedByPath(row)) - shared;
   };
-  const lasting = inserted.filter(
-    (row) => isNamedByPath(row) || !PASSING.test(operationName(row.table.replaceAll(/["`]/g, ""))),
-  );
+  const lasting = inserted.filter((row) => isNamedByPath(row) || !isPassing(row.table));
   return ranked(lasting, rankOf).flatMap((row): readonly Ledger[] => {
     const { table } = row;
     const ledger = {

@@ -10,12 +10,17 @@ import type { SqlSyntax } from "../../stores/sql-syntax.ts";
 import type { ChangeStream } from "../../stores/store.ts";
 import { holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
 
-/** A table of a database in use can be long. */
-const STATEMENT_MS = 5_000;
+/** A table of a database in use can be long, and the machine can be busy. */
+const STATEMENT_MS = 10_000;
 /** One request writes no more rows to one table. */
 const FOUND_MAX = 20;
 /** The newest rows of the stream that stay in memory. */
 const KEPT_MAX = 50_000;
+
+interface Table {
+  readonly table: string;
+  readonly columns: readonly Row[];
+}
 
 export class WatchedDatabase implements AsyncDisposable {
   readonly dialect: SqlSyntax;
@@ -40,6 +45,10 @@ export class WatchedDatabase implements AsyncDisposable {
     return database;
   }
 
+  get hasStream(): boolean {
+    return typeof this.#stream !== "string";
+  }
+
   /** How rows are found, for a comment. */
   get way(): string {
     return typeof this.#stream === "string"
@@ -59,54 +68,74 @@ export class WatchedDatabase implements AsyncDisposable {
     await this.changes();
     const columns = await this.query(this.dialect.columns);
     const searched = typeof this.#stream === "string" ? columns : await this.query(this.#stream.omittedTables);
-    const found = this.#kept.filter((row) => holds(row, texts));
-    for (const table of new Set(searched.map(({ owner }) => String(owner)))) {
-      const own = columns.filter(({ owner }) => owner === table);
-      if (own.length > 0 && !this.unread.has(table)) found.push(...(await this.#search(table, own, texts)));
-    }
-    return found;
+    const tables = [...new Set(searched.map(({ owner }) => String(owner)))]
+      .map((table) => ({ table, columns: columns.filter(({ owner }) => owner === table) }))
+      .filter((one) => one.columns.length > 0 && !this.unread.has(one.table));
+    return [...this.#kept.filter((row) => holds(row, texts)), ...(await this.#search(tables, texts))];
+  }
+
+  async query(sql: string): Promise<readonly Row[]> {
+    return (await this.queryAll([sql]))[0] ?? [];
   }
 
   /** In a transaction that can only read, as a run reads the books. */
-  async query(sql: string): Promise<readonly Row[]> {
+  async queryAll(queries: readonly string[]): Promise<readonly (readonly Row[])[]> {
+    if (queries.length === 0) return [];
     try {
-      const [reading] = await sqlAt(this.#url).query(this.#url, [sql], this.#signal, STATEMENT_MS);
-      return reading?.rows ?? [];
+      const readings = await sqlAt(this.#url).query(this.#url, queries, this.#signal, STATEMENT_MS);
+      return readings.map(({ rows }) => rows);
     } catch (error) {
       this.#signal.throwIfAborted();
       throw new Failure("not-ready", `the database cannot be read: ${messageOf(error)}`, { cause: error });
     }
   }
 
-  async #search(table: string, columns: readonly Row[], texts: readonly string[]): Promise<readonly WrittenRow[]> {
+  /** One connection serves all tables. After a failure each table gets its own, which shows the one to leave out. */
+  async #search(tables: readonly Table[], texts: readonly string[]): Promise<readonly WrittenRow[]> {
+    try {
+      const all = await this.queryAll(tables.map((table) => this.#searchQuery(table, texts)));
+      return tables.flatMap((table, index) => (all[index] ?? []).map((row) => writtenRow(table, row)));
+    } catch (error) {
+      const [only, other] = tables;
+      if (!(error instanceof Failure) || only === undefined) throw error;
+      if (other === undefined) {
+        if (!(error.cause instanceof QueryFailed)) throw error;
+        this.unread.set(only.table, messageOf(error.cause));
+        return [];
+      }
+      const found: WrittenRow[] = [];
+      for (const table of tables) found.push(...(await this.#search([table], texts)));
+      return found;
+    }
+  }
+
+  #searchQuery({ table, columns }: Table, texts: readonly string[]): string {
     const values = columns.map(({ name }) => this.dialect.asText(String(name)));
-    const conditions = values.flatMap((value) => texts.map((text) => `position(${sqlText(text)} in ${value}) > 0`));
+    // The stores have no common function that finds a text.
+    const conditions = values.map(
+      (value) => `(${texts.map((text) => `replace(${value}, ${sqlText(text)}, '') <> ${value}`).join(" or ")})`,
+    );
     const selected = [
       `${this.dialect.transaction} as writer`,
       ...values.map((value, index) => `${value} as c${index}`),
     ];
-    try {
-      const rows = await this.query(
-        `select ${selected.join(", ")} from ${table} where ${conditions.join(" or ")} limit ${FOUND_MAX}`,
-      );
-      return rows.map((row) => ({
-        table,
-        isNew: true,
-        transaction: row["writer"] as string | null,
-        cells: columns.map(({ name, type }, index) => ({
-          column: String(name),
-          type: String(type),
-          text: row[`c${index}`] as string | null,
-        })),
-      }));
-    } catch (error) {
-      if (!(error instanceof Failure && error.cause instanceof QueryFailed)) throw error;
-      this.unread.set(table, messageOf(error.cause));
-      return [];
-    }
+    return `select ${selected.join(", ")} from ${table} where ${conditions.join(" or ")} limit ${FOUND_MAX}`;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     if (typeof this.#stream !== "string") await this.#stream[Symbol.asyncDispose]();
   }
+}
+
+function writtenRow({ table, columns }: Table, row: Row): WrittenRow {
+  return {
+    table,
+    isNew: true,
+    transaction: row["writer"] as string | null,
+    cells: columns.map(({ name, type }, index) => ({
+      column: String(name),
+      type: String(type),
+      text: row[`c${index}`] as string | null,
+    })),
+  };
 }

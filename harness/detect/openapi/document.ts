@@ -1,15 +1,16 @@
 /**
  * Reads an OpenAPI document with the files that it refers to. A reference to a URL is never fetched: the document may be a
- * stranger's. The parser's own loader confuses equal file names in two folders, so all files become one document first.
+ * stranger's. All files become one document first.
  */
 import { readFile, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { unescape as percentDecoded } from "node:querystring";
-import { dereference, upgrade } from "@scalar/openapi-parser";
-import { parse } from "yaml";
+import { getHeapStatistics } from "node:v8";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { parseJson } from "../../core/json.ts";
 import { isMap, type Written } from "../sample.ts";
+import { referencesIn, resolveReferences } from "./references.ts";
+import { parseYaml } from "./yaml-pieces.ts";
 
 export interface ApiDocument {
   /** Without `$ref`. Schemas can contain themselves. */
@@ -20,6 +21,8 @@ export interface ApiDocument {
 
 /** The largest documents of payment APIs have a tenth of this. */
 const BYTES_MAX = 64 * 1024 * 1024;
+/** The text, its values, and the set of them that the search for references makes. */
+const HEAP_PER_BYTE = 20;
 const FILES = "x-idemproof-files";
 const REMOTE = /^([a-z][a-z0-9+.-]*:|\/\/|\\\\)/i;
 
@@ -34,15 +37,16 @@ export async function readDocument(path: string): Promise<ApiDocument> {
   }
   const unread = new Set<string>();
   const files = await referredFiles(resolve(path), entry, unread);
-  const current = entry["swagger"] === undefined ? entry : upgrade({ ...entry, swagger: "2.0" }).specification;
-  const { schema } = dereference({ ...current, [FILES]: files });
-  for (const holder of referencesIn(schema)) {
-    const reference = String(holder["$ref"]);
-    if (reference.startsWith("#"))
-      unread.add(`${reference.replace(new RegExp(`/${FILES}/\\d+`), "")} (it points to nothing)`);
-    delete holder["$ref"];
-  }
-  return { root: mapOf(schema), unread: [...unread] };
+  const root = { ...(entry["swagger"] === undefined ? entry : await upgraded(entry)), [FILES]: files };
+  for (const reference of resolveReferences(root))
+    unread.add(`${reference.replace(new RegExp(`/${FILES}/\\d+`), "")} (it points to nothing)`);
+  return { root, unread: [...unread] };
+}
+
+/** The library takes long to load, and only Swagger 2 needs it. */
+async function upgraded(entry: Written): Promise<Written> {
+  const { upgrade } = await import("@scalar/openapi-parser");
+  return mapOf(upgrade({ ...entry, swagger: "2.0" }).specification);
 }
 
 /** The contents of all other files, by their number. Each reference to a file is changed to point into this list. */
@@ -72,25 +76,23 @@ async function referredFiles(entryPath: string, entry: Written, unread: Set<stri
   return contents;
 }
 
-function referencesIn(value: unknown): readonly Record<string, unknown>[] {
-  const all = new Set<object>([Object(value)]);
-  for (const one of all) {
-    for (const part of Object.values(one)) if (typeof part === "object" && part !== null) all.add(part);
-  }
-  return [...all].filter(isMap).filter((one) => typeof one["$ref"] === "string");
-}
-
 async function valueIn(path: string): Promise<unknown> {
   const facts = await stat(path).catch(() => null);
   if (facts === null) throw new Error("found no such file");
   if (!facts.isFile()) throw new Error("found a folder or a device");
   if (facts.size > BYTES_MAX) throw new Error(`found more than ${BYTES_MAX} bytes`);
+  if (facts.size * HEAP_PER_BYTE > getHeapStatistics().heap_size_limit) {
+    const megabytes = Math.ceil((facts.size * HEAP_PER_BYTE) / 2 ** 20);
+    throw new Error(
+      `found ${facts.size} bytes, which need more memory: set NODE_OPTIONS=--max-old-space-size=${megabytes}`,
+    );
+  }
   const bytes = await readFile(path);
   // PowerShell saves a download as UTF-16.
   const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
   const text = new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
   try {
-    return parseJson(text) ?? parse(text, { merge: true, uniqueKeys: false, maxAliasCount: 10_000, logLevel: "error" });
+    return parseJson(text) ?? parseYaml(text);
   } catch (error) {
     throw new Error(messageOf(error).replace(/:?\n.*/s, ""), { cause: error });
   }

@@ -1,7 +1,8 @@
 /** The operations of an OpenAPI document that write, and where each of them takes an idempotency key. */
-import { isKeyField, isKeyHeader, type KeyPlace } from "../key-place.ts";
+import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE } from "../key-place.ts";
 import { nameAt, ranked, type Written } from "../sample.ts";
 import { listOf, mapOf, pathIn } from "./document.ts";
+import { METHODS, onlyReads, rankOf } from "./meaning.ts";
 import { type Field, fieldsOf, isText, keyword } from "./schema.ts";
 
 export interface Write {
@@ -17,17 +18,17 @@ export interface Write {
   readonly media: Written;
   /** Null: the document names none. */
   readonly key: KeyPlace | null;
+  /** The parameter of the path that is the key. */
+  readonly keyParameter: string | undefined;
   /** Only the description of the operation names the key. */
   readonly isInProse: boolean;
 }
 
-/** PUT and DELETE are idempotent without a key, so they come last. */
-const METHODS = ["POST", "PATCH", "PUT", "DELETE"];
-const MOVES_MONEY = /payment|order|charge|transfer|refund|payout|transaction/i;
 const DESCRIBES_A_KEY = /idempoten(cy|t) (key|token|identifier|check)|for idempotency|ensur\w+ idempotency/i;
+const IN_A_FILTER = /(filters?|where|query|criteria|search)\//i;
 const HEADER_IN_PROSE = /\b(?:x-)?idempotency-key\b/i;
 
-/** Those that are most worth a test come first. */
+/** Those that are most worth a test come first. Searches are left out. */
 export function writesOf(root: Written): readonly Write[] {
   const writes = Object.entries(mapOf(root["paths"])).flatMap(([path, item]) =>
     METHODS.filter((method) => method.toLowerCase() in mapOf(item)).map((method) =>
@@ -35,9 +36,8 @@ export function writesOf(root: Written): readonly Write[] {
     ),
   );
   return ranked(
-    writes,
-    ({ method, path }) =>
-      4 * METHODS.indexOf(method) + 2 * Number(path.includes("{")) + Number(!MOVES_MONEY.test(path)),
+    writes.filter((write) => !onlyReads(write) || (write.key !== null && "header" in write.key)),
+    rankOf,
   );
 }
 
@@ -54,7 +54,11 @@ function writeOf(root: Written, path: string, item: Written, method: string): Wr
     one === "application/json" ? 0 : /json|urlencoded/.test(one) ? 1 : 2,
   );
   const media = mapOf(content[type ?? ""]);
-  const declared = headerIn(parameters) ?? fernHeader(root, operation) ?? fieldIn(media["schema"]);
+  const keyParameter = path.match(/(?<=\{)[^}]+/g)?.find(isKeyField);
+  const declared =
+    keyParameter === undefined
+      ? (headerIn(parameters) ?? fernHeader(root, operation) ?? fieldIn(media["schema"]))
+      : PATH_PLACE;
   const [inProse] = HEADER_IN_PROSE.exec(`${operation["summary"]} ${operation["description"]}`) ?? [];
   return {
     method,
@@ -65,6 +69,7 @@ function writeOf(root: Written, path: string, item: Written, method: string): Wr
     type,
     media,
     key: declared ?? (inProse === undefined ? null : { header: inProse }),
+    keyParameter,
     isInProse: declared === null && inProse !== undefined,
   };
 }
@@ -96,11 +101,28 @@ function fernHeader(root: Written, operation: Written): KeyPlace | null {
 }
 
 function fieldIn(schema: unknown): KeyPlace | null {
-  const fields = fieldsOf(schema).filter((field) => field.schema["readOnly"] !== true);
+  const fields = fieldsOf(schema).filter(
+    (field) => field.schema["readOnly"] !== true && isSingleValue(field) && !IN_A_FILTER.test(field.pointer),
+  );
   const isDescribed = (field: Field): boolean =>
     isText(field) && DESCRIBES_A_KEY.test(String(keyword(field, "description")));
   const field = fields.find(({ pointer }) => isKeyField(nameAt(pointer))) ?? fields.find(isDescribed);
   return field === undefined ? null : { body: field.pointer };
+}
+
+/** A filter such as `{ any_: [...] }` has the name of a key too. */
+function isSingleValue(field: Field): boolean {
+  return (
+    isText(field) ||
+    (["properties", "items"].every((name) => !keyword(field, name)) && keyword(field, "type") !== "object")
+  );
+}
+
+/** The paths that may show when the service is ready. */
+export function healthPathsOf(root: Written): readonly string[] {
+  return Object.entries(mapOf(root["paths"]))
+    .filter(([path, item]) => "get" in mapOf(item) && /^[\w/.-]*(health|ready|readiness|ping|alive)[\w/]*$/i.test(path))
+    .map(([path]) => `${basePath(root)}${path}`);
 }
 
 /** The first documented success, with the fields at the top of its body. */

@@ -10,12 +10,14 @@ const BURSTS = 4;
 export async function ofDuplicates({ client, identity }: Trial): Promise<readonly Observation[]> {
   const refusals: Exchange[] = [];
   let isRace = false;
+  let error: Exchange | undefined;
   for (let burst = 0; burst < BURSTS; burst += 1) {
     const all = await client.sendTogether(
       COPIES,
       burst === 0 && client.operation.slow !== undefined ? { condition: "slow" } : {},
     );
     const [winner, ...others] = all.filter(({ isSuccess }) => isSuccess);
+    error ??= all.find((one) => one.isError && !(one.answer.status === 503 && hasRetryAfter(one)));
     if (winner === undefined) continue;
     isRace ||= others.some((one) => !identity.isSame(winner, one));
     refusals.push(...all.filter((one) => one.isRefusal || (one.answer.status === 503 && hasRetryAfter(one))));
@@ -26,6 +28,9 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   let answers = ofAnswers(conflicts);
   if (final !== undefined) {
     answers = withHarm(answers, `a duplicate of a success got ${final.shown}`, "duplicates get a final refusal");
+  }
+  if (error !== undefined) {
+    answers = withHarm(answers, `a duplicate at the same moment got ${error.shown}`, "duplicates get a server error");
   }
   if (isRace) {
     answers = withHarm(
@@ -54,8 +59,8 @@ function ofAnswers(conflicts: readonly Exchange[]): Observation {
 }
 
 /** Harm never becomes a promise. */
-function withHarm({ promise, value, seen }: Observation, happened: string, actual: string): Observation {
-  return { promise, value, seen: `${happened}, which a run reports; ${seen}`, actual };
+function withHarm({ promise, value, seen, isOpen }: Observation, happened: string, actual: string): Observation {
+  return { promise, value, seen: `${happened}, which a run reports${isOpen ? "" : `; ${seen}`}`, actual };
 }
 
 function ofRetryAfter(conflicts: readonly Exchange[]): Observation {

@@ -7,27 +7,34 @@ import { answered, type Observation, type Trial, unseen } from "./observation.ts
 const LENGTH_MAX = 1_025;
 /** The shortest key that a run sends, unless keys are UUIDs. */
 const SHORT = 17;
+/** What a service usually says instead of a server error. */
+const REFUSALS = [400, 422];
+const A_SERVER_ERROR = "a server error";
 
 export async function ofKeys(trial: Trial): Promise<readonly Observation[]> {
   const { client, first } = trial;
-  const missing = await client.send({ key: null });
-  const short = await client.send({ key: newKey(SHORT) });
+  // Without its key, such a path names another resource.
+  const missing = "path" in client.target.contract.key.placement ? null : await client.send({ key: null });
+  const short = await sendWith(client, () => newKey(SHORT));
   const takesText = short.isSuccess;
   const tooLong = takesText ? await shortestTooLong(client, first.key.length) : null;
   // The keys of the scenario `malformed-keys`.
   const bad: Readonly<Record<string, Exchange>> = {
-    ...(!missing.isSuccess && { "an empty key": await client.send({ key: "" }) }),
+    ...(missing?.isSuccess === false && { "an empty key": await client.send({ key: "" }) }),
     ...(takesText
-      ? { "a space and an umlaut": await client.send({ key: `${newKey(SHORT)} \u00fcber` }) }
+      ? { "a space and an umlaut": await sendWith(client, () => `${newKey(SHORT)} \u00fcber`) }
       : { "no UUID": short }),
-    ...(tooLong !== null && { "too long": tooLong }),
+    ...(tooLong?.isRefusal && { "too long": tooLong }),
   };
   return [
-    ofMissing(missing),
-    ofMalformed(bad),
+    ...(missing === null ? [] : [ofMissing(missing), ofMalformed(bad)]),
     await ofFormat(client, short),
     ...(takesText ? [ofLength(tooLong), await ofCase(trial, short)] : []),
   ];
+}
+
+function sendWith(client: Client, key: () => string): Promise<Exchange> {
+  return client.sendNew(() => ({ key: key() }));
 }
 
 function newKey(length: number): string {
@@ -36,10 +43,11 @@ function newKey(length: number): string {
 
 /** Null: the longest key was accepted. */
 async function shortestTooLong(client: Client, known: number): Promise<Exchange | null> {
-  let refused = await client.send({ key: newKey(LENGTH_MAX) });
+  let refused = await sendWith(client, () => newKey(LENGTH_MAX));
   if (refused.isSuccess) return null;
   for (let accepted = known; refused.key.length > accepted + 1; ) {
-    const tried = await client.send({ key: newKey(Math.floor((accepted + refused.key.length) / 2)) });
+    const length = Math.floor((accepted + refused.key.length) / 2);
+    const tried = await sendWith(client, () => newKey(length));
     if (tried.isSuccess) accepted = tried.key.length;
     else refused = tried;
   }
@@ -49,6 +57,8 @@ async function shortestTooLong(client: Client, known: number): Promise<Exchange 
 function ofMissing(missing: Exchange): Observation {
   const seen = `without a key: ${missing.shown}`;
   if (missing.isSuccess) return { promise: "key.missing", value: "executes", seen };
+  if (missing.isError)
+    return { promise: "key.missing", value: REFUSALS, actual: A_SERVER_ERROR, seen: `${seen}, which a run reports` };
   return missing.isRefusal ? answered("key.missing", [missing], seen) : unseen("key.missing", seen);
 }
 
@@ -58,12 +68,23 @@ function ofMalformed(bad: Readonly<Record<string, Exchange>>): Observation {
     .join("; ");
   const all = Object.values(bad);
   if (all.every(({ isRefusal }) => isRefusal)) return answered("key.malformed", all, seen);
+  if (all.some(({ isError }) => isError)) {
+    // The scenario sends all these keys, and would report one that the service takes on purpose.
+    const isChecked = !all.some(({ isSuccess }) => isSuccess);
+    const refusals = all.filter(({ isRefusal }) => isRefusal).map(({ answer }) => answer.status);
+    return {
+      promise: "key.malformed",
+      value: isChecked ? [...new Set([...refusals, ...REFUSALS])] : "undocumented",
+      actual: A_SERVER_ERROR,
+      seen: `a malformed key gets a server error (${seen})${isChecked ? ", which a run reports" : ""}`,
+    };
+  }
   return { ...unseen("key.malformed", seen), fits: () => !all.some(({ isSuccess }) => isSuccess) };
 }
 
 async function ofFormat(client: Client, short: Exchange): Promise<Observation> {
   const promise = "key.format";
-  const other = await client.send({ key: short.isSuccess ? `${newKey(SHORT)}:!~` : newKey(36) });
+  const other = await sendWith(client, () => (short.isSuccess ? `${newKey(SHORT)}:!~` : newKey(36)));
   const seen = `a short key that is no UUID: ${short.answer.status}; one ${short.isSuccess ? "with punctuation" : "as long as a UUID"}: ${other.answer.status}`;
   const isDecided = short.isSuccess ? other.isSuccess : short.isRefusal && other.isRefusal;
   return { promise, value: short.isSuccess ? "visible-ascii" : "uuid", seen, ...(!isDecided && { isOpen: true }) };
@@ -72,6 +93,11 @@ async function ofFormat(client: Client, short: Exchange): Promise<Observation> {
 function ofLength(tooLong: Exchange | null): Observation {
   if (tooLong === null) return unseen("key.maxLength", `a key of ${LENGTH_MAX} characters was accepted`);
   const value = tooLong.key.length - 1;
+  // A run sends keys of the longest promised length, so this value keeps the error in it.
+  if (tooLong.isError) {
+    const seen = `a key of ${value + 1} characters got ${tooLong.shown}, which a run reports. Write \`maxLength: ${value}\` when it gets a 4xx, or to accept this`;
+    return { promise: "key.maxLength", value: value + 1, actual: value, seen };
+  }
   return { promise: "key.maxLength", value, seen: `${value} characters were accepted; ${value + 1}: ${tooLong.shown}` };
 }
 

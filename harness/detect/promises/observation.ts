@@ -3,18 +3,18 @@ import { type AnswerPattern, matchesAny } from "../../model/target/contract.ts";
 import type { Client, Exchange } from "../client.ts";
 import type { Identity } from "../identity.ts";
 
-/** Every promise in the order of a target file, with what the file says while nothing was seen. */
+/** Every promise in the order of a target file, with its value in the profile `neutral`. */
 export const UNSEEN = {
   "key.missing": "undocumented",
   "key.malformed": "undocumented",
   "key.maxLength": "undocumented",
   "key.format": "uuid",
   "key.caseSensitive": "undocumented",
-  "scope.caller": ["separate"],
+  "scope.caller": "undocumented",
   "scope.endpoint": "undocumented",
   "scope.query": "undocumented",
   "replay.body": "current-state",
-  "replay.statuses": [],
+  "replay.statuses": [200],
   "replay.headers": [],
   "replay.marker": null,
   "inFlight.answers": "undocumented",

@@ -4,7 +4,8 @@ import { strict } from "../../contracts/strict.ts";
 import { Failure } from "../../core/fail.ts";
 import { type Page, publishedServer } from "../../dev/testing/published-server.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { Client, trafficTo } from "../client.ts";
+import { Client } from "../client.ts";
+import { trafficTo } from "../traffic.ts";
 import { compared, nearest } from "./compare.ts";
 import { contractFrom, observe } from "./observe.ts";
 

@@ -1,7 +1,8 @@
 /** Reads a contract from how a service treats keys. What no request shows stays `undocumented`. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
-import type { Client } from "../client.ts";
+import type { Client, Exchange } from "../client.ts";
 import { Identity } from "../identity.ts";
 import { ofDuplicates } from "./duplicates.ts";
 import { ofKeys } from "./keys.ts";
@@ -10,8 +11,25 @@ import { ofReplay } from "./retries.ts";
 import { ofError, ofPayloads, ofScope } from "./reuse.ts";
 import { sendSettled } from "./settled.ts";
 
-/** For one operation of a file with one caller: 3 plain, 17 keys, 20 duplicates, 5 payloads, 3 invalid, 5 of another operation. */
-export const OBSERVING_REQUESTS_MAX = 53;
+/** For one operation of a file with one caller: 3 plain, 17 keys, 20 duplicates, 6 payloads, 3 invalid, 5 of another operation, 2 late retries. */
+export const OBSERVING_REQUESTS_MAX = 56;
+/** For each further caller, query, or failure that a file names. */
+export const OPTIONAL_REQUESTS_MAX = 13;
+/** A busy service may store a response this long after it has sent it. */
+const STORED_LATE_MS = 1_000;
+
+/** A plain request failed although others succeeded. */
+export class PlainRequestFailed extends Failure {
+  readonly exchange: Exchange;
+
+  constructor(method: string, exchange: Exchange) {
+    super(
+      "not-ready",
+      `${method} ${exchange.path} got ${exchange.shown}, expected a success: check the request and its caller`,
+    );
+    this.exchange = exchange;
+  }
+}
 
 const WHY_UNSEEN: Partial<Record<PromiseName, string>> = {
   "scope.caller": "not tried: it needs a second caller",
@@ -29,14 +47,13 @@ export async function observe(client: Client, earlier?: Client): Promise<readonl
   const { query, invalid, fails, request } = client.operation;
   const [other, first] = [await client.send(), await sendSettled(client)];
   const failed = [other, first].find(({ isSuccess }) => !isSuccess);
-  if (failed !== undefined) {
-    throw new Failure(
-      "not-ready",
-      `${request.method} ${failed.path} got ${failed.shown}, expected a success: check the request and its caller`,
-    );
-  }
+  if (failed !== undefined) throw new PlainRequestFailed(request.method, failed);
   const trial = { client, first, identity: new Identity(first, other) };
-  const retry = await client.send({ operation: first.operation });
+  let retry = await client.send({ operation: first.operation });
+  if (!retry.isSuccess) {
+    await sleep(STORED_LATE_MS, undefined, { signal: client.traffic.signal });
+    retry = await client.send({ operation: first.operation });
+  }
   const found = [...ofReplay(trial, retry), ...(await ofKeys(trial))];
   // Without a replay, a conflict or a mismatch cannot be told from what every retry gets.
   if (!trial.identity.isSame(first, retry)) return found.filter(({ promise }) => promise !== "key.caseSensitive");
@@ -47,7 +64,10 @@ export async function observe(client: Client, earlier?: Client): Promise<readonl
   if (query !== undefined) found.push(await ofScope("scope.query", client, client, { withQuery: true }));
   if (invalid !== undefined) found.push(await ofError("stored.validation", client, { payload: { kind: "invalid" } }));
   if (fails !== undefined) found.push(await ofError("stored.failedBeforeEffect", client, { condition: "fails" }));
-  return found;
+  // A replay of the present state shows only when that state has changed.
+  const late = await client.send({ operation: first.operation });
+  const body = ofReplay(trial, late).find(({ promise, actual }) => promise === "replay.body" && actual === undefined);
+  return found.map((one) => (one.promise === body?.promise && one.value === "verbatim" ? body : one));
 }
 
 export type SamePromise = readonly [Observation, ...Observation[]];

@@ -1,5 +1,6 @@
 /** What a retry gets after the first response. */
 import { type Contract, matchesAny, type Statuses } from "../../model/target/contract.ts";
+import { errorCodeOf } from "../../model/target/error-code.ts";
 import type { Exchange } from "../client.ts";
 import type { Observation, Trial } from "./observation.ts";
 
@@ -10,8 +11,11 @@ export function ofReplay({ first, identity }: Trial, retry: Exchange): readonly 
   const [before, after] = [first.answer, retry.answer];
   if (!identity.isSame(first, retry)) {
     const seen = `a retry ${retry.isSuccess ? "got another answer than the first request" : `got ${retry.shown}`}, which a run reports`;
+    const done = JSON.stringify(errorCodeOf(after) ?? after.status);
+    const advice = retry.isRefusal ? `. If this means "already done", write \`replay: { statuses: [${done}] }\`` : "";
+    const actual = "a retry is not answered as the first request";
     return [
-      { promise: "replay.body", value: "verbatim", seen, actual: "a retry is not answered as the first request" },
+      { promise: "replay.body", value: retry.isSuccess ? "verbatim" : "current-state", seen: seen + advice, actual },
     ];
   }
   const isRepeated = (name: string): boolean =>

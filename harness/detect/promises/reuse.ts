@@ -6,6 +6,8 @@ import type { Client, Exchange } from "../client.ts";
 import { answered, type Observation, type PromiseName, type Trial, unseen } from "./observation.ts";
 import { sendSettled } from "./settled.ts";
 
+const ACCEPTED = "another payload is accepted";
+
 export async function ofPayloads({ client, identity }: Trial): Promise<readonly Observation[]> {
   const [field] = changeableFields(client.operation);
   const open = (seen: string): readonly Observation[] => [unseen("fingerprint", seen), unseen("mismatch", seen)];
@@ -18,19 +20,34 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
   const other = await client.send({ operation: first.operation, payload });
   const seen = `a used key with another ${field}: ${other.shown}`;
   if (other.isRefusal) return [fingerprint, answered("mismatch", [other], seen)];
+  if (other.isError) return [fingerprint, harm("a server error", `${seen}, which a run reports`)];
   if (!other.isSuccess) return open(seen);
-  const isReplay = identity.isSame(first, other);
+  // The fingerprint may lack only this field.
+  const all = await client.send({ operation: first.operation, payload: { kind: "other" } });
+  if (all.isRefusal) {
+    const lacking = `${seen}, although other fields are compared, which a run reports`;
+    return [
+      { promise: "fingerprint", value: "canonical", seen: `other fields than ${field} are compared` },
+      { promise: "mismatch", value: [all.answer.status], actual: ACCEPTED, seen: lacking },
+    ];
+  }
+  if (!identity.isSame(first, other)) {
+    const executed = `${seen}, and it was executed, which a run reports`;
+    return [unseen("fingerprint", "another payload was executed"), { ...harm(ACCEPTED, executed), value: [409, 422] }];
+  }
   return [
-    isReplay
-      ? {
-          promise: "fingerprint",
-          value: "canonical",
-          actual: "none",
-          seen: "another payload got the first answer. Write `none` if you mean this",
-        }
-      : unseen("fingerprint", "another payload was executed"),
-    { promise: "mismatch", value: [422], actual: "another payload is accepted", seen: `${seen}, which a run reports` },
+    {
+      promise: "fingerprint",
+      value: "undocumented",
+      actual: "none",
+      seen: `a used key with another ${field} got the first response, which a run reports. Write \`fingerprint: none\` if only the key counts by design`,
+    },
+    { ...unseen("mismatch", seen), fits: () => false },
   ];
+}
+
+function harm(actual: string, seen: string): Observation {
+  return { promise: "mismatch", value: "undocumented", actual, seen };
 }
 
 async function ofSpellings({ client, identity, first }: Trial): Promise<Observation> {
@@ -77,7 +94,7 @@ export async function ofScope(
     promise,
     value: ["separate", "mismatch"],
     actual: ["shared"],
-    seen: `${seenAs(equal)} with the first answer, which a run reports`,
+    seen: `${seenAs(equal)} with the first answer, which a run reports. Write \`[shared]\` if you mean this`,
   };
 }
 

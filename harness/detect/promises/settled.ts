@@ -1,12 +1,19 @@
-/** A request whose key is used again. Some libraries store an answer only after they have sent it. */
+/** Waits for what a service writes after its response. Some libraries store a response only after they have sent it. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Client, Exchange } from "../client.ts";
 
-const STORED_WITHIN_MS = 50;
+/** Between these limits, a service gets as long as its slowest response took. */
+const STORED_WITHIN_MS = { least: 100, most: 500 };
 
+export async function settled({ traffic }: Client, moreMs = 0): Promise<void> {
+  const ms = Math.min(STORED_WITHIN_MS.most, Math.max(STORED_WITHIN_MS.least, traffic.slowestMs));
+  await sleep(ms + moreMs, undefined, { signal: traffic.signal });
+}
+
+/** A request whose key is used again. */
 export async function sendSettled(client: Client, plan: Partial<AttemptPlan> = {}): Promise<Exchange> {
   const exchange = await client.send(plan);
-  await sleep(STORED_WITHIN_MS, undefined, { signal: client.traffic.signal });
+  await settled(client);
   return exchange;
 }

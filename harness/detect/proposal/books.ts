@@ -3,7 +3,7 @@ import { effectsQuery, type Ledger } from "../books/ledger.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Line, Proposal } from "./proposal.ts";
 import { effectsOf } from "./reference.ts";
-import type { TriedOperation } from "./try-operation.ts";
+import type { TriedOperation } from "./tried-operation.ts";
 
 type Books = Pick<Proposal, "effects" | "records">;
 
@@ -35,15 +35,27 @@ export async function booksOf(
   const blank = withoutBooks(whyNoEffects(operations, database), on);
   if (booked.length === 0) return { ...blank, kept: operations };
   const ledgers = booked.map(({ ledger }) => ledger);
-  const others = new Set(
-    booked.flatMap(({ operation }) => operation.tables).filter((table) => !ledgers.some((one) => one.table === table)),
-  );
-  const seen = `one row for each effect, ${database.way}${others.size === 0 ? "" : `. Also written: ${[...others].join(", ")}`}`;
+  const sql = effectsQuery(ledgers, database.dialect);
+  // To drop such an operation would take a check away from the user.
+  const needed = operations.find((one) => !booked.some(({ operation }) => operation === one) && mustStay(one));
+  if (needed !== undefined) {
+    const seen = `it does not show the effects of ${needed.line}. Add them, or give that operation a file of its own`;
+    return { ...blank, effects: { value: { sql, on }, seen, isOff: true }, kept: operations };
+  }
+  const seen = `one row for each effect, ${database.way}`;
   return {
-    effects: { value: { sql: effectsQuery(ledgers, database.dialect), on }, seen },
+    effects: { value: { sql, on }, seen },
     records: { ...blank.records, ...recordsOf(booked, on) },
     kept: booked.map(({ operation }) => operation),
   };
+}
+
+function mustStay({ isNamed, findings, observations }: TriedOperation): boolean {
+  return (
+    isNamed ||
+    findings.length > 0 ||
+    observations.some(({ promise, actual }) => actual !== undefined && promise !== "fingerprint")
+  );
 }
 
 /** Adds a table of the operation with which no effect counts twice. Two operations may write to one journal. */
@@ -67,15 +79,17 @@ async function withOperation(
 
 async function countsEachOnce(all: readonly Booked[], database: WatchedDatabase): Promise<boolean> {
   const ledgers = all.map(({ ledger }) => ledger);
+  if (new Set(ledgers.flatMap(({ counter }) => counter ?? [])).size > 1) return false;
   for (const { operation, ledger } of all) {
-    const alone = await effectsOf(operation.sent, [ledger], database);
-    if (alone === 0 || alone !== (await effectsOf(operation.sent, ledgers, database))) return false;
+    const mark = operation.mark ?? operation.sent.reference;
+    const alone = await effectsOf(mark, [ledger], database);
+    if (alone === 0 || alone !== (await effectsOf(mark, ledgers, database))) return false;
   }
   return true;
 }
 
 function whyNoEffects(operations: readonly TriedOperation[], { unread }: WatchedDatabase): string {
-  const tables = [...new Set(operations.flatMap((one) => one.tables))];
+  const tables = [...new Set(operations.flatMap((one) => one.tables.map(({ table }) => table)))];
   return [
     "no table keeps a text of the request once for each effect. Put ${operation} into a field that the service stores",
     ...(tables.length === 0 ? [] : [`The requests wrote to ${tables.join(", ")}`]),

@@ -1,11 +1,13 @@
 /** A target with one operation, as far as it is known. Each change of the request is tried as a target of its own. */
 import { Failure } from "../../core/fail.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { mapIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { Client, type Exchange, type Traffic } from "../client.ts";
-import type { KeyPlace } from "../key-place.ts";
-import { type Candidate, type Sample, type Written, writtenRequest } from "../sample.ts";
-import type { Given } from "./proposal.ts";
+import { Client, type Exchange } from "../client.ts";
+import { type KeyPlace, placeInWords, placeNamedIn } from "../key-place.ts";
+import { type Candidate, openParameter, type Sample, type Written, writtenRequest } from "../sample.ts";
+import type { Traffic } from "../traffic.ts";
+import { callersOf, type Given } from "./proposal.ts";
 
 export interface KeyForm {
   readonly placement: KeyPlace;
@@ -19,29 +21,32 @@ export interface Draft {
   readonly first: Exchange;
   /** `more`: keys of the operation beside its request. */
   clientFor(sample: Sample, more?: Written): Client;
+  withKey(key: KeyForm): Draft;
 }
 
+/** Keys of a partial file that change how the service is started or spoken to. */
+const USED_KEYS = ["processor", "dependencies", "http2", "redact"];
+
 /** Throws a `usage` failure if no target file could say this. */
-export function draftTarget(
-  { name, place, caller }: Given,
-  sample: Sample,
-  key: KeyForm,
-  more: Written = {},
-): DescribedTarget {
+export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Written = {}): DescribedTarget {
+  const { name, place, own = {}, directory = process.cwd() } = given;
+  const contract = mapIn(own, ["contract"]);
+  const operation = { ...more, request: writtenRequest(sample), ...(sample.ownSetup && { setup: sample.ownSetup }) };
   const written = {
+    ...Object.fromEntries(Object.entries(own).filter(([one]) => USED_KEYS.includes(one))),
     name,
     ...place,
-    callers: { caller: { ...caller, ...(sample.setup && { setup: sample.setup }) } },
-    operations: { request: { request: writtenRequest(sample), success: [200], ...more } },
-    contract: { key },
+    callers: callersOf(given, sample.setup),
+    operations: { request: operation },
+    contract: { extends: "neutral", ...contract, key: { ...mapIn(contract, ["key"]), ...key } },
   };
-  return parseTarget(written, process.cwd(), (mistakes) => {
+  return parseTarget(written, directory, (mistakes) => {
     const lines = mistakes.map(({ message }) => `  ${message}`);
     return new Failure("usage", `this does not describe a target:\n${lines.join("\n")}`);
   });
 }
 
-export const KEY_FORMS_MAX = 3;
+export const KEY_FORMS_MAX = 4;
 
 /** A UUID, then one in quotes as the IETF draft writes it, then one without dashes. */
 export function keyFormsAt(placement: KeyPlace): readonly KeyForm[] {
@@ -53,22 +58,13 @@ export function keyFormsAt(placement: KeyPlace): readonly KeyForm[] {
 export async function acceptedDraft(
   traffic: Traffic,
   given: Given,
-  { samples }: Candidate,
+  candidate: Candidate,
   keys: readonly KeyForm[],
 ): Promise<Draft> {
   const problems: string[] = [];
-  for (const sample of samples) {
-    let opened: Client | undefined;
+  for (const sample of candidate.samples) {
     try {
-      for (const key of keys) {
-        const session = opened ?? (await Client.open(traffic, draftTarget(given, sample, key)));
-        opened = session;
-        const clientFor = (one: Sample, more?: Written): Client => session.for(draftTarget(given, one, key, more));
-        const first = await clientFor(sample).send();
-        if (first.isSuccess) return { sample, key, first, clientFor };
-        problems.push(`it got ${first.shown}, expected a 2xx: ${adviceOn(first.answer.status)}`);
-        if (![400, 422].includes(first.answer.status)) break;
-      }
+      return await accepted(traffic, given, candidate, sample, keys);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
       problems.push(error.message);
@@ -77,8 +73,46 @@ export async function acceptedDraft(
   throw new Failure("not-ready", problems[0] ?? "");
 }
 
+async function accepted(
+  traffic: Traffic,
+  given: Given,
+  { own, isKeyAssumed, key: placement }: Candidate,
+  sample: Sample,
+  forms: readonly KeyForm[],
+): Promise<Draft> {
+  const open = openParameter(sample);
+  if (open !== undefined)
+    throw new Failure(
+      "usage",
+      `found ${open} in a path, expected a value: write one there, or \${name} with a \`setup\``,
+    );
+  const session = await Client.open(traffic, draftTarget(given, sample, forms[0] ?? { placement }, own));
+  await session.trySetup();
+  const clientWith = (key: KeyForm) => (one: Sample, more?: Written) =>
+    session.for(draftTarget(given, one, key, { ...more, ...own }));
+  const keys = [...forms];
+  let refused: Exchange | undefined;
+  for (const key of keys) {
+    const first = await clientWith(key)(sample).send();
+    const withKey = (one: KeyForm): Draft => ({ sample, key: one, first, clientFor: clientWith(one), withKey });
+    if (first.isSuccess) return withKey(key);
+    if (![400, 422, 428].includes(first.answer.status)) return refusedWith(refused ?? first);
+    const named =
+      isKeyAssumed && refused === undefined ? placeNamedIn(first.answer.body.text, sample.body.startsWith("{")) : null;
+    if (named !== null && placeInWords(named) !== placeInWords(key.placement)) keys.splice(1, 0, { placement: named });
+    refused ??= first;
+  }
+  return refusedWith(refused);
+}
+
+function refusedWith(refused?: Exchange): never {
+  throw new Failure("not-ready", `it got ${refused?.shown}, expected a 2xx: ${adviceOn(refused?.answer.status ?? 0)}`);
+}
+
 function adviceOn(status: number): string {
-  if (status === 401 || status === 403) return "give credentials, such as --header 'authorization: Bearer …'";
-  if (status === 404 || status === 405) return "give the method and the whole path with --request";
-  return "give a valid request with --request and --body, and the place of its key with --key-header or --key-field";
+  if (status === 401 || status === 403)
+    return "give credentials in `callers`, or with --header 'authorization: Bearer …'";
+  if (status === 404 || status === 405) return "correct the method and the path, and make what they name with `setup`";
+  if (status >= 300 && status < 400) return "give the path to which the service redirects";
+  return "correct the body of the request";
 }

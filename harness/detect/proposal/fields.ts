@@ -38,7 +38,9 @@ export async function outcomeOf(
   sample: Sample,
   candidate: Candidate,
   database: WatchedDatabase | null,
-): Promise<Line<Written>> {
+): Promise<Line<Written> & { readonly findings: readonly string[] }> {
+  if (candidate.own?.["outcome"] !== undefined) return { value: {}, seen: "given", findings: [] };
+  const findings: string[] = [];
   const value: Record<string, unknown> = {};
   const left: string[] = [];
   const plain = await draft.clientFor(sample).send();
@@ -55,7 +57,12 @@ export async function outcomeOf(
       (DECISIVE.test(pointer) ||
         times(await valuesAfter(sent, database)) > times(before) ||
         (await draft.clientFor({ ...sample, body }).send({ operation: sent.operation })).isRefusal);
-    if (matters) [value[pointer], body] = [other, changed];
+    // Another id may name nothing, but another amount is a valid request.
+    const isKept = sent.isError && DECISIVE.test(pointer) && typeof other === "number";
+    if (sent.isError)
+      findings.push(`${JSON.stringify(other)} at ${pointer} got ${sent.shown}${isKept ? ", which a run reports" : ""}`);
+    if (isKept) value[pointer] = other;
+    else if (matters) [value[pointer], body] = [other, changed];
     else
       left.push(
         `${pointer} (${sent.isSuccess ? "no effect was seen" : `${JSON.stringify(other)} got ${sent.answer.status}`})`,
@@ -63,6 +70,7 @@ export async function outcomeOf(
   }
   return {
     value,
+    findings,
     seen: `other values that the service accepted${left.length === 0 ? "" : `. Left out: ${left.join(", ")}`}`,
   };
 }

@@ -4,7 +4,7 @@ import type { WrittenRow } from "../../stores/written-row.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Client } from "../client.ts";
 import { Identity } from "../identity.ts";
-import { sendSettled } from "../promises/settled.ts";
+import { sendSettled, settled } from "../promises/settled.ts";
 
 export interface KeyNeed {
   /** Why the operation needs no key. Null: it needs one. */
@@ -15,8 +15,9 @@ export interface KeyNeed {
 
 export const NEED_REQUESTS = 6;
 
-/** Null: the method says nothing. */
-export function needlessByMethod(method: string): string | null {
+/** Null: the method says nothing. With the key in its path, a PUT creates something and relies on that key. */
+export function needlessByMethod({ method, path }: { readonly method: string; readonly path: string }): string | null {
+  if (method !== "GET" && path.includes("${key}")) return null;
   return ["GET", "HEAD", "OPTIONS", "PUT", "DELETE"].includes(method)
     ? `${method} is idempotent by its method (RFC 9110, section 9.2.2)`
     : null;
@@ -28,22 +29,26 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   await database?.changes();
   const first = await sendSettled(client);
   const written = new Set((await database?.changes())?.map(contentOf));
-  const twin = await sendSettled(client, { reference: first.operation });
+  const twin = await client.sendTwin(first);
+  await settled(client);
   const writtenAgain = (await database?.changes()) ?? [];
   const identity = new Identity(first, other);
   const isAnsweredAlike = identity.isSame(first, twin);
   const isUnchanged = writtenAgain.every((row) => !row.isNew && written.has(contentOf(row)));
-  const isSameEffect = isAnsweredAlike && isUnchanged && (written.size > 0 || identity.isVisible);
+  // With a setup, the id in a response may be that of the resource, which every effect shares.
+  const hasSetup = client.operation.setup !== undefined;
+  const isSameEffect = isAnsweredAlike && isUnchanged && !hasSetup && (written.size > 0 || identity.isVisible);
   const isOtherEffect = twin.isSuccess && (!isAnsweredAlike || !isUnchanged);
 
   const retry = await client.send({ operation: first.operation });
+  if ("path" in client.target.contract.key.placement) return { needless: null, isKeyRead: true };
   const missing = await client.send({ key: null });
-  const reused = await changed.send({ key: first.key });
+  const reused = await changed.send(hasSetup ? { operation: first.operation } : { key: first.key });
   const byEffect = isSameEffect
     ? "its effect is idempotent: the same request with another key got the same answer, and no further change was seen"
     : null;
   return {
-    needless: isOtherEffect ? null : (needlessByMethod(client.operation.request.method) ?? byEffect),
+    needless: isOtherEffect ? null : (needlessByMethod(client.operation.request) ?? byEffect),
     isKeyRead:
       first.isSuccess && (missing.isRefusal || reused.isRefusal || (!isAnsweredAlike && identity.isSame(first, retry))),
   };

@@ -1,5 +1,6 @@
 /** What `init` proposes for a target file. */
-import type { KeyPlace } from "../key-place.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { isCredentialHeader, type KeyPlace } from "../key-place.ts";
 import type { Observation } from "../promises/observation.ts";
 import type { Sample, Written } from "../sample.ts";
 
@@ -26,6 +27,10 @@ export interface Proposal {
   readonly contract: readonly Observation[];
   readonly effects: Line;
   readonly records: Line;
+  /** The database to watch, if a run would not find it, and one line for each table that was written. Null: there is no stream. */
+  readonly tables: { readonly on: string | null; readonly seen: readonly string[] } | null;
+  /** Defects that were seen. */
+  readonly findings: readonly string[];
   /** What the user has to know, such as an operation that was left out. */
   readonly notes: readonly string[];
 }
@@ -35,5 +40,30 @@ export interface Given {
   readonly name: string;
   /** `start` or `urls`. */
   readonly place: Written;
+  /** From the options, a curl command, or a document. */
   readonly caller: Written;
+  /** The user's partial target file. */
+  readonly own?: Written;
+  /** The folder of the target file. Default: the working directory. */
+  readonly directory?: string;
+}
+
+/** The callers of a partial file keep their own credentials. `setup` is added to each. */
+export function callersOf({ caller, own }: Given, setup: Written = {}): Written {
+  const listed = Object.keys(mapIn(own, ["callers"]));
+  const entries = (listed.length === 0 ? ["caller"] : listed).map((name) => {
+    const mine = mapIn(own, ["callers", name]);
+    const isKnown = "login" in mine || Object.keys(mapIn(mine, ["headers"])).length > 0;
+    const taken = Object.keys(mapIn(mine, ["headers"])).map((header) => header.toLowerCase());
+    const added = Object.entries(mapIn(caller, ["headers"])).filter(
+      ([header]) => !taken.includes(header) && !(isKnown && isCredentialHeader(header)),
+    );
+    const maps = Object.entries({
+      headers: { ...Object.fromEntries(added), ...mapIn(mine, ["headers"]) },
+      setup: { ...mapIn(mine, ["setup"]), ...setup, ...mapIn(mine, ["setup"]) },
+    }).filter(([, map]) => Object.keys(map).length > 0);
+    const { headers: _, ...login } = isKnown ? {} : caller;
+    return [name, { ...login, ...mine, ...Object.fromEntries(maps) }];
+  });
+  return Object.fromEntries(entries);
 }

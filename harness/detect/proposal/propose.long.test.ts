@@ -13,8 +13,8 @@ import { PostgresSession } from "../../stores/postgres/session.ts";
 import { sqlText } from "../../stores/written-row.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { WatchedDatabase } from "../books/watched-database.ts";
-import { trafficTo } from "../client.ts";
 import { givenCandidate } from "../given-request.ts";
+import { trafficTo } from "../traffic.ts";
 import { triedProposal } from "./propose.ts";
 import { targetText } from "./target-text.ts";
 

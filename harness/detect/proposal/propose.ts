@@ -1,7 +1,9 @@
 /** Proposes a target file: from what a service does, or from a document alone. */
+import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../client.ts";
 import { placeInWords } from "../key-place.ts";
+import type { Observation } from "../promises/observation.ts";
 import { contractFrom } from "../promises/observe.ts";
 import type { Candidate } from "../sample.ts";
 import { booksOf, withoutBooks } from "./books.ts";
@@ -9,7 +11,8 @@ import { otherValues } from "./fields.ts";
 import { PENDING_EXAMPLE } from "./job.ts";
 import type { Proposal, ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./reference.ts";
-import { type Explored, type TriedOperation, tryOperation } from "./try-operation.ts";
+import type { Explored, TriedOperation } from "./tried-operation.ts";
+import { tryOperation } from "./try-operation.ts";
 
 /** All have their key at one place. */
 export type Candidates = readonly [Candidate, ...Candidate[]];
@@ -27,9 +30,9 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       const needless = typeof found === "string" ? found : found.needless;
       if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
       if (typeof found === "string") continue;
-      if (!found.isKeyRead)
+      if (found.isKeyRead === false && found.sample.ownSetup === undefined)
         notes.push(
-          `${candidate.line} was not seen to read a key in the ${placeInWords(candidate.key)}: is --key-header or --key-field missing?`,
+          `${candidate.line} was not seen to read a key in the ${placeInWords(found.key.placement)}: is --key-header or --key-field missing?`,
         );
       tried.push(found);
     } catch (error) {
@@ -37,10 +40,13 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       problems.push(`${candidate.line}: ${error.message}`);
     }
   }
-  if (tried.length === 0 && problems.length > 0)
-    throw new Failure("not-ready", [...problems, ...notes].map(oneLine).join("\n  "));
+  const [problem, ...more] = problems.map(oneLine);
+  if (tried.length === 0 && problem !== undefined) {
+    const others = more.length === 0 ? "" : ` (${counted(more.length, "other operation")} failed too)`;
+    throw new Failure("not-ready", `${problem}${others}`);
+  }
   const { kept, ...books } =
-    explored.database === null
+    explored.database === null || explored.given.own?.["effects"] !== undefined
       ? { ...withoutBooks(NO_DATABASE), kept: tried }
       : await booksOf(tried, explored.database, on);
   for (const { line } of tried.filter((one) => !kept.includes(one))) {
@@ -48,16 +54,31 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       `${line}: its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`,
     );
   }
-  const harms = kept.flatMap(({ line, observations }) =>
-    observations.filter(({ actual }) => actual !== undefined).map(({ seen }) => `${line}: ${seen}`),
+  const findings = tried.flatMap(({ line, observations, findings: own }) =>
+    [...own, ...observations.filter(({ actual }) => actual !== undefined).map(({ seen }) => seen)].map(
+      (seen) => `${line}: ${seen}`,
+    ),
   );
+  const written = kept.flatMap(({ line, tables }) =>
+    tables.map(({ table, seen }) => `${table}: ${kept.length > 1 ? line : "one operation"}: ${seen}`),
+  );
+  const isFound = "start" in explored.given.place || !books.effects.isOff;
   return {
     key: { value: tried[0]?.key.placement ?? candidates[0].key, seen: "where the requests had their key" },
     operations: kept,
-    contract: contractFrom(kept.flatMap(({ observations }) => observations)),
+    contract: contractFrom([...kept.flatMap(({ observations }) => observations), ...shortKeys(tried[0])]),
     ...books,
-    notes: [...notes, ...problems.map((problem) => `left out ${problem}`), ...harms],
+    tables: explored.database?.hasStream ? { on: isFound ? null : on, seen: written } : null,
+    findings,
+    notes: [...notes, ...problems.map((one) => `left out ${one}`)],
   };
+}
+
+/** The service refused a UUID with its dashes, and nothing else measured the length. */
+function shortKeys(tried?: TriedOperation): readonly Observation[] {
+  const value = tried?.key.maxLength;
+  if (value === undefined || tried?.observations.some(({ promise }) => promise === "key.maxLength")) return [];
+  return [{ promise: "key.maxLength", value, seen: "a UUID was accepted only without its dashes" }];
 }
 
 export function untriedProposal(candidates: Candidates): Proposal {
@@ -67,6 +88,8 @@ export function untriedProposal(candidates: Candidates): Proposal {
     // Without the books, only equal answers show that a retry was not executed.
     contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
     ...withoutBooks(NO_DATABASE),
+    tables: null,
+    findings: [],
     notes: [
       "nothing was tried, and `urls` is an example. With --start or --url, init tries its proposals and writes the contract that it sees",
     ],

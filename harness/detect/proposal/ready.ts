@@ -1,35 +1,48 @@
 /** Finds a request that shows when a replica is ready. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
-import { sendCounted, type Traffic } from "../client.ts";
+import { sendCounted, type Traffic } from "../traffic.ts";
 
 const PATHS = [
-  "/health",
-  "/healthz",
-  "/ready",
-  "/readyz",
-  "/actuator/health",
-  "/up",
-  "/status",
-  "/ping",
-  "/api/health",
-  "/",
-  "/openapi.json",
+  ...[
+    "/health",
+    "/healthz",
+    "/ready",
+    "/readyz",
+    "/healthcheck",
+    "/_health",
+    "/_healthcheck",
+    "/actuator/health",
+    "/up",
+  ],
+  ...["/status", "/ping", "/api/health", "/", "/version", "/robots.txt", "/openapi.json"],
 ];
-export const READY_REQUESTS_MAX = PATHS.length + 1;
+const HINTS_MAX = 4;
+/** Before each round. A service may respond with 503 while it warms up. */
+const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
+export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 3);
 
-/** `path`: that of an operation. Express answers OPTIONS for every route. */
-export async function readyRequest(traffic: Traffic, path: string): Promise<string> {
+/** `path`: that of an operation. Express answers OPTIONS for every route. `hints`: paths from a document. */
+export async function readyRequest(traffic: Traffic, path: string, hints: readonly string[] = []): Promise<string> {
+  const bases = [/^\/[\w-]+(?=\/)/, /^.*?\/v\d+(?=\/)/].flatMap((base) => base.exec(path) ?? []);
+  const paths = new Set([...hints.slice(0, HINTS_MAX), ...PATHS, ...bases.map((base) => `${base}/health`)]);
   const requests = [
-    ...PATHS.map((one) => ({ method: "GET", path: one })),
-    { method: "OPTIONS", path: path.replaceAll(/\$\{[^}]*\}/g, "1") },
+    ...[...paths].map((one) => ({ method: "GET", path: one })),
+    { method: "OPTIONS", path: path.replace(/\?.*/, "").replaceAll(/\$?\{[^}]*\}/g, "1") },
   ];
-  for (const request of requests) {
-    const outcome = await sendCounted(traffic, { ...request, headers: {}, body: "" });
-    if (outcome.kind === "responded" && outcome.status >= 200 && outcome.status < 300)
-      return `${request.method} ${request.path}`;
+  for (const ms of WAITS_MS) {
+    await sleep(ms, undefined, { signal: traffic.signal });
+    let isWarming = false;
+    for (const request of requests) {
+      const outcome = await sendCounted(traffic, { ...request, headers: {}, body: "" });
+      const status = outcome.kind === "responded" ? outcome.status : 503;
+      if (status >= 200 && status < 300) return `${request.method} ${request.path}`;
+      isWarming ||= status === 503;
+    }
+    if (!isWarming) break;
   }
   throw new Failure(
     "not-ready",
-    `found no 2xx at ${PATHS.join(", ")}, expected a request that shows when the service is ready: name it with --ready 'GET /path'`,
+    "found no 2xx at /health and other usual paths, expected a request that shows when the service is ready: write `ready: GET /path` below `start`, or give --ready",
   );
 }

@@ -6,9 +6,11 @@ import { EFFECT_WITHIN_MS } from "../../probes/books.ts";
 import { sqlText } from "../../stores/written-row.ts";
 import { effectsQuery, type Ledger, ledgersIn } from "../books/ledger.ts";
 import { traces } from "../books/records.ts";
+import { resourceLedgers } from "../books/resource-ledger.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Exchange } from "../client.ts";
 import { Identity } from "../identity.ts";
+import { settled } from "../promises/settled.ts";
 import { type Candidate, isMap, leavesIn, nameAt, ranked, type Sample } from "../sample.ts";
 import type { Draft } from "./draft.ts";
 
@@ -19,6 +21,8 @@ export interface Referenced {
   readonly sent: Exchange;
   /** The likeliest first. */
   readonly ledgers: readonly Ledger[];
+  /** What the ledgers hold for one operation instead of its reference: a value of its `setup`. */
+  readonly mark?: string;
 }
 
 interface Spot {
@@ -37,8 +41,6 @@ const FREE_TEXTS = [
 ];
 const USUAL_FIELDS = ["/reference", "/description", "/metadata/reference"];
 const SPOTS_MAX = 8;
-/** A service may commit right after it has answered. */
-const WRITTEN_WITHIN_MS = 100;
 /** For each spot: one request, and three that check a table. */
 export const REQUESTS_PER_SPOT = 4;
 
@@ -78,6 +80,20 @@ export function spotsIn(sample: Sample, { key, choices = {}, spareTexts = [] }: 
 
 /** `jobMs`: how long the work goes on after an answer. */
 export async function findReference(
+  draft: Draft,
+  candidate: Candidate,
+  database: WatchedDatabase | null,
+  jobMs: number,
+): Promise<Referenced> {
+  const { ownSetup } = draft.sample;
+  // The rows of such a setup have the reference too, and would pass for effects.
+  const isInSetup = JSON.stringify(ownSetup ?? {}).includes(OPERATION);
+  const byText = await findText(draft, candidate, isInSetup ? null : database, jobMs);
+  if (ownSetup === undefined || database === null || byText.ledgers.length > 0) return byText;
+  return { ...byText, ...(await resourceLedgers(draft.clientFor(byText.sample), database)) };
+}
+
+async function findText(
   draft: Draft,
   candidate: Candidate,
   database: WatchedDatabase | null,
@@ -128,21 +144,20 @@ async function checkedLedgers(
   afterMs = beforeMs,
 ): Promise<readonly Ledger[] | null> {
   const client = draft.clientFor(sample);
-  const { signal } = client.traffic;
-  await sleep(beforeMs, undefined, { signal });
+  await settled(client, beforeMs);
   const rows = await database.rowsWith([sent.reference, ...traces(sent.key)]);
   const ledgers = ledgersIn(rows, sent, sample.body, database.dialect);
   if (ledgers.length === 0) return null;
   await client.send({ operation: sent.operation });
   const one = await client.send();
-  const twin = await client.send({ reference: one.operation });
-  await sleep(afterMs + WRITTEN_WITHIN_MS, undefined, { signal });
+  const twin = await client.sendTwin(one);
+  await settled(client, afterMs);
   const identity = new Identity(one, sent);
   const effects = !twin.isSuccess || (identity.isVisible && identity.isSame(one, twin)) ? 1 : 2;
   const counted: { readonly ledger: Ledger; readonly afterRetry: number }[] = [];
   for (const ledger of ledgers) {
-    if ((await effectsOf(one, [ledger], database)) !== effects) continue;
-    counted.push({ ledger, afterRetry: await effectsOf(sent, [ledger], database) });
+    if ((await effectsOf(one.reference, [ledger], database)) !== effects) continue;
+    counted.push({ ledger, afterRetry: await effectsOf(sent.reference, [ledger], database) });
   }
   return ranked(
     counted.filter(({ afterRetry }) => afterRetry > 0),
@@ -152,7 +167,7 @@ async function checkedLedgers(
 
 /** How many rows a run would find for this operation. */
 export async function effectsOf(
-  { reference }: Exchange,
+  reference: string,
   ledgers: readonly Ledger[],
   database: WatchedDatabase,
 ): Promise<number> {

@@ -1,34 +1,98 @@
 /** Writes a proposal as a target file, with a comment for each line that was seen and not given. */
-import { stringify } from "yaml";
-import { oneLine } from "../client.ts";
-import { isMap, type Written, writtenRequest } from "../sample.ts";
-import type { Given, Line, Proposal, ProposedOperation } from "./proposal.ts";
+import { hash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import { valueIn } from "../../target-file/file-value.ts";
+import type { KeyPlace } from "../key-place.ts";
+import { UNSEEN } from "../promises/observation.ts";
+import { type Written, writtenRequest } from "../sample.ts";
+import { completedText } from "./partial-text.ts";
+import { callersOf, type Given, type Proposal, type ProposedOperation } from "./proposal.ts";
+import { below, comment, commented, entries, indented } from "./yaml-lines.ts";
 
 const HEAD = "Written by `idemproof init`. Comments show what was seen. Correct what is wrong.";
-/** A longer map gets a line for each of its keys. */
-const VALUE_CHARACTERS_MAX = 100;
+const FOOT = "What else `idemproof init` saw:";
+/** What an earlier `init` wrote at the top or at the end, up to the next empty line. */
+const EARLIER = /^# (Written by|Draft( \w+)? of|What else) `idemproof init`.*\n(#.*\n)*\n?/gm;
+const DRAFT = /^# Draft (\w+) of `idemproof init`.*\n/;
 
-export function targetText({ name, place, caller }: Given, proposal: Proposal): string {
-  const { operations, effects, records, notes } = proposal;
-  const setup = Object.assign({}, ...operations.map(({ sample }) => sample.setup));
-  const names = uniqueNames(operations);
+type Operation = Pick<ProposedOperation, "name" | "sample"> & { readonly lines?: ProposedOperation["lines"] };
+
+/** `own`: the text of the user's partial file. */
+export function targetText(given: Given, proposal: Proposal, own = ""): string {
+  const { operations, findings, notes, tables } = proposal;
+  const books = (["effects", "records"] as const).filter((name) => given.own?.[name] === undefined);
+  const linesOf = (isOff: boolean): readonly string[] =>
+    books.flatMap((name) => ((proposal[name].isOff ?? false) === isOff ? commented(name, proposal[name]) : []));
+  const body = [
+    ...requestLines(given, operations),
+    ...below("contract", contractLines(given, proposal)),
+    ...linesOf(false),
+    ...(tables?.on ? commented("tables", { value: { on: tables.on }, seen: "a run watches all its tables" }) : []),
+  ];
+  const foot = [...linesOf(true), ...tableLines(proposal)];
   return [
-    ...[HEAD, ...notes].map(comment),
-    ...entries({ name, ...place }),
-    `callers: ${comment("${env:NAME} keeps a secret out of this file")}`,
-    ...indented(entries({ caller: { ...caller, ...(Object.keys(setup).length > 0 && { setup }) } })),
-    ...below(
-      "operations",
-      operations.flatMap((operation, index) => below(names[index] ?? "", operationLines(operation))),
-    ),
-    ...below("contract", contractLines(proposal)),
-    ...commented("effects", effects),
-    ...commented("records", records),
-    "",
+    lined([HEAD, ...findings.map((one) => `FOUND ${one}`), ...notes].map(comment)),
+    completed(own, body),
+    ...(foot.length === 0 ? [] : [lined([comment(FOOT), ...foot])]),
   ].join("\n");
 }
 
-function uniqueNames(operations: readonly ProposedOperation[]): readonly string[] {
+/** Only what was given, since a later `init` takes each line for the user's. `key`: null if nothing named its place. */
+export function draftText(
+  given: Given,
+  operations: readonly Operation[],
+  key: KeyPlace | null,
+  notes: readonly string[],
+  own = "",
+): string {
+  const contract = key === null ? [] : below("contract", entries({ extends: "neutral", key: { placement: key } }));
+  const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations), ...contract])}`;
+  // A file with lines of the user must never pass for an unedited draft.
+  return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
+}
+
+/** Such a file holds no work of the user. */
+export function isUneditedDraft(text: string): boolean {
+  return DRAFT.exec(text)?.[1] === checksum(text.replace(DRAFT, ""));
+}
+
+function checksum(text: string): string {
+  return hash("sha256", text, "hex").slice(0, 8);
+}
+
+function lined(lines: readonly string[]): string {
+  return lines.map((line) => `${line}\n`).join("");
+}
+
+function completed(own: string, lines: readonly string[]): string {
+  return own === "" ? lined(lines) : completedText(own.replaceAll("\r\n", "\n").replaceAll(EARLIER, ""), lined(lines));
+}
+
+function requestLines(given: Given, operations: readonly Operation[]): readonly string[] {
+  const names = uniqueNames(operations);
+  const setup: Written = Object.assign({}, ...operations.map(({ sample }) => sample.setup));
+  const all = operations.flatMap((operation, index) => below(names[index] ?? "", operationLines(operation)));
+  return [
+    ...entries({ name: given.name, ...given.place }),
+    ...below("callers", entries(callersOf(given, setup))),
+    ...(all.length === 0 ? [] : below("operations", all)),
+  ];
+}
+
+function tableLines({ tables }: Proposal): readonly string[] {
+  if (tables === null) return [];
+  const seen = "a run watches all tables. List one here to count its writes as effects, or to ignore them";
+  return [
+    ...commented("tables", {
+      value: { ...(tables.on && { on: tables.on }), count: [], ignore: [] },
+      seen,
+      isOff: true,
+    }),
+    ...tables.seen.map((line) => comment(line).replace("# ", "#   ")),
+  ];
+}
+
+function uniqueNames(operations: readonly Operation[]): readonly string[] {
   const names = new Set<string>();
   for (const { name } of operations) {
     let unique = name;
@@ -38,61 +102,29 @@ function uniqueNames(operations: readonly ProposedOperation[]): readonly string[
   return [...names];
 }
 
-function operationLines({ sample, lines }: ProposedOperation): readonly string[] {
+function operationLines({ sample, lines }: Operation): readonly string[] {
+  const said = Object.entries(lines ?? {}).filter(
+    ([, { value, seen }]) => seen !== "not tried" || !isDeepStrictEqual(value, {}),
+  );
   return [
+    ...(sample.ownSetup === undefined ? [] : below("setup", entries(sample.ownSetup))),
     ...below("request", entries(writtenRequest(sample))),
-    ...Object.entries(lines).flatMap(([name, line]) => commented(name, line)),
+    ...said.flatMap(([name, line]) => commented(name, line)),
   ];
 }
 
-function contractLines({ key, contract }: Proposal): readonly string[] {
-  const lines = [`extends: strict ${comment("the lines below replace its promises")}`];
-  for (const line of [{ ...key, promise: "key.placement" }, ...contract]) {
+/** A profile that the user chose has its own promises, and what was seen must not replace them. */
+function contractLines({ own }: Given, { key, contract }: Proposal): readonly string[] {
+  const profile = valueIn(own, ["contract", "extends"]) ?? "neutral";
+  if (profile !== "neutral") return below("key", commented("placement", key));
+  const lines = [`extends: neutral ${comment("no harm, and the promises below")}`];
+  const seen = contract.filter(
+    ({ promise, value, actual }) => actual !== undefined || !isDeepStrictEqual(value, UNSEEN[promise]),
+  );
+  for (const line of [{ ...key, promise: "key.placement" }, ...seen]) {
     const [group = "", name] = line.promise.split(".");
     if (name !== undefined && !lines.includes(`${group}:`)) lines.push(`${group}:`);
     lines.push(...(name === undefined ? commented(group, line) : indented(commented(name, line))));
   }
   return lines;
-}
-
-function commented(name: string, { value, seen, isOff }: Line): readonly string[] {
-  if (isOff) return [`# ${name}: ${inline(value)} ${comment(seen)}`];
-  const [first, ...rest] = entries({ [name]: value });
-  return [`${first} ${comment(seen)}`, ...rest];
-}
-
-function entries(map: Written): readonly string[] {
-  return Object.entries(map).flatMap(([name, value]) => {
-    const text = inline(value);
-    return isMap(value) && text.length > VALUE_CHARACTERS_MAX
-      ? below(name, entries(value))
-      : [`${inline(name)}: ${text}`];
-  });
-}
-
-function below(name: string, lines: readonly string[]): readonly string[] {
-  return [`${inline(name)}:`, ...indented(lines)];
-}
-
-function indented(lines: readonly string[]): readonly string[] {
-  return lines.map((line) => `  ${line}`);
-}
-
-/** A value on one line, where a comment can follow it. JSON is YAML too, and can escape every character. */
-function inline(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
-  if (isMap(value)) {
-    const pairs = Object.entries(value).map(([name, one]) => `${inline(name)}: ${inline(one)}`);
-    return pairs.length === 0 ? "{}" : `{ ${pairs.join(", ")} }`;
-  }
-  if (typeof value === "string" && /^[a-z/][\w ./-]*$/i.test(value))
-    return stringify(value, { lineWidth: 0 }).trimEnd();
-  return JSON.stringify(value).replaceAll(
-    /[\u007f-\u00a0\u2028\u2029\ufeff]/g,
-    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
-}
-
-function comment(text: string): string {
-  return `# ${oneLine(text)}`;
 }

@@ -1,83 +1,99 @@
 /** Tries one operation at the service, and proposes its lines of the target file. */
 import { Failure } from "../../core/fail.ts";
 import { withValue } from "../../core/payload-text.ts";
-import type { Processor } from "../../lab/processor/processor.ts";
+import { RESOURCE_REQUESTS } from "../books/resource-ledger.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
-import type { Client, Traffic } from "../client.ts";
+import { TABLE_REQUESTS, writtenTables } from "../books/written-tables.ts";
+import type { Exchange } from "../client.ts";
 import { Identity } from "../identity.ts";
 import type { Observation } from "../promises/observation.ts";
-import { OBSERVING_REQUESTS_MAX, observe } from "../promises/observe.ts";
+import { OBSERVING_REQUESTS_MAX, OPTIONAL_REQUESTS_MAX, observe, PlainRequestFailed } from "../promises/observe.ts";
 import { ofReplay } from "../promises/retries.ts";
 import type { Candidate, Sample } from "../sample.ts";
-import { acceptedDraft, type Draft, KEY_FORMS_MAX, type KeyForm, keyFormsAt } from "./draft.ts";
+import type { Traffic } from "../traffic.ts";
+import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "./draft.ts";
 import { invalidOf, outcomeOf, plainFields, REQUESTS_PER_FIELD } from "./fields.ts";
 import { JOB_REQUESTS_MAX, jobOf } from "./job.ts";
 import { keyNeedOf, NEED_REQUESTS, needlessByMethod } from "./key-need.ts";
-import type { Given, ProposedOperation } from "./proposal.ts";
-import { findReference, REQUESTS_PER_SPOT, type Referenced, spotsIn } from "./reference.ts";
-
-/** A service that runs, and what shows its effects. */
-export interface Explored {
-  readonly given: Given;
-  readonly traffic: Traffic;
-  readonly database: WatchedDatabase | null;
-  readonly processor: Processor | null;
-}
-
-export interface TriedOperation extends ProposedOperation, Referenced {
-  readonly client: Client;
-  readonly key: KeyForm;
-  readonly observations: readonly Observation[];
-  /** The tables that its requests wrote to, if there is a change stream. */
-  readonly tables: readonly string[];
-  /** Why it needs no key although it takes one. */
-  readonly needless: string | null;
-  readonly isKeyRead: boolean;
-}
+import { KEY_SEARCH_REQUESTS, withKeyFound } from "./key-search.ts";
+import { findReference, REQUESTS_PER_SPOT, spotsIn } from "./reference.ts";
+import { withSecondOperation } from "./second-operation.ts";
+import type { Explored, TriedOperation } from "./tried-operation.ts";
 
 /** A request of `setup` is tried this often. */
-const SETUP_TRIES = 3;
+const SETUP_TRIES = 4;
 /** Other jobs may take longer than the first one. */
 const JOB_MARGIN = 2;
-/** Those that this file sends itself. */
-const OWN_REQUESTS = 3;
+/** Those that this file and `second-operation.ts` send. */
+const OWN_REQUESTS = 5;
 
 /** No more are sent for this operation, beside logins. */
-export function requestsAtMost(candidate: Candidate): number {
-  const { samples } = candidate;
+export function requestsAtMost(candidate: Candidate, callers = 1): number {
+  const { samples, own } = candidate;
   const accepting = samples.reduce(
-    (sum, { setup = {} }) => sum + KEY_FORMS_MAX + SETUP_TRIES * Object.keys(setup).length,
+    (sum, { setup = {} }) => sum + 1 + KEY_FORMS_MAX + callers * SETUP_TRIES * Object.keys(setup).length,
     0,
   );
   const varying = (sample: Sample): number =>
     REQUESTS_PER_SPOT * spotsIn(sample, candidate).length + 1 + REQUESTS_PER_FIELD * plainFields(sample.body).length;
-  return (
-    accepting +
-    JOB_REQUESTS_MAX +
-    Math.max(...samples.map(varying)) +
-    OWN_REQUESTS +
-    NEED_REQUESTS +
-    OBSERVING_REQUESTS_MAX
-  );
+  const fixed = JOB_REQUESTS_MAX + OWN_REQUESTS + NEED_REQUESTS + TABLE_REQUESTS + RESOURCE_REQUESTS;
+  const observing = OBSERVING_REQUESTS_MAX + (own !== undefined || callers > 1 ? OPTIONAL_REQUESTS_MAX : 0);
+  const searching = candidate.isKeyAssumed ? KEY_SEARCH_REQUESTS : 0;
+  const steps = Math.max(...samples.map(({ ownSetup = {} }) => Object.keys(ownSetup).length));
+  return (1 + steps) * (accepting + Math.max(...samples.map(varying)) + fixed + observing + searching);
 }
 
 /** A text says why the operation needs no key. Throws a `not-ready` failure if a run could not test it. */
 export async function tryOperation(
-  { given, traffic, database, processor }: Explored,
+  explored: Explored,
   candidate: Candidate,
   earlier?: TriedOperation,
 ): Promise<TriedOperation | string> {
-  await database?.changes();
-  const draft = await acceptedDraft(traffic, given, candidate, earlier ? [earlier.key] : keyFormsAt(candidate.key));
+  const { given, traffic, database, processor } = explored;
+  traffic.sporadicErrors.length = 0;
+  const accepted = await acceptedDraft(traffic, given, candidate, earlier ? [earlier.key] : keyFormsAt(candidate.key));
+  const draft = candidate.isKeyAssumed && earlier === undefined ? await withKeyFound(accepted) : accepted;
   const job = draft.first.answer.status === 202 ? await jobOf(draft.clientFor(draft.sample), draft.first) : null;
-  const tables = [...new Set((await database?.changes())?.map(({ table }) => table))];
-  const referenced = await findReference(draft, candidate, database, JOB_MARGIN * (job?.ms ?? 0));
-  const { sample, sent } = referenced;
-  const next = await draft.clientFor(sample).send();
-  if (!next.isSuccess) return needlessByMethod(sample.method) ?? unrepeatable(next.shown);
+  const jobMs = JOB_MARGIN * (job?.ms ?? 0);
+  const referenced = await findReference(draft, candidate, database, jobMs);
+  const client = draft.clientFor(referenced.sample);
+  const next = await client.send();
+  const successes = [draft.first, next].filter(({ isSuccess }) => isSuccess).map(({ answer }) => answer.status);
+  const isDownstream = (await processor?.account())?.calls.some((one) => one.reference === referenced.sent.reference);
+  const plain: TriedOperation = {
+    ...referenced,
+    ...{ name: candidate.name, line: candidate.line, isNamed: candidate.isNamed ?? false, client, key: draft.key },
+    ...{ observations: [], findings: [], tables: [], needless: null, isKeyRead: null },
+    lines: {
+      success: { value: [...new Set(successes)], seen: "the answer to a plain request" },
+      ...(job && { pending: job.pending }),
+      outcome: { value: {}, seen: "not tried" },
+      ...(isDownstream && { downstream: { value: true, seen: "it called the lab's processor" } }),
+    },
+  };
+  if (next.isError) return failing(plain, next);
+  if (!next.isSuccess) return needlessByMethod(client.operation.request) ?? unrepeatable(next.shown);
+  try {
+    const tables = await writtenTables(client, database, jobMs);
+    const tried = await withPromises({ ...plain, tables }, draft, candidate, database, earlier);
+    if (typeof tried === "string") return tried;
+    return withSporadicErrors(await withSecondOperation(tried, candidate), traffic);
+  } catch (error) {
+    if (error instanceof PlainRequestFailed && error.exchange.isError) return failing(plain, error.exchange);
+    throw error;
+  }
+}
 
-  const outcome = await outcomeOf(draft, sample, candidate, database);
-  const invalid = await invalidOf(draft, sample);
+async function withPromises(
+  plain: TriedOperation,
+  draft: Draft,
+  candidate: Candidate,
+  database: WatchedDatabase | null,
+  earlier?: TriedOperation,
+): Promise<TriedOperation | string> {
+  const { sample } = plain;
+  const { findings, ...outcome } = await outcomeOf(draft, sample, candidate, database);
+  const invalid = candidate.own?.["invalid"] === undefined ? await invalidOf(draft, sample) : {};
   const client = draft.clientFor(sample, {
     outcome: outcome.value,
     ...(invalid["invalid"] && { invalid: invalid["invalid"].value }),
@@ -89,39 +105,31 @@ export async function tryOperation(
   const { needless, isKeyRead } = await keyNeedOf(client, draft.clientFor({ ...sample, body }), database);
   if (!isKeyRead && needless !== null) return needless;
   if (!isKeyRead && candidate.isGuess)
-    throw new Failure("not-ready", "it declares no key, and was not seen to honour one");
-
-  const isDownstream = (await processor?.account())?.calls.some(({ reference }) => reference === sent.reference);
-  const lines = {
-    success: {
-      value: [...new Set([draft.first, next].map(({ answer }) => answer.status))],
-      seen: "the answer to a plain request",
-    },
-    ...(job && { pending: job.pending }),
-    outcome,
-    ...invalid,
-    ...(isDownstream && { downstream: { value: true, seen: "it called the lab's processor" } }),
-  };
+    throw new Failure("not-ready", "it declares no key, and was not seen to honour one: name the place of its key");
   const observations = [...(await observe(client, earlier?.client))];
-  if (job !== null) observations.push(...(await afterJob(draft)));
+  if (plain.lines["pending"] !== undefined) observations.push(...(await afterJob(draft)));
+  const lines = { ...plain.lines, outcome, ...invalid };
+  return { ...plain, lines, client, observations, findings, needless, isKeyRead };
+}
+
+/** To leave the operation out would hide the defect from every run. */
+function failing(plain: TriedOperation, { shown }: Exchange): TriedOperation {
   return {
-    ...referenced,
-    name: candidate.name,
-    line: candidate.line,
-    lines,
-    client,
-    key: draft.key,
-    observations,
-    tables,
-    needless,
-    isKeyRead,
+    ...plain,
+    findings: [`it succeeded, and the next request with a new key got ${shown}, which a run reports`],
   };
+}
+
+function withSporadicErrors(tried: TriedOperation, { sporadicErrors: errors }: Traffic): TriedOperation {
+  if (errors.length === 0) return tried;
+  const finding = `valid requests sometimes get ${errors[0]} (${errors.length} times), which a run reports`;
+  return { ...tried, findings: [...tried.findings, finding] };
 }
 
 function unrepeatable(shown: string): never {
   throw new Failure(
     "not-ready",
-    `it succeeded once, and then got ${shown}. A run sends it many times: write \${operation} into the fields of --body that must be unique`,
+    `it succeeded once, and then got ${shown}. A run sends it many times: write \${operation} into the fields that must be unique, or make what it uses up with a \`setup\``,
   );
 }
 

@@ -1,0 +1,72 @@
+/** Which database `init` looks at. */
+import { join, resolve } from "node:path";
+import { filledIn } from "../../core/placeholder.ts";
+import { sqliteFilesIn } from "../../detect/books/sqlite-file.ts";
+import { WatchedDatabase } from "../../detect/books/watched-database.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
+import type { RunningTarget } from "../../lab/running-target.ts";
+import { storeAt } from "../../stores/list.ts";
+import { withEnvironment } from "../../target-file/environment-values.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import { databaseOf, type InitOptions, SQLITE } from "./init-options.ts";
+
+export interface Looked {
+  /** Its name in the target file. */
+  readonly on: string;
+  readonly database: WatchedDatabase;
+}
+
+interface Context {
+  readonly given: Given;
+  readonly running: RunningTarget;
+  /** When the service was started. */
+  readonly sinceMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Null: there is none, or there are several, of which one would show only a part of the effects. */
+export async function lookedDatabase(options: InitOptions, context: Context): Promise<Looked | null> {
+  const { given, running, signal } = context;
+  const isStarted = "start" in given.place;
+  const inFile = ["tables", "effects", "totals"].map((name) => valueIn(given.own, [name, "on"]));
+  const named = [!isStarted || options.database?.startsWith(SQLITE) ? options.database : undefined, ...inFile].find(
+    (one) => typeof one === "string",
+  );
+  const [only, second] = Object.keys(running.databases).filter((name) => storeAt(running.databases[name] ?? "")?.sql);
+  const on = named ?? (second === undefined ? only : undefined);
+  const open = async (name: string): Promise<Looked> => ({
+    on: name,
+    database: await WatchedDatabase.open(urlOf(name, options, context), signal),
+  });
+  const looked = on === undefined ? null : await open(on);
+  if (named !== undefined || !isStarted || second !== undefined || (await hasTables(looked))) return looked;
+  const file = await sqliteFile(context);
+  if (file === null) return looked;
+  await looked?.database[Symbol.asyncDispose]();
+  return open(`${SQLITE}${file}`);
+}
+
+export async function hasTables(looked: Looked | null): Promise<boolean> {
+  return looked !== null && (await looked.database.query(looked.database.dialect.columns)).length > 0;
+}
+
+function urlOf(on: string, options: InitOptions, { given, running }: Context): string {
+  if (on.startsWith(SQLITE))
+    return `${SQLITE}${resolve(given.directory ?? ".", filledIn(on.slice(SQLITE.length), running.names))}`;
+  const backend = on === options.database ? databaseOf(options, false) : null;
+  if (backend?.kind === "url") return backend.url;
+  return running.databases[on] ?? String(withEnvironment(on, process.env).value);
+}
+
+/** As a target file names it. */
+async function sqliteFile({ given, running, sinceMs }: Context): Promise<string | null> {
+  const scratch = running.names["scratch"];
+  const directory = String(valueIn(given.place, ["start", "directory"]) ?? ".");
+  const inScratch = scratch === undefined ? [] : await sqliteFilesIn(scratch, 0);
+  const inDirectory = await sqliteFilesIn(resolve(given.directory ?? ".", directory), sinceMs);
+  const [file = null, other] = [
+    ...inScratch.map((one) => `\${scratch}/${one}`),
+    ...inDirectory.map((one) => join(directory, one)),
+  ];
+  return other === undefined ? file : null;
+}

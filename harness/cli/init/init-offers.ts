@@ -1,0 +1,99 @@
+/** The operations of an OpenAPI document that `init` offers, and those that the user names. */
+import { counted } from "../../core/counted.ts";
+import { Failure } from "../../core/fail.ts";
+import { oneLine } from "../../detect/client.ts";
+import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
+import { isDestructive } from "../../detect/openapi/meaning.ts";
+import { lineOf, type Write } from "../../detect/openapi/operations.ts";
+import { ranked } from "../../detect/sample.ts";
+import { suggestion } from "../../target-file/nearest-name.ts";
+import type { Dialog } from "./init-dialog.ts";
+import type { Wishes } from "./init-wishes.ts";
+
+export interface Offer {
+  readonly write: Write;
+  readonly key: KeyPlace;
+  readonly isGuess: boolean;
+  /** The user's own path, with values for its parameters. */
+  readonly path?: string;
+}
+
+/** The operation that `--request` names: as the document writes it, with values, or with less or more before its path. */
+export function named(
+  { method, path }: Wishes["requests"][number],
+  writes: readonly Write[],
+  key: KeyPlace | null,
+): Offer {
+  const stepsOf = (text: string): readonly string[] => text.replace(/\?.*/, "").split("/").filter(Boolean).reverse();
+  const given = stepsOf(path);
+  const fitting = writes.filter(
+    (one) =>
+      one.method === method &&
+      stepsOf(one.ownPath).every(
+        (step, index) => step === given[index] || (step.includes("{") && index < given.length),
+      ),
+  );
+  const [write] = ranked(fitting, ({ ownPath }) => ownPath.split("{").length - 10 * stepsOf(ownPath).length);
+  if (write === undefined) {
+    const line = `${method} ${path}`;
+    throw new Failure(
+      "usage",
+      oneLine(
+        `--request: found ${line}, expected an operation of the document that writes${suggestion(line, writes.map(lineOf))}`,
+      ),
+    );
+  }
+  const isOwn = !/(?<!\$)\{/.test(path) && path !== write.path;
+  const place = path.includes("${key}") ? PATH_PLACE : (write.key ?? USUAL_PLACE);
+  return { write, key: key ?? place, isGuess: false, ...(isOwn && { path }) };
+}
+
+export function offered(writes: readonly Write[], given: KeyPlace | null, mayGuess: boolean): readonly Offer[] {
+  const declared = writes.flatMap((write) =>
+    write.key === null ? [] : [{ write, key: given ?? write.key, isGuess: write.isInProse }],
+  );
+  if (declared.some(({ write }) => !isDestructive(write)) || !mayGuess) return declared;
+  return writes
+    .filter(({ method, key }) => method === "POST" || key !== null)
+    .map((write) => ({ write, key: given ?? write.key ?? USUAL_PLACE, isGuess: true }));
+}
+
+/** Prints all, and proposes those with the commonest place of the key: a file has one contract. */
+export async function choose(offers: readonly Offer[], most: number, dialog: Dialog): Promise<readonly Offer[]> {
+  const isUpload = ({ write }: Offer): boolean => write.type?.startsWith("multipart/") ?? false;
+  if (offers.length > 0) process.stderr.write("operations that take a key:\n");
+  for (const [index, offer] of offers.entries()) {
+    const { write, key, isGuess } = offer;
+    const remark = isUpload(offer)
+      ? ", an upload"
+      : isDestructive(write)
+        ? ", destructive: sent only if you choose it"
+        : write.isInProse
+          ? ", named only in its description"
+          : isGuess
+            ? ", a guess"
+            : "";
+    process.stderr.write(
+      `${String(index + 1).padStart(4)}  ${oneLine(`${lineOf(write)} (${placeInWords(key)}${remark})`)}\n`,
+    );
+  }
+  const possible = offers.filter((offer) => !isUpload(offer) && !isDestructive(offer.write));
+  const groups = possible.map(({ key }) => possible.filter((one) => placeInWords(one.key) === placeInWords(key)));
+  const [largest] = ranked(groups, (group) => -group.length);
+  return largest === undefined ? [] : dialog.choose(offers, largest.slice(0, most));
+}
+
+export function whyNone(writes: readonly Write[], offers: readonly Offer[], hint: string | null): string {
+  const first = writes.find((write) => !isDestructive(write)) ?? writes[0];
+  if (first === undefined)
+    return "found no POST, PUT, PATCH, or DELETE below `paths`. Operations that only read need no key";
+  const destructive = offers.find(({ write }) => isDestructive(write));
+  if (destructive !== undefined)
+    return `only destructive operations take a key, and init sends none unless you name it: add --request '${lineOf(destructive.write)}'`;
+  if (offers.length > 0)
+    return "only uploads take a key, and init cannot make their bodies: write the target file by hand";
+  const found = `found ${counted(writes.length, "operation that writes", "operations that write")}, and no idempotency key in a header, a field of a body, or a description`;
+  const but =
+    hint === null ? "Some APIs name their key only in their guides" : `The API may take a key all the same: ${hint}`;
+  return `${found}. ${but}. Name it with --key-header Idempotency-Key or --key-field /name, and an operation with --request '${lineOf(first)}'`;
+}

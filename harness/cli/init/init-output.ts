@@ -1,0 +1,66 @@
+/** The file that `init` writes. It replaces only the partial file that it was given, or a draft that has no edit. */
+import { mkdir, readFile, stat, writeFile } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import { ownCommand } from "../../api/own-command.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
+import { draftText, isUneditedDraft } from "../../detect/proposal/target-text.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { PartialFile } from "./init-partial.ts";
+import type { InitSource } from "./init-wishes.ts";
+
+export class Output {
+  readonly path: string;
+  readonly #partial: PartialFile | null;
+  readonly #exists: boolean;
+
+  private constructor(path: string, partial: PartialFile | null, exists: boolean) {
+    this.path = path;
+    this.#partial = partial;
+    this.#exists = exists;
+  }
+
+  static async at(chosen: string | undefined, partial: PartialFile | null): Promise<Output> {
+    const path = chosen ?? partial?.path ?? "target.yaml";
+    const facts = await stat(path).catch(() => null);
+    const output = new Output(path, partial, facts !== null);
+    if (facts === null || output.#isPartial || (facts.isFile() && isUneditedDraft(await readFile(path, "utf8"))))
+      return output;
+    throw new Failure(
+      "usage",
+      `${path} exists, and is not replaced: name another file with --output, or complete it with \`${ownCommand("init")} ${shellWord(path)}\``,
+    );
+  }
+
+  get #isPartial(): boolean {
+    return this.#partial !== null && resolve(this.#partial.path) === resolve(this.path);
+  }
+
+  async save(text: string): Promise<void> {
+    try {
+      await mkdir(dirname(this.path), { recursive: true });
+      await writeFile(this.path, text, { flag: this.#exists ? "w" : "wx" });
+    } catch (error) {
+      const message = `${this.path} cannot be written (${messageOf(error)}): name another file with --output`;
+      throw new Failure("usage", message, { cause: error });
+    }
+  }
+
+  /** Of the operations that `init` chose, only the first is in it: each would need a fix of its own. */
+  async leaveDraft(given: Given, { candidates }: InitSource, notes: readonly string[]): Promise<void> {
+    const operations = candidates
+      .filter(({ isNamed }, index) => isNamed || index === 0)
+      .map(({ name, samples }) => ({ name, sample: samples[0] }));
+    const key = candidates[0]?.isKeyAssumed === false ? candidates[0].key : null;
+    await this.save(draftText(given, operations, key, notes.map(withoutEnvironment), this.#partial?.text));
+  }
+
+  /** Leaves a draft. Resolves to the failure, which then also says how to go on. */
+  async failure(error: Failure, given: Given, source: InitSource): Promise<Failure> {
+    const [cause = ""] = error.message.split("\n");
+    await this.leaveDraft(given, source, [`FIX: ${cause}`, ...source.notes]);
+    const next = `wrote a draft to ${this.path}. Fix this one thing there, then: ${ownCommand("init")} ${shellWord(this.path)}`;
+    return new Failure(error.code, [error.message, ...source.notes, next].join("\n  "), { cause: error });
+  }
+}

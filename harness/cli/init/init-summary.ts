@@ -1,0 +1,34 @@
+/** What `init` prints at its end. */
+import { labArguments } from "../../api/backends.ts";
+import { ownCommand } from "../../api/own-command.ts";
+import { counted } from "../../core/counted.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { oneLine } from "../../detect/client.ts";
+import { databaseOf, type InitOptions } from "./init-options.ts";
+
+export interface Summary {
+  /** Null: no request writes. */
+  readonly file: string | null;
+  readonly requests: number;
+  readonly operations: readonly string[];
+  /** Defects that were seen. `notes` has them too. */
+  readonly findings: readonly string[];
+  readonly notes: readonly string[];
+  readonly additions: readonly string[];
+}
+
+export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
+  const { file, requests, operations, additions } = summary;
+  const notes = summary.notes.map(oneLine);
+  if (file === null) return [...notes, "wrote no file: there is no key to test"].join("\n");
+  if (operations.length === 0) return [...notes, `wrote only a draft to ${file}: there is no key to test`].join("\n");
+  const lab = isStarted && options.database !== undefined ? labArguments({ database: databaseOf(options, true) }) : [];
+  const words = [file, "--quick", ...lab, ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host])];
+  return [
+    ...notes,
+    `wrote ${file} with ${counted(operations.length, "operation")} after ${counted(requests, "request")}`,
+    `next: ${ownCommand()} ${words.map(shellWord).join(" ")}`,
+    ...(additions.length === 0 ? [] : ["these additions to the file let a run check more:"]),
+    ...additions.map((addition, index) => `  ${index + 1}. ${addition}`),
+  ].join("\n");
+}

@@ -1,0 +1,34 @@
+/** Replaces each `$ref` of a document with what it points to. Nothing is copied, so a large document stays small. */
+import { unescape as percentDecoded } from "node:querystring";
+import { stepsOf } from "../../core/json.ts";
+import { isMap } from "../sample.ts";
+
+type Holder = Record<string, unknown>;
+
+export function referencesIn(value: unknown): readonly Holder[] {
+  const all = new Set<object>([Object(value)]);
+  for (const one of all) {
+    for (const part of Object.values(one)) if (typeof part === "object" && part !== null) all.add(part);
+  }
+  return [...all].filter(isMap).filter((one) => typeof one["$ref"] === "string");
+}
+
+/** Changes the document. Keys beside a `$ref` win. Returns the references inside the document that point to nothing. */
+export function resolveReferences(root: object): readonly string[] {
+  const dangling = new Set<string>();
+  const resolved = (holder: unknown): unknown => {
+    if (!isMap(holder) || typeof holder["$ref"] !== "string") return holder;
+    const reference = holder["$ref"];
+    // First, so that a circle of references ends.
+    delete (holder as Holder)["$ref"];
+    if (!reference.startsWith("#")) return holder;
+    const pointer = percentDecoded(reference.slice(1));
+    const target = /^(\/|$)/.test(pointer) ? stepsOf(pointer).reduce(below, root) : undefined;
+    if (target === undefined) dangling.add(reference);
+    return isMap(target) ? Object.assign(holder, { ...target, ...holder }) : holder;
+  };
+  const below = (value: unknown, step: string): unknown =>
+    Object.hasOwn(Object(value), step) ? resolved((value as Holder)[step]) : undefined;
+  for (const holder of referencesIn(root)) resolved(holder);
+  return [...dangling];
+}

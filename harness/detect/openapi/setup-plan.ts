@@ -1,0 +1,146 @@
+/**
+ * Proposes `setup` from a document: `POST /payments` makes the `{id}` of `/payments/{id}/capture`, and the `payment_id` of a
+ * body. What these requests need is made before them.
+ */
+import { parseJson, stepsOf } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
+import {
+  isMap,
+  leavesIn,
+  nameAt,
+  operationName,
+  ranked,
+  type Sample,
+  type Written,
+  writtenRequest,
+} from "../sample.ts";
+import { bodiesOf } from "./bodies.ts";
+import { isDestructive, onlyReads } from "./meaning.ts";
+import { successOf, type Write } from "./operations.ts";
+import { requestFor } from "./request.ts";
+import { fieldsOf, keyword } from "./schema.ts";
+
+/** Operations do not use these up, so one for each caller is enough. */
+const LASTING =
+  /(account|customer|user|flow|product|project|organi[sz]ation|tenant|wallet|ledger|merchant|workspace|app|application|region|queue|channel|topic|plan)_id$/;
+/** A second request with the same value may be refused. */
+const UNIQUE = /^(name|slug|handle|username|reference|external_?id|sku|email)$/i;
+const DEPTH_MAX = 3;
+const UUID_CHARACTERS = 36;
+
+export interface PlanOptions {
+  readonly writes: readonly Write[];
+  /** Chooses among the bodies of each step. */
+  readonly turn: number;
+  readonly mayInvent: boolean;
+}
+
+interface Plan extends PlanOptions {
+  readonly steps: Map<string, Written>;
+  /** Those whose needs are being planned. */
+  readonly open: readonly Write[];
+}
+
+/** Null: no other operation makes what this one needs. */
+export function withSetup(write: Write, body: string, options: PlanOptions): Sample | null {
+  const steps = new Map<string, Written>();
+  const sample = supplied(write, body, { ...options, steps, open: [] });
+  if (steps.size === 0) return null;
+  const isShared = !/\$\{(?!key\})/.test(sample.path) && [...steps.keys()].every((name) => LASTING.test(name));
+  return { ...sample, [isShared ? "setup" : "ownSetup"]: Object.fromEntries(steps) };
+}
+
+/** Adds the steps that the request needs to the plan. */
+function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<string, string> = new Map()): Sample {
+  const plan = { ...outer, open: [...outer.open, write] };
+  const makers = plan.writes.filter(
+    (one) => plan.open.length <= DEPTH_MAX && !plan.open.includes(one) && !isDestructive(one) && !onlyReads(one),
+  );
+  const values = new Map(known);
+  for (const { 0: whole, 1: parameter = "", index } of write.path.matchAll(/\/\{([^}]+)\}/g)) {
+    if (values.has(parameter) || parameter === write.keyParameter) continue;
+    const at = (end: number) => (one: Write) => shapeOf(one.path) === shapeOf(write.path.slice(0, end));
+    const maker = makers.filter(at(index)).find(({ method }) => method === "POST");
+    const byName = makers.filter(at(index + whole.length)).find(creates);
+    if (maker !== undefined) values.set(parameter, made(`${thingOf(maker)}_id`, maker, parameter, plan));
+    else if (byName !== undefined) values.set(parameter, madeByName(byName, plan));
+  }
+  const filled = leavesIn(body).reduce((text, { pointer, value }) => {
+    const field = operationName(nameAt(pointer)).replaceAll("-", "_");
+    const name = field.replace(/(_id)?$/, "_id");
+    const isId = name === field || (typeof value === "string" && stepsOf(pointer).length === 1);
+    const fitting = makers.filter(
+      (one) => one.method === "POST" && !one.path.includes("{") && `_${name}`.endsWith(`_${thingOf(one)}_id`),
+    );
+    const [maker] = ranked(fitting, (one) => -thingOf(one).length);
+    return isId && maker ? withValue(text, pointer, made(name, maker, nameAt(pointer), plan)) : text;
+  }, body);
+  return requestFor(write, filled, values, plan.mayInvent);
+}
+
+/** Returns the name of the value, as `${name}`. */
+function made(name: string, maker: Write, wanted: string, plan: Plan): string {
+  if (!plan.steps.has(name)) plan.steps.set(name, { request: stepRequest(maker, plan), ...sourceOf(maker, wanted) });
+  return `\${${name}}`;
+}
+
+/** `PUT /ledgers/{name}` takes the name from its client. */
+function madeByName(maker: Write, plan: Plan): string {
+  const [, parameter = ""] = /\{([^}]+)\}\/?$/.exec(maker.path) ?? [];
+  const request = stepRequest(maker, plan, new Map([[parameter, "${operation}"]]));
+  plan.steps.set(`new_${operationName(parameter).replaceAll("-", "_")}`, { request });
+  return "${operation}";
+}
+
+function creates({ method, operation }: Write): boolean {
+  return method !== "PATCH" && /create/i.test(`${operation["operationId"]} ${operation["summary"]}`);
+}
+
+function stepRequest(maker: Write, plan: Plan, known?: ReadonlyMap<string, string>): Written {
+  const bodies = bodiesOf(maker);
+  const sample = supplied(maker, withUniqueTexts(maker, bodies[plan.turn % bodies.length] ?? ""), plan, known);
+  const { key } = maker;
+  if (key === null || "path" in key) return writtenRequest(sample);
+  if ("header" in key)
+    return writtenRequest({ ...sample, headers: { ...sample.headers, [key.header.toLowerCase()]: "${key}" } });
+  const body = isMap(parseJson(sample.body)) ? withValue(sample.body, key.body, "${key}") : sample.body;
+  return writtenRequest({ ...sample, body });
+}
+
+/** `${key}` is new for each step. */
+function withUniqueTexts({ media }: Write, body: string): string {
+  const free = fieldsOf(media["schema"], 1).filter(
+    (field) =>
+      UNIQUE.test(nameAt(field.pointer)) &&
+      keyword(field, "enum") === undefined &&
+      Number(keyword(field, "maxLength") ?? UUID_CHARACTERS) >= UUID_CHARACTERS,
+  );
+  return leavesIn(body)
+    .filter(({ pointer, value }) => typeof value === "string" && free.some((field) => field.pointer === pointer))
+    .reduce(
+      (text, { pointer }) => withValue(text, pointer, /mail/i.test(pointer) ? "${key}@example.com" : "${key}"),
+      body,
+    );
+}
+
+/** Where the response has the value: in a field with the wanted name, in an id, or in `Location`. */
+function sourceOf(maker: Write, wanted: string): Written {
+  const { fields, headers } = successOf(maker, 2);
+  const own = operationName(wanted);
+  const names = [own, own.replace(/.*-/, ""), "id", `${thingOf(maker).replaceAll("_", "-")}-id`, "sid", "uuid"];
+  const placeOf = (pointer: string): number => names.indexOf(operationName(nameAt(pointer)));
+  const [value] = ranked(
+    fields.map(({ pointer }) => pointer).filter((pointer) => placeOf(pointer) >= 0),
+    (pointer) => names.length * stepsOf(pointer).length + placeOf(pointer),
+  );
+  const isLinked = value === undefined && headers.some((name) => /^location$/i.test(name));
+  return isLinked ? { header: "location" } : { value: value ?? "/id" };
+}
+
+function shapeOf(path: string): string {
+  return path.replaceAll(/\{[^}]*\}/g, "{}").replace(/\/$/, "");
+}
+
+function thingOf({ path }: Write): string {
+  return operationName(path).replaceAll("-", "_").replace(/ies$/, "y").replace(/s$/, "");
+}

@@ -1,0 +1,44 @@
+/** Adds a proposal to the user's partial target file. The user's lines and comments stay. */
+import { isDeepStrictEqual } from "node:util";
+import { isMap, isScalar, type Pair, parseDocument, type YAMLMap } from "yaml";
+import { valueIn } from "../../target-file/file-value.ts";
+
+/** Maps that `init` adds keys to. Every other value is the user's alone, or else `init`'s alone. */
+const SHARED =
+  /^(start(\/env)?|callers(\/[^/]+(\/(setup|headers))?)?|operations(\/[^/]+)?|contract(\/(key|scope|replay|inFlight|stored))?)$/;
+/** `init` starts from the user's value here, and may have to change it: it places `${operation}`, for example. */
+const CHANGED = /^(start\/(directory|ready|prepare|command|env\/[^/]+)|operations\/[^/]+\/request)$/;
+
+/** `proposed`: a whole target file. */
+export function completedText(own: string, proposed: string): string {
+  const document = parseDocument(own, { merge: true });
+  const additions = parseDocument(proposed);
+  if (!isMap(document.contents) || !isMap(additions.contents)) return `${own.trim()}\n${proposed}`.trimStart();
+  const [mine, theirs] = [document.toJS(), additions.toJS()];
+  const add = (map: YAMLMap, more: YAMLMap, path: readonly string[]): boolean => {
+    let hasGrown = false;
+    for (const pair of more.items) {
+      const below = [...path, nameOf(pair)];
+      const [present, value] = [map.items.find((one) => nameOf(one) === nameOf(pair)), valueIn(mine, below)];
+      if (value === undefined) {
+        map.items.push(pair);
+        hasGrown = true;
+      } else if (present === undefined || isDeepStrictEqual(value, valueIn(theirs, below))) {
+      } else if (value === null || CHANGED.test(below.join("/"))) {
+        present.value = pair.value;
+        hasGrown = true;
+      } else if (SHARED.test(below.join("/")) && isMap(present.value) && isMap(pair.value)) {
+        hasGrown = add(present.value, pair.value, below) || hasGrown;
+      }
+    }
+    // Comments need lines of their own.
+    if (hasGrown) map.flow = false;
+    return hasGrown;
+  };
+  add(document.contents, additions.contents, []);
+  return document.toString({ lineWidth: 0, flowCollectionPadding: true });
+}
+
+function nameOf({ key }: Pair): string {
+  return String(isScalar(key) ? key.value : key);
+}

@@ -1,0 +1,32 @@
+/** Two processes without a shared store are two services. A run with both would accuse a correct one. */
+import { Failure } from "../../core/fail.ts";
+import { Identity } from "../identity.ts";
+import { sendSettled } from "../promises/settled.ts";
+import type { Candidate } from "../sample.ts";
+import { acceptedDraft, keyFormsAt } from "./draft.ts";
+import { withKeyFound } from "./key-search.ts";
+import type { Explored } from "./tried-operation.ts";
+
+export const SHARE_NOTHING =
+  "the service runs with one replica: it made no table, and a second replica did not know the keys of the first. If you deploy several, name their store in `start.env` and remove `replicas`";
+/** To find an accepted request and the place of its key, with their setups. */
+export const SHARING_REQUESTS_MAX = 100;
+
+/** Only for a service without a table. One that has tables and keeps its keys in memory has a defect. */
+export async function shareNothing({ traffic, given, database }: Explored, candidate: Candidate): Promise<boolean> {
+  const hasTables = async () => database === null || (await database.query(database.dialect.columns)).length > 0;
+  if (await hasTables()) return false;
+  try {
+    const accepted = await acceptedDraft(traffic, given, candidate, keyFormsAt(candidate.key));
+    const draft = candidate.isKeyAssumed ? await withKeyFound(accepted) : accepted;
+    const client = draft.clientFor(draft.sample);
+    const first = await sendSettled(client);
+    const elsewhere = await client.send({ operation: first.operation, replica: 1 });
+    const isKnown = new Identity(first, draft.first).isSame(first, elsewhere) || elsewhere.answer.status === 409;
+    return first.isSuccess && !isKnown && !(await hasTables());
+  } catch (error) {
+    // The trial of the operation meets the same failure, and reports it.
+    if (error instanceof Failure && error.code === "not-ready") return false;
+    throw error;
+  }
+}

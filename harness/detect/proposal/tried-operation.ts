@@ -1,0 +1,33 @@
+/** An operation after it was tried at a service. */
+import type { Processor } from "../../lab/processor/processor.ts";
+import type { WatchedDatabase } from "../books/watched-database.ts";
+import type { WrittenTable } from "../books/written-tables.ts";
+import type { Client } from "../client.ts";
+import type { Observation } from "../promises/observation.ts";
+import type { Traffic } from "../traffic.ts";
+import type { KeyForm } from "./draft.ts";
+import type { Given, ProposedOperation } from "./proposal.ts";
+import type { Referenced } from "./reference.ts";
+
+/** A service that runs, and what shows its effects. */
+export interface Explored {
+  readonly given: Given;
+  readonly traffic: Traffic;
+  readonly database: WatchedDatabase | null;
+  readonly processor: Processor | null;
+}
+
+export interface TriedOperation extends ProposedOperation, Referenced {
+  readonly client: Client;
+  readonly key: KeyForm;
+  readonly observations: readonly Observation[];
+  /** Defects that are about no promise of the contract. */
+  readonly findings: readonly string[];
+  /** The tables that it wrote to, if there is a change stream. */
+  readonly tables: readonly WrittenTable[];
+  /** Why it needs no key although it takes one. */
+  readonly needless: string | null;
+  /** Null: it failed before that could be tried. */
+  readonly isKeyRead: boolean | null;
+  readonly isNamed: boolean;
+}

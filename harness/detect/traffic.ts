@@ -1,0 +1,49 @@
+/** The requests of one command to one service: how many there were, and how long the next one may take. */
+import { lossInWords, sendOnce } from "../burst/send-once.ts";
+import { Failure } from "../core/fail.ts";
+import type { HttpRequest, Outcome } from "../model/target/operation.ts";
+import { newRunId } from "../play/stage.ts";
+
+/** The first request may have to load much of an application. Later ones get a multiple of the slowest response. */
+export const TIMEOUT_MS = { least: 10_000, most: 60_000, timesSlowest: 20 };
+const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+
+/** What all clients of one command share. */
+export interface Traffic {
+  urls: readonly URL[];
+  readonly signal: AbortSignal;
+  readonly runId: string;
+  sent: number;
+  repeats: number;
+  errorRepeats: number;
+  /** 0: there was no response yet. */
+  slowestMs: number;
+  /** Server errors of valid requests: an equal request succeeded right after each. */
+  readonly sporadicErrors: string[];
+}
+
+export function trafficTo(urls: readonly URL[], signal: AbortSignal): Traffic {
+  return { urls, signal, runId: newRunId(), sent: 0, repeats: 0, errorRepeats: 0, slowestMs: 0, sporadicErrors: [] };
+}
+
+export function timeoutOf({ slowestMs }: Traffic): number {
+  const { least, most, timesSlowest } = TIMEOUT_MS;
+  return slowestMs === 0 ? most : Math.min(most, Math.max(least, Math.round(timesSlowest * slowestMs)));
+}
+
+/** Throws if nothing listens there. */
+export async function sendCounted(traffic: Traffic, request: HttpRequest, replica = 0): Promise<Outcome> {
+  const url = traffic.urls[replica];
+  if (url === undefined) throw new Error("there is no URL");
+  traffic.sent += 1;
+  const [from, timeoutMs] = [performance.now(), timeoutOf(traffic)];
+  const outcome = await sendOnce(url, request, { timeoutMs, bytesMax: ANSWER_BYTES_MAX, signal: traffic.signal });
+  // A health check says nothing about how long a write takes.
+  if (outcome.kind === "responded" && outcome.status < 300 && !/^(GET|OPTIONS)$/.test(request.method))
+    traffic.slowestMs = Math.max(traffic.slowestMs, performance.now() - from);
+  if (outcome.kind !== "refused") return outcome;
+  throw new Failure(
+    "target-lost",
+    `found ${lossInWords(outcome, timeoutMs)} at ${url.origin}, expected the service to run there`,
+  );
+}
