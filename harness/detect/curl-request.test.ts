@@ -1,5 +1,10 @@
-import { expect, test } from "vitest";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { withoutCredentials } from "./curl/credentials.ts";
 import { curlRequest } from "./curl-request.ts";
+import { givenCandidate } from "./given-request.ts";
 
 test("a command that a browser copied gives the request, without headers of every client", () => {
   const words = [
@@ -44,4 +49,70 @@ test("a command in one word is split as a shell does it", () => {
 test("without a URL, or with a file to upload, it says what to do", () => {
   expect(() => curlRequest(["curl", "-v"])).toThrow("found no URL");
   expect(() => curlRequest(["curl", "-F", "file=@a", "http://localhost"])).toThrow("expected a JSON body");
+});
+
+const read = (command: string) => curlRequest([command]);
+
+test.each([
+  ["curl -so /dev/null localhost/a -d a=1", { path: "/a", body: "a=1" }],
+  ["curl --limit-rate 1k localhost/a --url-query 'b=x y' -d a=1 | jq .id", { path: "/a?b=x%20y" }],
+  ["curl -G localhost/a -d a=1", { method: "GET", path: "/a?a=1", body: "" }],
+  ["curl -XPUT 'localhost/a/${key}'", { path: "/a/${key}" }],
+  ["\ufeff# pay\r\n$ curl localhost/a \\ \r\n -d a=1\r\n", { body: "a=1" }],
+  [String.raw`curl localhost -d $'a=\u0021\041\x21\303\274\\u0021'`, { body: String.raw`a=!!!ü\u0021` }],
+  ['curl localhost -H "X-A: $A $a \\$B"', { headers: { "x-a": "${env:A} $a $B" } }],
+  [
+    "curl localhost -A shop -e http://a/ -H 'Host: a.test' -H 'X-Empty;'",
+    { headers: { "user-agent": "shop", referer: "http://a/", host: "a.test", "x-empty": "" } },
+  ],
+  [
+    'curl ^"http://localhost/a?b=1^&c=2^" ^\r\n  --data-raw ^"^{^\\^"a^\\^":1^}^"',
+    { path: "/a?b=1&c=2", body: '{"a":1}' },
+  ],
+])("%j is read as curl reads it", (command, sample) => {
+  expect(read(command)).toMatchObject({ origin: "http://localhost", sample });
+});
+
+test("headers and cookies come from files, and only the cookies of this host", async () => {
+  const folder = await mkdtemp(join(tmpdir(), "idemproof-curl-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const cookie = (host: string, name: string) => `${host}\tFALSE\t/\tFALSE\t0\t${name}\t1\n`;
+  await writeFile(join(folder, "jar"), cookie("#HttpOnly_localhost", "own") + cookie("shop.example", "other"));
+  await writeFile(join(folder, "headers"), "A: 1\r\nB: 2\r\n");
+  const { sample } = curlRequest(["curl", "localhost", "-b", join(folder, "jar"), "-H", `@${join(folder, "headers")}`]);
+  expect(sample.headers).toEqual({ cookie: "own=1", a: "1", b: "2" });
+});
+
+test.each([
+  ["curl localhost --form-string a=b", "--form-string"],
+  ["curl localhost --resolve a:80:127.0.0.1", "--resolve"],
+  ["curl localhost -d '{", "an open '"],
+  ["curl localhost -H \u201ca: b\u201d", "typographic quotes"],
+  ["curl localhost -H a: b", "one URL"],
+])("%j is refused, and not read as another request", (command, words) => {
+  expect(() => read(command)).toThrow(words);
+});
+
+test("a type that only begins like JSON is kept", () => {
+  const { sample } = read("curl localhost -H 'content-type: application/json-patch+json' -d '[]'");
+  expect(givenCandidate(sample, null).samples[0].headers).toEqual({ "content-type": "application/json-patch+json" });
+});
+
+test("credentials move into the environment, under the name that it has for them already", () => {
+  const { sample, moved } = withoutCredentials(
+    read(
+      `curl 'localhost/a?api_key=in-query' -H 'authorization: Bearer known' -b s=in-cookie -H 'idempotency-key: abcd' -d 'password=in+form&token=tok_visa'`,
+    ).sample,
+    { SHOP_TOKEN: "known", IDEMPROOF_AUTH_COOKIE: "another" },
+  );
+  expect(sample).toMatchObject({
+    path: "/a?api_key=${env:IDEMPROOF_AUTH_API_KEY}",
+    headers: {
+      authorization: "Bearer ${env:SHOP_TOKEN}",
+      cookie: "${env:IDEMPROOF_AUTH_COOKIE_2}",
+      "idempotency-key": "abcd",
+    },
+    body: "password=${env:IDEMPROOF_AUTH_PASSWORD}&token=tok_visa",
+  });
+  expect(moved.map(({ value }) => value)).toEqual(["s=in-cookie", "in-query", "in form"]);
 });

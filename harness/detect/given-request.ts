@@ -6,13 +6,15 @@ import type { Headers } from "../model/target/operation.ts";
 import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE, USUAL_PLACE } from "./key-place.ts";
 import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "./sample.ts";
 
+const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$/i;
+
 /** `place`: where the user says that the key is. */
 export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate {
   const type = given.headers["content-type"];
   const isUsual = type === undefined || /^application\/(json|x-www-form-urlencoded)\s*(;|$)/i.test(type);
   const sample = withBody({ ...given, headers: isUsual ? {} : { "content-type": type } }, given.body);
   const found = place ?? keyIn({ ...sample, headers: given.headers });
-  const key = found ?? USUAL_PLACE;
+  const key = found ?? likelyKeyIn({ ...sample, headers: given.headers }) ?? USUAL_PLACE;
   return {
     line: `${given.method} ${given.path.replace(/\?.*/, "")}`,
     name: operationName(given.path),
@@ -63,6 +65,14 @@ function keyIn({ path, headers, body }: Sample): KeyPlace | null {
   const header = Object.keys(headers).find((name) => isKeyHeader(name) || headers[name]?.includes("${key}"));
   if (header !== undefined) return { header, ...(headers[header]?.startsWith('"') && { quoted: true }) };
   const field = leavesIn(body).find(({ pointer, value }) => value === "${key}" || isKeyField(nameAt(pointer)));
+  return field === undefined ? null : { body: field.pointer };
+}
+
+/** An id of the request may be its key, or only serve tracing. The service has to show which. */
+function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
+  const header = Object.keys(headers).find((name) => LIKELY_KEY.test(name));
+  if (header !== undefined) return { header };
+  const field = leavesIn(body).find(({ pointer, value }) => typeof value === "string" && LIKELY_KEY.test(pointer));
   return field === undefined ? null : { body: field.pointer };
 }
 

@@ -18,7 +18,7 @@ export interface PartialFile {
   readonly value: Written;
 }
 
-const OF_A_DOCUMENT = /(^|[{,]\s*)["']?(openapi|swagger|paths)["']?\s*:/m;
+const OF_A_DOCUMENT = /(^|[{,]\s*)["']?(openapi|swagger)["']?\s*:\s*["']?\d/m;
 const TARGET_KEYS = Object.keys(targetSchema.shape);
 const MAPS = ["start", "callers", "operations", "contract"];
 

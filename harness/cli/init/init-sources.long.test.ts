@@ -19,7 +19,7 @@ async function init(...args: readonly string[]) {
   const output = join(directory, `${randomUUID()}.yaml`);
   const ran = await idemproof(["init", "--output", output, ...args]);
   const text = await readFile(output, "utf8").catch(() => "");
-  if (text !== "") await readTarget(output);
+  if (text !== "" && !text.includes("${env:")) await readTarget(output);
   return { ...ran, output, text, file: parse(text) };
 }
 
@@ -67,8 +67,10 @@ test.concurrent("a curl command may send a form with the key in it, and detect a
   expect(file.operations.orders.request.form).toEqual({ amount: "5", note: "${operation}", trace: "b" });
   expect(file.operations.orders.outcome).toEqual({ "/amount": "6" });
   expect(file.contract.key).toMatchObject({ placement: { body: "/idempotency_key" }, missing: "executes" });
-  expect(text).not.toMatch(/#.*s3cret/);
-  expect((await idemproof(["detect", output])).stdout).toMatch(/^0 of \d+ promises differ/m);
+  expect(text).not.toContain("s3cret");
+  expect((await idemproof(["detect", output], { env: { IDEMPROOF_AUTH_TOKEN: "s3cret" } })).stdout).toMatch(
+    /^0 of \d+ promises differ/m,
+  );
 });
 
 test.concurrent("an answer 202 is followed to the end of its job", async () => {
@@ -80,10 +82,14 @@ test.concurrent("an answer 202 is followed to the end of its job", async () => {
   });
 });
 
-test.concurrent("a PUT that ignores keys needs none, and gets no file", async () => {
+test.concurrent("a PUT that ignores keys needs none, and gets only a draft", async () => {
   await using shop = await shopServer({ ignoresKeys: true, execute: async ({ fields }) => fields });
   const ran = await init("--url", shop.url, "--request", "PUT /limit", "--body", '{"amount":5}', "--yes");
-  expect(ran).toMatchObject({ code: 0, text: "", stdout: expect.stringContaining("PUT /limit needs no key") });
+  expect(ran).toMatchObject({
+    code: 0,
+    text: expect.stringMatching(/^# Draft/),
+    stdout: expect.stringContaining("PUT /limit needs no key"),
+  });
 });
 
 test.concurrent("without a terminal nothing is sent before --yes allows it", async () => {

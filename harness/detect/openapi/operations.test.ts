@@ -6,6 +6,7 @@ import { shopServer } from "../../dev/testing/shop-server.ts";
 import { USUAL_PLACE } from "../key-place.ts";
 import { candidateOf } from "./candidate.ts";
 import { readDocument } from "./document.ts";
+import { isDestructive } from "./meaning.ts";
 import { lineOf, writesOf } from "./operations.ts";
 import { credentialsOf } from "./security.ts";
 
@@ -140,4 +141,45 @@ test("Swagger 2 is read too, and another file is refused with a reason", async (
   });
   expect(writes[0]?.key).toEqual({ body: "/idempotency_key" });
   await expect(read({ openapi: undefined })).rejects.toThrow("expected an OpenAPI document");
+});
+
+test("a filter is no key, and a search is no write", async () => {
+  const filter = map({ idempotency_key: map({ any_: { type: "array" } }) });
+  const { writes } = await read({
+    paths: {
+      "/runs/bulk_delete": { post: json(map({ runs: filter })) },
+      "/runs/filter": { post: json(map({ idempotency_key: text })) },
+      "/runs/retag": { post: json(map({ where: map({ idempotency_key: text }) })) },
+      "/runs": { post: json(map({ idempotency_key: { anyOf: [text, { type: "null" }] } })) },
+    },
+  });
+  expect(writes.filter(({ key }) => key !== null).map(lineOf)).toEqual(["POST /runs"]);
+  expect(writes.filter(isDestructive).map(lineOf)).toEqual(["POST /runs/bulk_delete"]);
+});
+
+test("setup makes what a path names, and before that what its own request names", async () => {
+  const responses = { 201: { content: { "application/json": { schema: map({ data: map({ id: text }) }) } } } };
+  const { candidates } = await read({
+    paths: {
+      "/customers": { post: json(map({ email: text })) },
+      "/payments": { post: { ...json(map({ customer_id: { type: "integer" } })), responses } },
+      "/payments/{id}/capture": { post: {} },
+      "/books/{name}": { put: { summary: "Create a book" } },
+      "/books/{book}/entries/{idempotency_key}": { put: {} },
+    },
+  });
+  const at = (line: string) => candidates.find((one) => one.line.endsWith(line));
+  expect(at("capture")?.samples[0]).toMatchObject({
+    path: "/payments/${payment_id}/capture",
+    ownSetup: {
+      customer_id: { request: { body: { email: "${key}@example.com" } }, value: "/id" },
+      payment_id: { request: { body: { customer_id: "${customer_id}" } }, value: "/data/id" },
+    },
+  });
+  expect(Object.keys(at("/payments")?.samples[0].setup ?? {})).toEqual(["customer_id"]);
+  expect(at("{idempotency_key}")).toMatchObject({ key: { path: "${key}" } });
+  expect(at("{idempotency_key}")?.samples[0]).toMatchObject({
+    path: "/books/${operation}/entries/${key}",
+    ownSetup: { new_name: { request: { method: "PUT", path: "/books/${operation}" } } },
+  });
 });

@@ -33,8 +33,8 @@ function whole(text: string): unknown {
 }
 
 function inPieces(text: string, size: number): unknown {
-  const [, indent] = /^( *)[^\s#]/m.exec(text) ?? [];
-  if (text.length <= size || indent === undefined) return whole(text);
+  const [, indent, first = ""] = /^( *)([^\s#]\s?)/m.exec(text) ?? [];
+  if (text.length <= size || indent === undefined || /^(-\s|[[{])/.test(first)) return whole(text);
   const entries = text.split(new RegExp(`^(?=${indent}(?!-\\s)[^\\s#])`, "m"));
   const maps = piecesOf(entries, size).map((piece) => {
     const [line, key] = (piece.length > size && OPENING.exec(piece)) || [];

@@ -79,7 +79,7 @@ test.concurrent.each<readonly [string, Partial<Page>, object]>([
 test.concurrent("an ignored payload is never written as a promise, and agrees only with a contract that says so", async () => {
   const seen = await observed({ header: "Idempotency-Key" });
   const line = ({ promise }: { promise: string }) => promise === "fingerprint";
-  expect(contractFrom(seen).find(line)?.value).toBe("canonical");
+  expect(contractFrom(seen).find(line)?.value).toBe("undocumented");
   expect(compared(strict, seen).find(line)).toMatchObject({ observed: "none", agrees: false });
   expect(compared({ ...strict, fingerprint: "none" }, seen).find(line)?.agrees).toBe(true);
   expect(contracts.find(({ id }) => id === nearest(contracts, seen)[0]?.id)?.mismatch).toBe("undocumented");

@@ -1,12 +1,13 @@
 /** Finds where a service reads its key, if neither the user nor a document says so. */
 import { parseJson } from "../../core/json.ts";
 import { Identity } from "../identity.ts";
-import type { KeyPlace } from "../key-place.ts";
+import { type KeyPlace, placeInWords, USUAL_PLACE } from "../key-place.ts";
 import { sendSettled } from "../promises/settled.ts";
 import { isMap } from "../sample.ts";
 import type { Draft } from "./draft.ts";
 
 const OTHER_PLACES: readonly KeyPlace[] = [
+  USUAL_PLACE,
   { header: "X-Idempotency-Key" },
   { body: "/idempotency_key" },
   { body: "/idempotencyKey" },
@@ -17,7 +18,10 @@ export const KEY_SEARCH_REQUESTS = 2 * (1 + OTHER_PLACES.length);
 /** The draft with the first place at which a retry is not executed again. The draft itself if there is none. */
 export async function withKeyFound(draft: Draft): Promise<Draft> {
   const hasFields = isMap(parseJson(draft.sample.body));
-  const others = OTHER_PLACES.filter((place) => "header" in place || hasFields);
+  const others = OTHER_PLACES.filter(
+    (place) => ("header" in place || hasFields) && placeInWords(place) !== placeInWords(draft.key.placement),
+  );
+  let failing: Draft | undefined;
   for (const one of [draft, ...others.map((placement) => draft.withKey({ placement }))]) {
     const client = one.clientFor(one.sample);
     const first = await sendSettled(client);
@@ -25,7 +29,9 @@ export async function withKeyFound(draft: Draft): Promise<Draft> {
     if (!first.isSuccess && one === draft) return draft;
     if (!first.isSuccess) continue;
     const retry = await client.send({ operation: first.operation });
-    if (!retry.isSuccess || new Identity(first, draft.first).isSame(first, retry)) return { ...one, first };
+    // A server error may be sporadic, or be how the service meets a used key.
+    if (retry.isError) failing ??= { ...one, first };
+    if (retry.isRefusal || new Identity(first, draft.first).isSame(first, retry)) return { ...one, first };
   }
-  return draft;
+  return failing ?? draft;
 }

@@ -14,8 +14,9 @@ import { sqlText } from "../../stores/written-row.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { WatchedDatabase } from "../books/watched-database.ts";
 import { givenCandidate } from "../given-request.ts";
+import type { Sample } from "../sample.ts";
 import { trafficTo } from "../traffic.ts";
-import { triedProposal } from "./propose.ts";
+import { type Candidates, triedProposal } from "./propose.ts";
 import { targetText } from "./target-text.ts";
 
 interface Shape {
@@ -24,6 +25,8 @@ interface Shape {
   readonly writes: Readonly<Record<string, string>>;
   readonly onRetry?: string;
   readonly body?: object;
+  /** The `setup` of the first operation, and its path. */
+  readonly prepared?: Pick<Sample, "ownSetup" | "path">;
   /** It ignores keys, and all its answers are equal. */
   readonly isKeyless?: boolean;
 }
@@ -50,6 +53,7 @@ async function proposalFor(
     onRetry = "",
     body = { amount: 1999, buyer: "O'Hara [a]:'b", reference: "a" },
     isKeyless = false,
+    prepared,
   }: Shape,
 ) {
   const name = `shop_${randomBytes(4).toString("hex")}`;
@@ -59,8 +63,15 @@ async function proposalFor(
   await using session = await PostgresSession.open(url);
   await session.query(tables);
   let last: Promise<unknown> = Promise.resolve();
-  const write = async (sql: string, { id, key, fields }: ShopRequest) => {
-    const values = Object.entries({ reference: "", ...fields, id, key, body: JSON.stringify(fields) });
+  const write = async (sql: string, { id, key, fields, path }: ShopRequest) => {
+    const values = Object.entries({
+      reference: "",
+      ...fields,
+      id,
+      key,
+      parent: /\d+/.exec(path)?.[0],
+      body: JSON.stringify(fields),
+    });
     const query = () =>
       session.query(filledIn(sql, Object.fromEntries(values.map(([field, value]) => [field, sqlText(String(value))]))));
     last = last.then(query, query);
@@ -68,7 +79,7 @@ async function proposalFor(
     return isKeyless ? { ok: true } : undefined;
   };
   await using shop = await shopServer({
-    execute: (one) => write(writes[one.path] ?? "", one),
+    execute: (one) => write(writes[one.path.replace(/\/\d+/, "")] ?? "", one),
     onRetry: (one) => write(onRetry, one),
     ignoresKeys: isKeyless,
   });
@@ -78,7 +89,11 @@ async function proposalFor(
     givenCandidate({ method: "POST", path, headers: {}, body: JSON.stringify(body) }, null);
   const [first = "", ...others] = Object.keys(writes);
   const explored = { given, traffic: trafficTo([new URL(shop.url)], signal), database, processor: null };
-  const proposal = await triedProposal(explored, [candidateAt(first), ...others.map(candidateAt)], url);
+  const one = candidateAt(first);
+  const candidates: Candidates = prepared
+    ? [{ ...one, samples: [{ ...one.samples[0], ...prepared }] }]
+    : [one, ...others.map(candidateAt)];
+  const proposal = await triedProposal(explored, candidates, url);
   const file = parse(targetText(given, proposal));
   if (proposal.operations.length > 0)
     parseTarget(file, folder, (mistakes) => new Failure("usage", JSON.stringify(mistakes)));
@@ -105,6 +120,27 @@ describe.concurrent.each([
     expect(effects.seen).toContain(way);
     expect(file.effects.sql).toBe(OF_SALES);
     expect(file.records).toMatchObject({ sql: "select token as key, phase as state from seen", completed: ["over"] });
+  });
+
+  test("an operation with a setup is found by the id that it acts on, and not by the rows of that setup", async () => {
+    const { file } = await proposalFor(user, {
+      tables: `${SALES} create table captures (id int, sale_id int); create table fees (sale_id int)`,
+      writes: {
+        "/sales/capture": "insert into captures values (${id}, ${parent})",
+        "/sales": `${SALE} insert into fees values (\${id})`,
+      },
+      body: {},
+      prepared: {
+        path: "/sales/${sale}/capture",
+        ownSetup: {
+          sale: {
+            request: { path: "/sales", body: { amount: 1, buyer: "a", reference: "${operation}" } },
+            value: "/id",
+          },
+        },
+      },
+    });
+    expect(file.effects.sql).toBe("select sale_id::text as operation from captures");
   });
 
   test("of a double entry one row counts, also with odd names, partitions, and a hashed key", async () => {
@@ -153,7 +189,8 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
   });
 
   test("a stored request is never taken for the effect", async () => {
-    const { file, effects } = await proposalFor("postgres", {
+    const { file, effects, tables } = await proposalFor("postgres", {
+      onRetry: "update seen set request = request where token = ${key}",
       tables: "create table sales (amount int); create table seen (token text, request jsonb)",
       writes: { "/orders": "insert into sales values (${amount}); insert into seen values (${key}, ${body})" },
       body: { amount: 5 },
@@ -161,6 +198,11 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
     expect(file.effects).toBeUndefined();
     expect(file.operations.orders.request.body).toEqual({ amount: 5 });
     expect(effects.seen).toContain("wrote to sales, seen");
+    expect(file.tables).toEqual({ on: expect.stringMatching(/^postgres/) });
+    expect(tables?.seen).toEqual([
+      "sales: one operation: 1 insert; its retry: nothing",
+      "seen: one operation: 1 insert; its retry: 1 update",
+    ]);
   });
 
   test("an operation that sets a value needs no key, and one that adds to it does", async () => {

@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { neutral } from "../../contracts/neutral.ts";
+import { valueAt } from "../../core/json.ts";
+import { givenCandidate } from "../given-request.ts";
+import { UNSEEN } from "../promises/observation.ts";
+import { untriedProposal } from "./propose.ts";
+import { draftText, isUneditedDraft, targetText } from "./target-text.ts";
+
+const candidate = givenCandidate(
+  { method: "POST", path: "/orders", headers: {}, body: '{"note":"a","amount":1}' },
+  null,
+);
+const given = { name: "shop", place: { urls: ["http://localhost:1"] }, caller: {} };
+
+function completed(own: string): string {
+  return targetText({ ...given, own: parse(own) }, untriedProposal([candidate]), own);
+}
+
+test("what was not seen is what the profile neutral says", () => {
+  for (const [promise, value] of Object.entries(UNSEEN))
+    expect(valueAt(neutral, `/${promise.replace(".", "/")}`), promise).toEqual(value);
+});
+
+test("a partial file keeps its lines and comments, and a second init adds nothing", () => {
+  const text = completed(
+    "# mine\ncallers: { ann: {} }\noperations:\n  orders: { request: { path: /orders }, success: [202] } # slow\ncontract: { replay: { body: current-state } }\n",
+  );
+  expect(text).toMatch(/# mine[\s\S]*# slow/);
+  expect(parse(text)).toMatchObject({
+    callers: { ann: {} },
+    operations: { orders: { success: [202], request: { method: "POST", body: { note: "${operation}" } } } },
+    contract: { extends: "neutral", replay: { body: "current-state" } },
+  });
+  expect(completed(text)).toBe(text);
+});
+
+test("what was seen does not replace the promises of a profile that the user chose", () => {
+  expect(Object.keys(parse(completed("contract: { extends: strict }\n")).contract)).toEqual(["extends", "key"]);
+});
+
+test("only a draft without a line of the user may be replaced", () => {
+  const draft = (own: string) => draftText(given, [], null, ["FIX: this"], own);
+  expect([draft(""), `${draft("")}# mine\n`, draft("name: mine\n")].map(isUneditedDraft)).toEqual([true, false, false]);
+});
