@@ -7,12 +7,16 @@ import { leavesIn, nameAt, operationName } from "./sample.ts";
 const ID = /(^|-)(id|sid|uuid|guid|number|no|token|ref|reference)$/;
 /** These name an attempt. */
 const OF_AN_ATTEMPT = /request|trace|correlation|span|debug/i;
+/** A second effect may keep every id and only raise a number, as in a cart. */
+const AMOUNT = /\/(quantity|qty)$|^\/amount$/i;
 
 export class Identity {
   /** JSON pointers of the ids that the service gave to the operation. */
   readonly ids: readonly string[];
   /** False: all operations get one answer, so that a replay cannot be told from an execution. */
   readonly isVisible: boolean;
+
+  readonly #amounts: readonly string[];
 
   /** From the answers to two operations. */
   constructor(one: Exchange, other: Exchange) {
@@ -24,6 +28,9 @@ export class Identity {
       )
       .map(({ pointer }) => pointer)
       .filter((pointer) => ID.test(operationName(nameAt(pointer))) && !OF_AN_ATTEMPT.test(nameAt(pointer)));
+    this.#amounts = leavesIn(one.answer.body.text)
+      .map(({ pointer }) => pointer)
+      .filter((pointer) => AMOUNT.test(pointer));
     this.isVisible = this.ids.length > 0 || one.answer.headers["location"] !== other.answer.headers["location"];
   }
 
@@ -31,7 +38,8 @@ export class Identity {
   isSame(one: Exchange, other: Exchange): boolean {
     if (!one.isSuccess || !other.isSuccess) return false;
     const [mine, theirs] = [one, other].map(({ answer }) => parseJson(answer.body.text) ?? answer.body.text);
-    if (this.ids.length > 0) return this.ids.every((pointer) => valueAt(mine, pointer) === valueAt(theirs, pointer));
+    const isEqual = (pointer: string): boolean => valueAt(mine, pointer) === valueAt(theirs, pointer);
+    if (this.ids.length > 0) return this.ids.every(isEqual) && this.#amounts.every(isEqual);
     const places = new Set([one, other].flatMap(({ answer }) => answer.headers["location"] ?? []));
     return places.size < 2 && isDeepStrictEqual(mine, theirs);
   }

@@ -14,6 +14,10 @@ export interface Ledger {
   readonly condition: string | null;
   /** Columns that a run can compare with the answer. */
   readonly columns: readonly string[];
+  /** Columns that hold a number of the request. */
+  readonly numbers?: readonly string[];
+  /** One of them, to which a second effect adds instead of making a row. */
+  readonly total?: string;
   /** Where the keys are, if the effects are here. */
   readonly records: Records;
   /** The reference is a short id from this step of `setup`. Other steps may give the same ids. */
@@ -22,6 +26,7 @@ export interface Ledger {
 
 /** Rows of these tables are removed again, or are written for each attempt. */
 const PASSING = /idempot|dedup|(^|-)(outbox|inbox|audits?|logs?|jobs?|queues?|cache|keys)(-|$)/;
+const NUMBER = /int$|integer|numeric|decimal|double|real/;
 export const OF_A_RECORD = /fingerprint|response|answer|request_?hash/i;
 
 export function isPassing(table: string): boolean {
@@ -55,7 +60,11 @@ export function ledgersIn(
       reference: referenceIn(row, sent, dialect) ?? "",
     };
     const others = inserted.filter((one) => one.table === table && one !== row);
-    if (others.length === 0) return [{ ...ledger, condition: null, columns: answeredColumns(row, sent, fields) }];
+    const numbers = row.cells
+      .filter((cell) => NUMBER.test(cell.type) && fields.includes(bare(cell.column)))
+      .map(({ column }) => column);
+    if (others.length === 0)
+      return [{ ...ledger, condition: null, columns: answeredColumns(row, sent, fields), numbers }];
     return conditionsFor(row, others, values).map((condition) => ({ ...ledger, condition, columns: [] }));
   });
 }
@@ -97,7 +106,7 @@ function conditionsFor(row: WrittenRow, others: readonly WrittenRow[], values: r
   const conditions = row.cells.flatMap(({ column, type, text }, index) => {
     const theirs = others.map(({ cells }) => cells[index]?.text ?? null);
     if (text === null || theirs.includes(text)) return [];
-    const isNumber = /int$|integer|numeric|decimal|double|real/.test(type);
+    const isNumber = NUMBER.test(type);
     if (isNumber && Number(text) > 0 && theirs.every((one) => Number(one) <= 0)) return [`${column} > 0`];
     return /^([a-z_ :-]{1,30}|[01])$/i.test(text) && !values.includes(text) ? [`${column} = ${sqlText(text)}`] : [];
   });
@@ -107,6 +116,10 @@ function conditionsFor(row: WrittenRow, others: readonly WrittenRow[], values: r
 
 function isEqual({ text }: Cell, value: string): boolean {
   return text !== null && text !== "" && (text.toLowerCase() === value.toLowerCase() || Number(text) === Number(value));
+}
+
+export function totalsQuery({ table, reference }: Ledger, column: string): string {
+  return `select ${reference} as operation, sum(${column}) as ${column} from ${table} group by 1`;
 }
 
 /** One query for all. A table that several operations write to is read once. */

@@ -41,6 +41,16 @@ interface Plan extends PlanOptions {
   readonly open: readonly Write[];
 }
 
+interface Maker {
+  readonly write: Write;
+  readonly shape: string;
+  /** The end of the fields that name what it makes, such as `_payment_id`. */
+  readonly idName: string | null;
+}
+
+/** A document can have thousands of operations, and each of them asks. */
+const makersOf = new WeakMap<readonly Write[], readonly Maker[]>();
+
 /** Null: no other operation makes what this one needs. */
 export function withSetup(write: Write, body: string, options: PlanOptions): Sample | null {
   const steps = new Map<string, Written>();
@@ -53,15 +63,16 @@ export function withSetup(write: Write, body: string, options: PlanOptions): Sam
 /** Adds the steps that the request needs to the plan. */
 function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<string, string> = new Map()): Sample {
   const plan = { ...outer, open: [...outer.open, write] };
-  const makers = plan.writes.filter(
-    (one) => plan.open.length <= DEPTH_MAX && !plan.open.includes(one) && !isDestructive(one) && !onlyReads(one),
-  );
+  const makers = plan.open.length > DEPTH_MAX ? [] : makersIn(plan.writes).filter((one) => !plan.open.includes(one.write));
   const values = new Map(known);
   for (const { 0: whole, 1: parameter = "", index } of write.path.matchAll(/\/\{([^}]+)\}/g)) {
     if (values.has(parameter) || parameter === write.keyParameter) continue;
-    const at = (end: number) => (one: Write) => shapeOf(one.path) === shapeOf(write.path.slice(0, end));
-    const maker = makers.filter(at(index)).find(({ method }) => method === "POST");
-    const byName = makers.filter(at(index + whole.length)).find(creates);
+    const at = (end: number): readonly Write[] => {
+      const shape = shapeOf(write.path.slice(0, end));
+      return makers.filter((one) => one.shape === shape).map((one) => one.write);
+    };
+    const maker = at(index).find(({ method }) => method === "POST");
+    const byName = at(index + whole.length).find(creates);
     if (maker !== undefined) values.set(parameter, made(`${thingOf(maker)}_id`, maker, parameter, plan));
     else if (byName !== undefined) values.set(parameter, madeByName(byName, plan));
   }
@@ -69,13 +80,25 @@ function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<st
     const field = operationName(nameAt(pointer)).replaceAll("-", "_");
     const name = field.replace(/(_id)?$/, "_id");
     const isId = name === field || (typeof value === "string" && stepsOf(pointer).length === 1);
-    const fitting = makers.filter(
-      (one) => one.method === "POST" && !one.path.includes("{") && `_${name}`.endsWith(`_${thingOf(one)}_id`),
-    );
-    const [maker] = ranked(fitting, (one) => -thingOf(one).length);
-    return isId && maker ? withValue(text, pointer, made(name, maker, nameAt(pointer), plan)) : text;
+    const fitting = makers.filter(({ idName }) => isId && idName !== null && `_${name}`.endsWith(idName));
+    const [maker] = ranked(fitting, ({ idName }) => -(idName?.length ?? 0));
+    return maker ? withValue(text, pointer, made(name, maker.write, nameAt(pointer), plan)) : text;
   }, body);
   return requestFor(write, filled, values, plan.mayInvent);
+}
+
+function makersIn(writes: readonly Write[]): readonly Maker[] {
+  const makers =
+    makersOf.get(writes) ??
+    writes
+      .filter((write) => !isDestructive(write) && !onlyReads(write))
+      .map((write) => ({
+        write,
+        shape: shapeOf(write.path),
+        idName: write.method === "POST" && !write.path.includes("{") ? `_${thingOf(write)}_id` : null,
+      }));
+  makersOf.set(writes, makers);
+  return makers;
 }
 
 /** Returns the name of the value, as `${name}`. */

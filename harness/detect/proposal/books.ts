@@ -1,11 +1,11 @@
 /** Proposes `effects` and `records` for all operations of a file together. */
-import { effectsQuery, type Ledger } from "../books/ledger.ts";
+import { effectsQuery, type Ledger, totalsQuery } from "../books/ledger.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Line, Proposal } from "./proposal.ts";
 import { effectsOf } from "./reference.ts";
 import type { TriedOperation } from "./tried-operation.ts";
 
-type Books = Pick<Proposal, "effects" | "records">;
+type Books = Pick<Proposal, "effects" | "records" | "totals">;
 
 interface Booked {
   readonly operation: TriedOperation;
@@ -46,8 +46,16 @@ export async function booksOf(
   return {
     effects: { value: { sql, on }, seen },
     records: { ...blank.records, ...recordsOf(booked, on) },
+    ...totalsOf(ledgers, on),
     kept: booked.map(({ operation }) => operation),
   };
+}
+
+function totalsOf(ledgers: readonly Ledger[], on: string): Pick<Books, "totals"> {
+  const ledger = ledgers.find(({ total }) => total !== undefined);
+  if (ledger?.total === undefined) return {};
+  const seen = `a second effect raises ${ledger.total}, and adds no row`;
+  return { totals: { value: { sql: totalsQuery(ledger, ledger.total), on }, seen } };
 }
 
 function mustStay({ isNamed, findings, observations }: TriedOperation): boolean {

@@ -27,6 +27,7 @@ export interface Proposal {
   readonly contract: readonly Observation[];
   readonly effects: Line;
   readonly records: Line;
+  readonly totals?: Line;
   /** The database to watch, if a run would not find it, and one line for each table that was written. Null: there is no stream. */
   readonly tables: { readonly on: string | null; readonly seen: readonly string[] } | null;
   /** Defects that were seen. */

@@ -188,6 +188,17 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
     expect(records.seen).toContain("stored with the effect");
   });
 
+  test("a row that a second effect only raises gets a total", async () => {
+    const { file } = await proposalFor("postgres", {
+      tables: "create table items (reference text primary key, quantity int)",
+      writes: {
+        "/cart": "insert into items values (${reference}, ${quantity}) on conflict (reference) do update set quantity = items.quantity + excluded.quantity",
+      },
+      body: { quantity: 1, reference: "a" },
+    });
+    expect(file.totals.sql).toBe("select reference as operation, sum(quantity) as quantity from items group by 1");
+  });
+
   test("a stored request is never taken for the effect", async () => {
     const { file, effects, tables } = await proposalFor("postgres", {
       onRetry: "update seen set request = request where token = ${key}",

@@ -3,12 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/books.ts";
-import { sqlText } from "../../stores/written-row.ts";
-import { effectsQuery, type Ledger, ledgersIn } from "../books/ledger.ts";
+import { bare, sqlText } from "../../stores/written-row.ts";
+import { effectsQuery, type Ledger, ledgersIn, totalsQuery } from "../books/ledger.ts";
 import { traces } from "../books/records.ts";
 import { resourceLedgers } from "../books/resource-ledger.ts";
 import type { WatchedDatabase } from "../books/watched-database.ts";
-import type { Exchange } from "../client.ts";
+import type { Client, Exchange } from "../client.ts";
 import { Identity } from "../identity.ts";
 import { settled } from "../promises/settled.ts";
 import { type Candidate, isMap, leavesIn, nameAt, ranked, type Sample } from "../sample.ts";
@@ -155,14 +155,29 @@ async function checkedLedgers(
   const identity = new Identity(one, sent);
   const effects = !twin.isSuccess || (identity.isVisible && identity.isSame(one, twin)) ? 1 : 2;
   const counted: { readonly ledger: Ledger; readonly afterRetry: number }[] = [];
-  for (const ledger of ledgers) {
-    if ((await effectsOf(one.reference, [ledger], database)) !== effects) continue;
+  for (const plain of ledgers) {
+    const rows = await effectsOf(one.reference, [plain], database);
+    const total = rows === 1 && twin.isSuccess ? await raisedColumn(plain, one, client, database) : undefined;
+    if (rows !== effects && total === undefined) continue;
+    const ledger = total === undefined ? plain : { ...plain, total, columns: plain.columns.filter((one) => one !== total) };
     counted.push({ ledger, afterRetry: await effectsOf(sent.reference, [ledger], database) });
   }
   return ranked(
     counted.filter(({ afterRetry }) => afterRetry > 0),
     ({ afterRetry }) => afterRetry,
   ).map(({ ledger }) => ledger);
+}
+
+/** The column in which the two effects of `twice` add up. */
+async function raisedColumn(ledger: Ledger, twice: Exchange, client: Client, database: WatchedDatabase): Promise<string | undefined> {
+  const leaves = leavesIn(String(JSON.stringify(client.operation.request.body)));
+  for (const column of ledger.numbers ?? []) {
+    const sent = Number(leaves.find(({ pointer }) => nameAt(pointer) === bare(column))?.value);
+    const where = `operation = ${sqlText(twice.reference)} and ${column} = ${2 * sent}`;
+    if (sent > 0 && (await database.query(`select 1 from (${totalsQuery(ledger, column)}) totals where ${where}`)).length > 0)
+      return column;
+  }
+  return undefined;
 }
 
 /** How many rows a run would find for this operation. */

@@ -27,6 +27,7 @@ export function targetText(given: Given, proposal: Proposal, own = ""): string {
     ...requestLines(given, operations),
     ...below("contract", contractLines(given, proposal)),
     ...linesOf(false),
+    ...(proposal.totals ? commented("totals", proposal.totals) : []),
     ...(tables?.on ? commented("tables", { value: { on: tables.on }, seen: "a run watches all its tables" }) : []),
   ];
   const foot = [...linesOf(true), ...tableLines(proposal)];
