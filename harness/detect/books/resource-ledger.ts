@@ -1,6 +1,7 @@
 /** Finds the table that gets one row for each operation with a `setup`, by a value of that setup: `captures.payment_id`. */
 import { bare, sqlText } from "../../stores/written-row.ts";
 import type { Client } from "../client.ts";
+import { Identity } from "../identity.ts";
 import { settled } from "../promises/settled.ts";
 import { operationName, ranked } from "../sample.ts";
 import { isPassing, type Ledger, OF_A_RECORD } from "./ledger.ts";
@@ -29,7 +30,7 @@ export interface ResourceLedgers {
 
 export async function resourceLedgers(client: Client, database: WatchedDatabase): Promise<ResourceLedgers | null> {
   const first = await client.prepare();
-  await client.send({ operation: first.operation });
+  const other = await client.send({ operation: first.operation });
   await settled(client);
   const places = await placesOf(first.marks, database);
   const { operation, marks } = await client.prepare();
@@ -38,14 +39,18 @@ export async function resourceLedgers(client: Client, database: WatchedDatabase)
     return countsAt(places, marks, database);
   };
   const before = await countsAfter();
-  await client.send({ operation });
+  const sent = await client.send({ operation });
   const once = await countsAfter();
+  await database.changes();
   const twin = await client.sendTwin({ operation });
   const twice = await countsAfter();
+  const updated = (await database.changes()).map(({ table }) => table);
+  const isIgnored = new Identity(sent, other).isSame(sent, twin);
   // A row that a second effect only updates would hide every duplicate.
-  const counting = places.filter((_, index) => {
+  const counting = places.filter(({ table }, index) => {
     const [none = 0, one = 0, two = 0] = [before[index], once[index], twice[index]];
-    return one === none + 1 && (!twin.isSuccess || two === one + 1);
+    const hadNoEffect = !twin.isSuccess || (isIgnored && !updated.includes(table));
+    return one === none + 1 && (hadNoEffect || two === one + 1);
   });
   const action = operationName(client.operation.request.path).replace(/s$/, "");
   const all = ranked(counting, ({ table }) => Number(!table.includes(action)));

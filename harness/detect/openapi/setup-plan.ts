@@ -63,7 +63,8 @@ export function withSetup(write: Write, body: string, options: PlanOptions): Sam
 /** Adds the steps that the request needs to the plan. */
 function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<string, string> = new Map()): Sample {
   const plan = { ...outer, open: [...outer.open, write] };
-  const makers = plan.open.length > DEPTH_MAX ? [] : makersIn(plan.writes).filter((one) => !plan.open.includes(one.write));
+  const makers =
+    plan.open.length > DEPTH_MAX ? [] : makersIn(plan.writes).filter((one) => !plan.open.includes(one.write));
   const values = new Map(known);
   for (const { 0: whole, 1: parameter = "", index } of write.path.matchAll(/\/\{([^}]+)\}/g)) {
     if (values.has(parameter) || parameter === write.keyParameter) continue;

@@ -12,7 +12,9 @@ export function ofReplay({ first, identity }: Trial, retry: Exchange): readonly 
   if (!identity.isSame(first, retry)) {
     const seen = `a retry ${retry.isSuccess ? "got another answer than the first request" : `got ${retry.shown}`}, which a run reports`;
     const done = JSON.stringify(errorCodeOf(after) ?? after.status);
-    const advice = retry.isRefusal ? `. If this means "already done", write \`statuses: [${done}]\` below \`replay\`` : "";
+    const advice = retry.isRefusal
+      ? `. If this means "already done", write \`statuses: [${done}]\` below \`replay\``
+      : "";
     const actual = "a retry is not answered as the first request";
     return [
       { promise: "replay.body", value: retry.isSuccess ? "verbatim" : "current-state", seen: seen + advice, actual },

@@ -40,7 +40,7 @@ export async function booksOf(
   const needed = operations.find((one) => !booked.some(({ operation }) => operation === one) && mustStay(one));
   if (needed !== undefined) {
     const seen = `it does not show the effects of ${needed.line}. Add them, or give that operation a file of its own`;
-    return { ...blank, effects: { value: { sql, on }, seen, isOff: true }, kept: operations };
+    return { ...blank, effects: { value: { sql, on }, seen, isOff: true }, ...totalsOf(ledgers, on), kept: operations };
   }
   const seen = `one row for each effect, ${database.way}`;
   return {

@@ -24,7 +24,7 @@ export function completedText(own: string, proposed: string): string {
         map.items.push(pair);
         hasGrown = true;
       } else if (present === undefined || isDeepStrictEqual(value, valueIn(theirs, below))) {
-      } else if (value === null || CHANGED.test(below.join("/"))) {
+      } else if (value === null || isShortContract(below, value) || CHANGED.test(below.join("/"))) {
         present.value = pair.value;
         hasGrown = true;
       } else if (SHARED.test(below.join("/")) && isMap(present.value) && isMap(pair.value)) {
@@ -37,6 +37,11 @@ export function completedText(own: string, proposed: string): string {
   };
   add(document.contents, additions.contents, []);
   return document.toString({ lineWidth: 0, flowCollectionPadding: true });
+}
+
+/** `contract: strict` has no room for the place of the key. */
+function isShortContract(path: readonly string[], value: unknown): boolean {
+  return path.join() === "contract" && typeof value === "string";
 }
 
 function nameOf({ key }: Pair): string {

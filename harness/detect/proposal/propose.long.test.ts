@@ -192,7 +192,8 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
     const { file } = await proposalFor("postgres", {
       tables: "create table items (reference text primary key, quantity int)",
       writes: {
-        "/cart": "insert into items values (${reference}, ${quantity}) on conflict (reference) do update set quantity = items.quantity + excluded.quantity",
+        "/cart":
+          "insert into items values (${reference}, ${quantity}) on conflict (reference) do update set quantity = items.quantity + excluded.quantity",
       },
       body: { quantity: 1, reference: "a" },
     });

@@ -38,7 +38,8 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
       // The user's operation stays in the file, and would stop every run.
-      if (candidate.own !== undefined) throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });
+      if (candidate.own !== undefined)
+        throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });
       problems.push(`${candidate.line}: ${error.message}`);
     }
   }

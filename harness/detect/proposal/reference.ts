@@ -159,7 +159,8 @@ async function checkedLedgers(
     const rows = await effectsOf(one.reference, [plain], database);
     const total = rows === 1 && twin.isSuccess ? await raisedColumn(plain, one, client, database) : undefined;
     if (rows !== effects && total === undefined) continue;
-    const ledger = total === undefined ? plain : { ...plain, total, columns: plain.columns.filter((one) => one !== total) };
+    const ledger =
+      total === undefined ? plain : { ...plain, total, columns: plain.columns.filter((one) => one !== total) };
     counted.push({ ledger, afterRetry: await effectsOf(sent.reference, [ledger], database) });
   }
   return ranked(
@@ -169,12 +170,20 @@ async function checkedLedgers(
 }
 
 /** The column in which the two effects of `twice` add up. */
-async function raisedColumn(ledger: Ledger, twice: Exchange, client: Client, database: WatchedDatabase): Promise<string | undefined> {
+async function raisedColumn(
+  ledger: Ledger,
+  twice: Exchange,
+  client: Client,
+  database: WatchedDatabase,
+): Promise<string | undefined> {
   const leaves = leavesIn(String(JSON.stringify(client.operation.request.body)));
   for (const column of ledger.numbers ?? []) {
     const sent = Number(leaves.find(({ pointer }) => nameAt(pointer) === bare(column))?.value);
     const where = `operation = ${sqlText(twice.reference)} and ${column} = ${2 * sent}`;
-    if (sent > 0 && (await database.query(`select 1 from (${totalsQuery(ledger, column)}) totals where ${where}`)).length > 0)
+    if (
+      sent > 0 &&
+      (await database.query(`select 1 from (${totalsQuery(ledger, column)}) totals where ${where}`)).length > 0
+    )
       return column;
   }
   return undefined;

@@ -4,6 +4,8 @@ import { neutral } from "../../contracts/neutral.ts";
 import { valueAt } from "../../core/json.ts";
 import { givenCandidate } from "../given-request.ts";
 import { UNSEEN } from "../promises/observation.ts";
+import { withLongContract } from "../../target-file/target-file.ts";
+import type { Written } from "../sample.ts";
 import { untriedProposal } from "./propose.ts";
 import { draftText, isUneditedDraft, targetText } from "./target-text.ts";
 
@@ -14,7 +16,7 @@ const candidate = givenCandidate(
 const given = { name: "shop", place: { urls: ["http://localhost:1"] }, caller: {} };
 
 function completed(own: string): string {
-  return targetText({ ...given, own: parse(own) }, untriedProposal([candidate]), own);
+  return targetText({ ...given, own: withLongContract(parse(own)) as Written }, untriedProposal([candidate]), own);
 }
 
 test("what was not seen is what the profile neutral says", () => {
@@ -36,7 +38,10 @@ test("a partial file keeps its lines and comments, and a second init adds nothin
 });
 
 test("what was seen does not replace the promises of a profile that the user chose", () => {
-  expect(Object.keys(parse(completed("contract: { extends: strict }\n")).contract)).toEqual(["extends", "key"]);
+  for (const own of ["contract: { extends: strict }\n", "contract: strict\n"]) {
+    const key = { placement: { header: "Idempotency-Key" } };
+    expect(parse(completed(own)).contract).toEqual({ extends: "strict", key });
+  }
 });
 
 test("only a draft without a line of the user may be replaced", () => {

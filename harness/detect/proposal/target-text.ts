@@ -46,7 +46,7 @@ export function draftText(
   notes: readonly string[],
   own = "",
 ): string {
-  const contract = key === null ? [] : below("contract", entries({ extends: "neutral", key: { placement: key } }));
+  const contract = key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
   const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations), ...contract])}`;
   // A file with lines of the user must never pass for an unedited draft.
   return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
@@ -114,10 +114,14 @@ function operationLines({ sample, lines }: Operation): readonly string[] {
   ];
 }
 
+function profileOf({ own }: Given): unknown {
+  return valueIn(own, ["contract", "extends"]) ?? "neutral";
+}
+
 /** A profile that the user chose has its own promises, and what was seen must not replace them. */
-function contractLines({ own }: Given, { key, contract }: Proposal): readonly string[] {
-  const profile = valueIn(own, ["contract", "extends"]) ?? "neutral";
-  if (profile !== "neutral") return below("key", commented("placement", key));
+function contractLines(given: Given, { key, contract }: Proposal): readonly string[] {
+  const profile = profileOf(given);
+  if (profile !== "neutral") return [...entries({ extends: profile }), ...below("key", commented("placement", key))];
   const lines = [`extends: neutral ${comment("no harm, and the promises below")}`];
   const seen = contract.filter(
     ({ promise, value, actual }) => actual !== undefined || !isDeepStrictEqual(value, UNSEEN[promise]),
