@@ -46,7 +46,8 @@ export function draftText(
   notes: readonly string[],
   own = "",
 ): string {
-  const contract = key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
+  const contract =
+    key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
   const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations), ...contract])}`;
   // A file with lines of the user must never pass for an unedited draft.
   return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
