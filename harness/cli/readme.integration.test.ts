@@ -7,7 +7,9 @@ import { PROJECT, runProcess } from "../dev/testing/command.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
 const pages = await Promise.all(["README.md", "docs/commands.md"].map((name) => readFile(join(PROJECT, name), "utf8")));
-const commands = [...pages.join("").matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, block = ""]) => block.trim().split("\n"));
+const commands = [...pages.join("").matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, block = ""]) =>
+  block.trim().split("\n"),
+);
 /** The whole zoo takes minutes. `zoo.integration.test.ts` runs a part of it. */
 const ZOO = "npm run -s idemproof -- zoo --quick";
 /** Measures for a minute, and would disturb other tests. `bench.long.test.ts` runs a short bench. */

@@ -7,7 +7,8 @@ import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 
 const page = await readFile(join(PROJECT, "docs", "tutorial.md"), "utf8");
 const blocks = [...page.matchAll(/^```(\w*)\n([\s\S]*?)^```/gm)];
-const linesOf = (language: string) => blocks.filter(([, one]) => one === language).flatMap(([, , text = ""]) => text.trimEnd().split("\n"));
+const linesOf = (language: string) =>
+  blocks.filter(([, one]) => one === language).flatMap(([, , text = ""]) => text.trimEnd().split("\n"));
 
 test("the service of the tutorial fails as the page says, and passes with its fix", { timeout: 400_000 }, async () => {
   const server = linesOf("js").join("\n");
@@ -22,7 +23,10 @@ test("the service of the tutorial fails as the page says, and passes with its fi
   for (const line of linesOf("")) expect(broken.stdout).toContain(line);
 
   const [before = "", added = ""] = linesOf("diff").map((line) => line.slice(1));
-  await writeFile(join(directory, "server.mjs"), server.replace(before, () => `${before}\n${added}`));
+  await writeFile(
+    join(directory, "server.mjs"),
+    server.replace(before, () => `${before}\n${added}`),
+  );
   expect(later).toHaveLength(2);
   for (const command of later) {
     const { code, stdout, stderr } = await idemproof(command, { directory });

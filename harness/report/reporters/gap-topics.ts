@@ -41,7 +41,11 @@ const RULES: readonly (readonly [pattern: RegExp, topic: string, fix?: string])[
   [/<name>\.also/, "a retry with a renewed token", "callers.<name>.also: [{ headers: … }]"],
   [/only one operation/, "one key on two endpoints", "operations: { <second name>: … }"],
   [/<name>\.failpoints/, "faults at failpoints", "operations.<name>.failpoints: { headers: …, phases: […] }"],
-  [/<name>\.setup/, "operations on something that exists", "operations.<name>.setup: { payment: { request: …, value: /id } }"],
+  [
+    /<name>\.setup/,
+    "operations on something that exists",
+    "operations.<name>.setup: { payment: { request: …, value: /id } }",
+  ],
   [/<name>\.query/, "a used key with another query string", "operations.<name>.query: channel=phone"],
   [/<name>\.large/, "the replay of a large response", "operations.<name>.large: { body: … }"],
   [/no second spelling/, "a retry that is serialized differently", "operations.<name>.equal: [{ raw: … }]"],
@@ -54,7 +58,10 @@ const RULES: readonly (readonly [pattern: RegExp, topic: string, fix?: string])[
   [/uses no \$\{redis\} that/, "Redis faults"],
   [/no request has a list of items/, "batches"],
   [/have no suffix/, "key suffixes"],
-  [/leaves no claim behind|^no request was seen to take a key over|^no request writes anything/, "faults at steps that it does not have"],
+  [
+    /leaves no claim behind|^no request was seen to take a key over|^no request writes anything/,
+    "faults at steps that it does not have",
+  ],
   [/^(by the contract|the contract (leaves|names no|does not|promises))/, "promises outside its contract"],
 ];
 
