@@ -7,10 +7,11 @@ start:
     parse.json: |
       {
         "appId": "shop", "masterKey": "only-for-this-test", "allowClientClassCreation": true,
-        "host": "127.0.0.1", "port": ${port}, "databaseURI": "${postgres}", "logsFolder": "${scratch}",
+        "host": "127.0.0.1", "port": ${port}, "databaseURI": "${postgres}",
         "idempotencyOptions": { "paths": ["classes/.*"], "ttl": 300 }
       }
   command: exec node_modules/.bin/parse-server ${files}/parse.json
+  env: { PARSE_SERVER_LOGS_FOLDER: "${scratch}" }
   ready: GET /parse/health
   readyMs: 120000
 callers:
