@@ -2,6 +2,7 @@
 
 import type { Event, RunFacts, StageName } from "../model/run/event.ts";
 import type { History, OrderStep, RunHistory } from "../model/run/history.ts";
+import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { AttemptStore } from "./attempts/attempt-store.ts";
@@ -21,6 +22,7 @@ export class HistoryBuilder {
   readonly #drafts = new Map<string, ScenarioDraft>();
   readonly #attempts = new AttemptStore();
   readonly #lastReadings = new Map<StageName, LastReading>();
+  readonly #tables = new Map<StageName, TableReading>();
   /** Statements whose order is not over. */
   #steps: OrderStep[] = [];
   #end: Extract<Event, { type: "ended" }> | null = null;
@@ -95,6 +97,9 @@ export class HistoryBuilder {
         if (event.scenario === null) this.#lastReadings.set(event.stage ?? "calm", event);
         else this.#draft(event.scenario).addObservation(event);
         return;
+      case "written":
+        this.#tables.set(event.stage, event.reading);
+        return;
       case "ended":
         this.#end = event;
         return;
@@ -112,6 +117,7 @@ export class HistoryBuilder {
     return {
       run: this.#run,
       scenarios,
+      ...(this.#tables.size > 0 && { tables: new Map(this.#tables) }),
       durationMs: Math.round(this.#lastAt / 1000),
       attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),
       ending: this.#end?.ending ?? "cut",

@@ -18,11 +18,11 @@ export class Journal implements AsyncDisposable {
   /** Lines that are not written yet. They wait as bytes, because the garbage collector would copy strings. */
   readonly #waiting = Buffer.allocUnsafeSlow(WRITE_BYTES);
   #waitingBytes = 0;
-  readonly #onEvent: ((event: Event) => void) | undefined;
+  readonly #listeners: ((event: Event) => void)[] = [];
 
   /** `onEvent` gets each event of `record` at once. */
   constructor(path: string, onEvent?: (event: Event) => void) {
-    this.#onEvent = onEvent;
+    if (onEvent !== undefined) this.listen(onEvent);
     this.path = path;
     this.#stream = createWriteStream(path, { flags: "w", highWaterMark: 1024 * 1024 });
     this.#stream.on("error", (error) => {
@@ -33,7 +33,12 @@ export class Journal implements AsyncDisposable {
   /** Throws if an earlier event could not be written, because a run without its history proves nothing. */
   record(event: Event): void {
     this.recordText(JSON.stringify(event));
-    this.#onEvent?.(event);
+    for (const listener of this.#listeners) listener(event);
+  }
+
+  /** The listener gets each further event of `record` at once. */
+  listen(listener: (event: Event) => void): void {
+    this.#listeners.push(listener);
   }
 
   /** The same for an event that is JSON already. */

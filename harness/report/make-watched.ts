@@ -2,14 +2,17 @@
 import type { Judgement } from "../judge/judge.ts";
 import type { Report } from "./report.ts";
 
-export function watchedIn({ history: { run } }: Judgement): Pick<Report, "watched" | "weakEvidence"> {
+export function watchedIn({ history: { run, watchedTables } }: Judgement): Pick<Report, "watched" | "weakEvidence"> {
   if (run === null) return {};
+  const { tables = [], omitted = [], footprints = [], warnings = [] } = watchedTables ?? {};
   return {
     watched: {
-      tables: [],
+      tables: [...tables],
       dependencies: run.books.downstream ? ["processor"] : [],
       queries: (["effects", "totals"] as const).filter((name) => run.books[name]),
-      omitted: [],
+      omitted: [...omitted],
+      ...(footprints.length > 0 && { footprints: [...footprints] }),
     },
+    ...(warnings.length > 0 && { weakEvidence: warnings.map((one) => ({ ...one, choices: [...one.choices] })) }),
   };
 }

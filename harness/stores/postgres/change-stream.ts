@@ -4,17 +4,14 @@
  */
 import { randomBytes } from "node:crypto";
 import type { ChangeStream } from "../store.ts";
-import type { Cell, WrittenRow } from "../written-row.ts";
+import type { WrittenRow } from "../written-row.ts";
+import { decodedChange } from "./decoded-change.ts";
 import { DatabaseError, PostgresSession, statementLimit } from "./session.ts";
 
 /** A new slot waits for all open transactions that have written. */
 const SLOT_MS = 3_000;
 /** For one reading of a database that others write to as well. */
 const CHANGES_MAX = 20_000;
-
-const NAME = String.raw`(?:"(?:[^"]|"")*"|[^\s".:[]+)`;
-const CHANGE = new RegExp(String.raw`^table (${NAME}\.${NAME}): (INSERT|UPDATE):(.*)$`, "s");
-const CELL = new RegExp(String.raw` new-tuple:| (${NAME})\[(.+?)\]:(?:'([^']*(?:''[^']*)*)'|(\S+))`, "gs");
 
 const UNLOGGED = "select oid::regclass::text as owner from pg_class where relkind = 'r' and relpersistence = 'u'";
 
@@ -44,17 +41,10 @@ export async function changeStream(url: string, signal: AbortSignal): Promise<Ch
   return { read, omittedTables: UNLOGGED, [Symbol.asyncDispose]: () => session[Symbol.asyncDispose]() };
 }
 
-/** A line of `test_decoding`: `table public.orders: INSERT: id[bigint]:1 name[text]:'O''Hara'`. */
 function rowIn(line: string, transaction: string): WrittenRow | null {
-  const [, table, kind, rest = ""] = CHANGE.exec(line) ?? [];
-  if (table === undefined) return null;
-  let cells: Cell[] = [];
-  for (const [, column, type = "", quoted, plain = "null"] of rest.matchAll(CELL)) {
-    // What stands before `new-tuple:` is the row as it was.
-    if (column === undefined) cells = [];
-    else cells.push({ column, type, text: quoted?.replaceAll("''", "'") ?? (plain === "null" ? null : plain) });
-  }
-  return { table, isNew: kind === "INSERT", transaction, cells };
+  const change = decodedChange(line);
+  if (!change?.after) return null;
+  return { table: change.table, isNew: change.kind === "insert", transaction, cells: change.after };
 }
 
 /** The stream names a partition, and a query has to name its table. */

@@ -1,0 +1,47 @@
+/** What the usual names of tables and columns say. A name alone never makes a write an effect. */
+import { baseNameOf } from "../../model/run/writes.ts";
+
+const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
+
+const KEY_TABLE = /idempot|dedup|(^|_)inbox|(^|_)processed_(message|event|webhook|request)|^(keys|claims)$/;
+/** Such a table never holds an effect, unless the response names its row. */
+const HOUSEKEEPING = words(
+  "session|rate|ratelimit|limit|throttle|bucket|lock|cache|metric|stat|statistic|trace|span|heartbeat",
+);
+const LOG = words(
+  String.raw`log|\w*(audit|access|request|event|change|activity|api|http)log|log(entry|entrie)|audit|history|historie|attempt|version|error|failure`,
+);
+/** Such a table is a log in some services and the effect in others. */
+const MAYBE_LOG = words(
+  "event|request|call|hit|visit|delivery|deliverie|activity|activitie|access|counter|token|run|execution|traffic",
+);
+const EFFECT = /outbox|(^|_)(usage|ledger|billing|e?mails?|notifications?)($|_)/;
+
+const BOOKKEEPING_COLUMN = words(
+  "version|revision|attempt|try|trie|retry|retrie|seq|sequence|token|lock|position|time|timestamp|at|ms|expire|duplicate|replay|delivery|deliverie|seen|hit|request|call|byte",
+);
+const QUANTITY_COLUMN = words(
+  "balance|amount|quantity|qty|stock|stocked|unit|total|point|credit|cent|inventory|available|reserved|seat|hand|sold|remaining",
+);
+
+/** `AuditLog` becomes `audit_log`. */
+function spelled(name: string): string {
+  return baseNameOf(name.replaceAll(/([a-z])([A-Z])/g, "$1_$2"));
+}
+
+export type TableSense = "keys" | "housekeeping" | "log" | "maybe-log" | "effect" | "none";
+
+export function senseOfTable(table: string): TableSense {
+  const name = spelled(table);
+  if (KEY_TABLE.test(name)) return "keys";
+  if (LOG.test(name)) return "log";
+  if (HOUSEKEEPING.test(name)) return "housekeeping";
+  if (EFFECT.test(name)) return "effect";
+  return MAYBE_LOG.test(name) ? "maybe-log" : "none";
+}
+
+export function senseOfColumn(column: string): "bookkeeping" | "quantity" | "none" {
+  const name = spelled(column);
+  if (BOOKKEEPING_COLUMN.test(name)) return "bookkeeping";
+  return QUANTITY_COLUMN.test(name) ? "quantity" : "none";
+}

@@ -1,0 +1,48 @@
+/** The committed changes of one database during a run, whatever store it is. */
+
+export interface ChangeLog extends AsyncDisposable {
+  /** What the log cannot show, in sentences. */
+  readonly omitted: readonly string[];
+  /** As of the last reading. */
+  tables(): readonly TableShape[];
+  /** Everything that is committed by now has at most this position. */
+  position(): Promise<bigint>;
+  /** The commits since the last call, in order and in batches. After an error the log has a gap. */
+  read(): AsyncIterable<readonly Commit[]>;
+}
+
+export interface Commit {
+  readonly position: bigint;
+  /** By the clock of the server. */
+  readonly atMs: number;
+  readonly changes: readonly RowChange[];
+}
+
+export interface RowChange {
+  readonly table: TableShape;
+  readonly kind: "insert" | "update" | "delete";
+  /** Null: there was no row, or its values are unknown. A deleted row may have its primary key alone. */
+  readonly before: Values | null;
+  readonly after: Values | null;
+}
+
+/** By column. */
+export type Values = Readonly<Record<string, string | null>>;
+
+export interface TableShape {
+  /** Without quotes, and without the default schema. */
+  readonly name: string;
+  readonly columns: Readonly<Record<string, "number" | "boolean" | "time" | "other">>;
+  readonly primaryKey: readonly string[];
+  /** For each column that refers to another table, the name of that table. */
+  readonly references: Readonly<Record<string, string>>;
+}
+
+/** Tells a row from the others of its database. A row without a primary key is known by all its values. */
+export function identityOf({ name, primaryKey }: TableShape, values: Values): string {
+  return idIn(name, (primaryKey.length > 0 ? primaryKey.map((one) => values[one]) : Object.values(values)).join("\0"));
+}
+
+export function idIn(table: string, id: string): string {
+  return `${table}\0${id}`;
+}

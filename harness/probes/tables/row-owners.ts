@@ -1,0 +1,140 @@
+/**
+ * Ties row changes to operations. A change names an operation by its marker, by its key or an id, or by a row that the
+ * operation inserted, in this order of strength. If a transaction names one operation, all its changes belong to that one.
+ * Time decides nothing, because background jobs write between the requests.
+ */
+import { type Commit, identityOf, idIn, type RowChange, type Values } from "./change-log.ts";
+import { idsIn, type OperationNames } from "./operation-names.ts";
+
+export interface OwnedChange {
+  readonly change: RowChange;
+  readonly commit: Commit;
+  /** It refers to another row of its operation. */
+  readonly isLinked: boolean;
+}
+
+/** What the values of a row can name. */
+interface Mentions {
+  readonly markers: readonly string[];
+  readonly ids: readonly string[];
+  /** Those ids, the rows that it refers to, and its own identity. */
+  readonly rows: readonly string[];
+  /** Markers and ids in values that an update left alone. They may be those of an earlier operation. */
+  readonly kept: readonly string[];
+}
+
+/** The operations that a change names, for each strength. */
+type Votes = readonly (readonly string[])[];
+
+const mentionsOfChanges = new WeakMap<RowChange, Mentions>();
+
+/** By reference. `given`: the owners of rows that setups returned, by `idIn`. */
+export function changesByOperation(
+  commits: readonly Commit[],
+  names: OperationNames,
+  given: ReadonlyMap<string, string>,
+): ReadonlyMap<string, readonly OwnedChange[]> {
+  // One operation may insert a row that later ones use too, such as a customer. The first pass finds those rows.
+  const shared = new Set<string>();
+  const first = new Pass(names, given, shared).over(commits);
+  return shared.size === 0 ? first : new Pass(names, given, shared).over(commits);
+}
+
+class Pass {
+  readonly #names: OperationNames;
+  readonly #shared: Set<string>;
+  readonly #owners: Map<string, string>;
+  readonly #owned = new Map<string, OwnedChange[]>();
+
+  constructor(names: OperationNames, given: ReadonlyMap<string, string>, shared: Set<string>) {
+    this.#names = names;
+    this.#shared = shared;
+    this.#owners = new Map(given);
+  }
+
+  over(commits: readonly Commit[]): ReadonlyMap<string, readonly OwnedChange[]> {
+    for (const commit of commits) {
+      // A cleanup deletes the rows of any operation, so a delete does not say whose transaction it is.
+      const votes = commit.changes.flatMap((change) => (change.kind === "delete" ? [] : [this.#votesOf(change)]));
+      const ofAll = winnerOf(votes);
+      for (const change of commit.changes) {
+        const owner = this.#ownerOf(change, ofAll);
+        if (owner !== undefined) this.#add(owner, change, commit);
+      }
+    }
+    return this.#owned;
+  }
+
+  #ownerOf(change: RowChange, ofAll: string | undefined): string | undefined {
+    if (change.kind !== "delete") return ofAll ?? winnerOf([this.#votesOf(change)]);
+    return change.before === null ? undefined : this.#owners.get(identityOf(change.table, change.before));
+  }
+
+  #votesOf(change: RowChange): Votes {
+    const { markers, ids, rows, kept } = mentionsOf(change, this.#names);
+    const named = (list: readonly string[]): string[] => list.flatMap((id) => this.#names.ownerOf(id) ?? []);
+    const ofRows = rows.flatMap((row) => (this.#shared.has(row) ? [] : (this.#owners.get(row) ?? [])));
+    return [markers, named(ids), ofRows, kept.flatMap((id) => this.#names.markersIn(id)), named(kept)];
+  }
+
+  #add(owner: string, change: RowChange, commit: Commit): void {
+    const { table, after } = change;
+    let isLinked = false;
+    if (after !== null) {
+      const own = [identityOf(table, after), ...ownIdsOf(change, after)];
+      for (const row of mentionsOf(change, this.#names).rows) {
+        const known = this.#owners.get(row);
+        if (known !== undefined && known !== owner) this.#shared.add(row);
+        isLinked ||= known === owner && !own.includes(row) && !this.#shared.has(row);
+      }
+      // An update gives a row without a primary key another identity.
+      if (change.kind === "insert" || table.primaryKey.length === 0) for (const id of own) this.#owners.set(id, owner);
+    }
+    const changes = this.#owned.get(owner) ?? [];
+    this.#owned.set(owner, changes);
+    changes.push({ change, commit, isLinked });
+  }
+}
+
+/** The only operation that the strongest votes name. A row that names two operations has no vote at that strength. */
+function winnerOf(votes: readonly Votes[]): string | undefined {
+  for (let strength = 0; strength < (votes[0]?.length ?? 0); strength += 1) {
+    let winner: string | undefined;
+    for (const { [strength]: named = [] } of votes) {
+      const [first] = named;
+      if (first === undefined || named.some((one) => one !== first)) continue;
+      if (winner !== undefined && winner !== first) return undefined;
+      winner = first;
+    }
+    if (winner !== undefined) return winner;
+  }
+  return undefined;
+}
+
+/** A long id names its row in any column, also within JSON. */
+function ownIdsOf({ table: { primaryKey } }: RowChange, values: Values): readonly string[] {
+  return primaryKey.length === 1 ? primaryKey.flatMap((column) => idsIn(values[column] ?? "")) : [];
+}
+
+function mentionsOf(change: RowChange, names: OperationNames): Mentions {
+  const known = mentionsOfChanges.get(change);
+  if (known !== undefined) return known;
+  const { table, before, after } = change;
+  const [markers, ids, rows, kept]: [string[], string[], string[], string[]] = [[], [], [], []];
+  for (const [column, text] of Object.entries(after ?? {})) {
+    if (text === null || table.columns[column] === "time") continue;
+    const other = table.references[column];
+    if (other !== undefined) rows.push(idIn(other, text));
+    const found = idsIn(text);
+    if (found.length === 0) continue;
+    if (before?.[column] === text) kept.push(...found);
+    else {
+      ids.push(...found);
+      markers.push(...names.markersIn(text));
+    }
+  }
+  if (change.kind === "update" && after !== null) rows.push(identityOf(table, before ?? after));
+  const mentions = { markers, ids, rows: [...rows, ...ids], kept };
+  mentionsOfChanges.set(change, mentions);
+  return mentions;
+}

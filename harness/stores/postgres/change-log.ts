@@ -1,0 +1,177 @@
+/**
+ * The changes of a PostgreSQL database during a run, from a logical replication slot. On the run's own server the slot
+ * is permanent, so that it survives a crash. On any other server it is temporary: the server drops it with the session,
+ * however the harness ends.
+ */
+import { randomBytes } from "node:crypto";
+import { messageOf } from "../../core/fail.ts";
+import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
+import type { ChangeLogOptions } from "../store.ts";
+import { decodedChange } from "./decoded-change.ts";
+import { RowMemory } from "./row-memory.ts";
+import { DatabaseError, PostgresSession, statementLimit } from "./session.ts";
+import { type StoredTable, storedTables } from "./table-shapes.ts";
+
+/** A new slot waits for all open transactions that have written. */
+const SLOT_MS = 5_000;
+/** The target must not wait long behind a lock that we wait for. */
+const LOCK_MS = 200;
+const READ_MS = 60_000;
+const BATCH_LINES = 20_000;
+
+const POSITION = "select (pg_current_wal_insert_lsn() - '0/0')::text as at";
+const CHANGES = `
+  select (lsn - '0/0')::text as position, data
+  from pg_logical_slot_get_changes($1, null, ${BATCH_LINES}, 'skip-empty-xacts', '1', 'include-timestamp', '1')`;
+
+/** A text says why the server has no log for this user. */
+export async function openChangeLog(url: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
+  const log = new SlotLog(url, options);
+  try {
+    await log.start();
+    return log;
+  } catch (error) {
+    await log[Symbol.asyncDispose]();
+    options.signal.throwIfAborted();
+    return messageOf(error);
+  }
+}
+
+class SlotLog implements ChangeLog {
+  readonly #url: string;
+  readonly #options: ChangeLogOptions;
+  readonly #slot = `idemproof_${randomBytes(8).toString("hex")}`;
+  readonly #memory = new RowMemory();
+  #session: Promise<PostgresSession> | null = null;
+  #turn: Promise<unknown> = Promise.resolve();
+  #tables: ReadonlyMap<string, StoredTable> = new Map();
+  /** Tables of the log that the database no longer has. */
+  readonly #gone = new Set<string>();
+  /** After a crash the slot repeats commits that it has given already. */
+  #readUntil = 0n;
+
+  constructor(url: string, options: ChangeLogOptions) {
+    this.#url = url;
+    this.#options = options;
+  }
+
+  get omitted(): readonly string[] {
+    const unlogged = [...this.#tables.values()].flatMap(({ isUnlogged, shape }) => (isUnlogged ? shape.name : []));
+    return unlogged.length === 0 ? [] : [`unlogged tables have no change stream: ${unlogged.join(", ")}`];
+  }
+
+  async start(): Promise<void> {
+    const { isOwnServer, isOwnDatabase } = this.#options;
+    const session = await this.#connected();
+    if (!isOwnServer) await checkDirect(session);
+    await session.query(
+      `${statementLimit(SLOT_MS)}; select pg_create_logical_replication_slot('${this.#slot}', 'test_decoding', ${!isOwnServer})`,
+    );
+    this.#tables = await storedTables(session);
+    if (isOwnDatabase) this.#tables = await withOldRows(session, this.#tables);
+  }
+
+  tables() {
+    return [...this.#tables.values()].map(({ shape }) => shape);
+  }
+
+  async position(): Promise<bigint> {
+    // A session takes one query at a time.
+    const asked = this.#turn.then(() => this.#query<{ at: string }>(POSITION));
+    this.#turn = asked.catch(() => undefined);
+    const { rows } = await asked;
+    return BigInt(rows[0]?.at ?? 0);
+  }
+
+  async *read(): AsyncIterable<readonly Commit[]> {
+    // A reading consumes the slot, so it cannot be repeated. This replaces a session that a fault has ended.
+    await this.position();
+    const session = await this.#connected();
+    for (let isFull = true; isFull; ) {
+      const { rows } = await session.query<{ position: string; data: string }>(CHANGES, [this.#slot]);
+      isFull = rows.length >= BATCH_LINES / 2;
+      const commits: Commit[] = [];
+      let lines: string[] = [];
+      for (const { position, data } of rows) {
+        if (!data.startsWith("COMMIT")) {
+          lines.push(data);
+          continue;
+        }
+        const changes = BigInt(position) > this.#readUntil ? await this.#changesIn(lines, session) : [];
+        lines = [];
+        if (changes.length === 0) continue;
+        this.#readUntil = BigInt(position);
+        commits.push({
+          position: this.#readUntil,
+          atMs: Date.parse(/\(at (.+)\)/.exec(data)?.[1] ?? "") || 0,
+          changes,
+        });
+      }
+      yield commits;
+    }
+  }
+
+  async #changesIn(lines: readonly string[], session: PostgresSession): Promise<RowChange[]> {
+    const changes: RowChange[] = [];
+    for (const decoded of lines.flatMap((line) => decodedChange(line) ?? [])) {
+      if (!this.#tables.has(decoded.table) && !this.#gone.has(decoded.table)) {
+        this.#tables = new Map([...(await storedTables(session)), ...this.#tables]);
+      }
+      const table = this.#tables.get(decoded.table);
+      if (table === undefined) this.#gone.add(decoded.table);
+      else changes.push(this.#memory.completed(table, decoded));
+    }
+    return changes;
+  }
+
+  async #query<Row extends object>(sql: string): Promise<{ readonly rows: readonly Row[] }> {
+    try {
+      return await (await this.#connected()).query<Row>(sql);
+    } catch (error) {
+      // A temporary slot has ended with its session.
+      if (!this.#options.isOwnServer) throw error;
+      await this[Symbol.asyncDispose]();
+      return (await this.#connected()).query<Row>(sql);
+    }
+  }
+
+  #connected(): Promise<PostgresSession> {
+    // The process that drops a run's database first ends the sessions that have its name. A slot in use would stop it.
+    const name = this.#options.isOwnDatabase ? new URL(this.#url).pathname.slice(1) : "idemproof";
+    this.#session ??= PostgresSession.open(this.#url, { signal: this.#options.signal, statementMs: READ_MS, name });
+    return this.#session;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const opened = this.#session;
+    this.#session = null;
+    // A session that could not be opened has nothing to end.
+    await (await opened?.catch(() => null))?.[Symbol.asyncDispose]();
+  }
+}
+
+/** A pooler would keep our session, and so the slot, after the run. It shows by a process id of its own making. */
+async function checkDirect(session: PostgresSession): Promise<void> {
+  const { rows } = await session.query<{ pid: number }>("select pg_backend_pid() as pid");
+  if (rows[0]?.pid === (session as { readonly processID?: number }).processID) return;
+  throw new Error("the URL leads to a connection pooler, which would keep the replication slot after the run");
+}
+
+/** Only for a database that ends with the run, because the setting stays. */
+async function withOldRows(
+  session: PostgresSession,
+  tables: ReadonlyMap<string, StoredTable>,
+): Promise<ReadonlyMap<string, StoredTable>> {
+  const changed = new Map(tables);
+  for (const [name, table] of tables) {
+    if (!table.needsOldRows || table.logsOldRows || table.isUnlogged) continue;
+    try {
+      await session.query(`set local lock_timeout = ${LOCK_MS}; alter table ${name} replica identity full`);
+      changed.set(name, { ...table, logsOldRows: true });
+    } catch (error) {
+      // A table that is in use stays as it is. The first update of each of its rows then has no known amount.
+      if (!(error instanceof DatabaseError)) throw error;
+    }
+  }
+  return changed;
+}

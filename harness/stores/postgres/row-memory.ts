@@ -1,0 +1,36 @@
+/** Completes the changes of the log, which by default has an updated or deleted row's old values only for its key. */
+import { identityOf, type RowChange, type Values } from "../../probes/tables/change-log.ts";
+import type { Cell } from "../written-row.ts";
+import type { DecodedChange } from "./decoded-change.ts";
+import type { StoredTable } from "./table-shapes.ts";
+
+export class RowMemory {
+  /** The last values of every row that the log has shown, by its identity. */
+  readonly #rows = new Map<string, Values>();
+
+  completed({ shape: table, logsOldRows }: StoredTable, decoded: DecodedChange): RowChange {
+    const { kind } = decoded;
+    const [logged, written] = [decoded.before && valuesOf(decoded.before), decoded.after && valuesOf(decoded.after)];
+    const hasKey = table.primaryKey.length > 0;
+    const identity = hasKey ? identityOf(table, logged ?? written ?? {}) : "";
+    const whole = logsOldRows && logged !== null ? { ...nullsOf(table.columns), ...logged } : undefined;
+    const before =
+      kind === "insert" ? null : (whole ?? this.#rows.get(identity) ?? (kind === "delete" ? logged : null));
+    const after = written && (before === null ? written : { ...before, ...written });
+    if (hasKey && after === null) this.#rows.delete(identity);
+    if (hasKey && after !== null) this.#rows.set(identityOf(table, after), after);
+    return { table, kind, before, after };
+  }
+}
+
+function valuesOf(cells: readonly Cell[]): Values {
+  const values: Record<string, string | null> = {};
+  for (const { column, text } of cells) {
+    values[column.startsWith('"') ? column.slice(1, -1).replaceAll('""', '"') : column] = text;
+  }
+  return values;
+}
+
+function nullsOf(columns: Readonly<Record<string, unknown>>): Values {
+  return Object.fromEntries(Object.keys(columns).map((column) => [column, null]));
+}

@@ -1,0 +1,73 @@
+/** The columns, keys, and references of the target's tables. */
+import { baseNameOf } from "../../model/run/writes.ts";
+import type { TableShape } from "../../probes/tables/change-log.ts";
+import type { PostgresSession } from "./session.ts";
+
+export interface StoredTable {
+  /** A partition has the shape of its table. */
+  readonly shape: TableShape;
+  readonly isUnlogged: boolean;
+  /** The log shows the whole row as it was before an update or a delete. */
+  readonly logsOldRows: boolean;
+  /** Its old values cannot be known from the log alone: it has rows already, or no primary key. */
+  readonly needsOldRows: boolean;
+}
+
+const SHOWN_NAME = "case nspname when 'public' then relname::text else nspname || '.' || relname end";
+const nameOf = (oid: string): string =>
+  `(select ${SHOWN_NAME} from pg_class named join pg_namespace space on space.oid = relnamespace where named.oid = ${oid})`;
+
+const TABLES = `
+  select format('%I.%I', nspname, relname) as stored, ${nameOf("coalesce(pg_partition_root(t.oid), t.oid)")} as name,
+    relpersistence = 'u' as is_unlogged, relreplident = 'f' as is_full, pg_relation_size(t.oid) > 0 as has_rows,
+    (select json_object_agg(attname, typcategory order by attnum) from pg_attribute join pg_type on pg_type.oid = atttypid
+      where attrelid = t.oid and attnum > 0 and not attisdropped) as columns,
+    (select json_agg(attname) from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
+      where conrelid = t.oid and contype = 'p') as primary_key,
+    (select json_object_agg(attname, ${nameOf("confrelid")})
+      from pg_constraint join pg_attribute on attrelid = conrelid and conkey = array[attnum]
+      where conrelid = t.oid and contype = 'f') as foreign_keys
+  from pg_class t join pg_namespace on pg_namespace.oid = relnamespace
+  where relkind = 'r' and nspname !~ '^pg_' and nspname not in ('information_schema', 'idemproof_faults')`;
+
+interface Row {
+  readonly stored: string;
+  readonly name: string | null;
+  readonly is_unlogged: boolean;
+  readonly is_full: boolean;
+  readonly has_rows: boolean | null;
+  readonly columns: Readonly<Record<string, string>> | null;
+  readonly primary_key: readonly string[] | null;
+  readonly foreign_keys: Readonly<Record<string, string>> | null;
+}
+
+/** By `pg_type.typcategory`. */
+const KINDS: TableShape["columns"] = { N: "number", B: "boolean", D: "time" };
+
+/** By the name that the log uses. */
+export async function storedTables(session: PostgresSession): Promise<ReadonlyMap<string, StoredTable>> {
+  const { rows } = await session.query<Row>(TABLES);
+  const names = rows.flatMap(({ name }) => name ?? []);
+  return new Map(
+    rows.map((row) => {
+      const columns = Object.entries(row.columns ?? {});
+      const guessed = columns.flatMap(([column]) => tableNamedBy(column, names).map((table) => [column, table]));
+      const shape = {
+        name: row.name ?? row.stored,
+        columns: Object.fromEntries(columns.map(([column, category]) => [column, KINDS[category] ?? "other"])),
+        primaryKey: row.primary_key ?? [],
+        references: { ...Object.fromEntries(guessed), ...row.foreign_keys },
+      };
+      const needsOldRows = row.primary_key === null || row.has_rows === true;
+      return [row.stored, { shape, isUnlogged: row.is_unlogged, logsOldRows: row.is_full, needsOldRows }];
+    }),
+  );
+}
+
+/** Many schemas declare no foreign keys: `order_id` refers to `orders`. */
+function tableNamedBy(column: string, tables: readonly string[]): readonly string[] {
+  const noun = /^(.+?)(?:_id|Id)$/.exec(column)?.[1]?.toLowerCase();
+  if (noun === undefined) return [];
+  const forms = [noun, `${noun}s`, `${noun}es`, noun.replace(/y$/, "ies")];
+  return tables.filter((table) => forms.includes(baseNameOf(table))).slice(0, 1);
+}
