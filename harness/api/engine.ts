@@ -28,6 +28,7 @@ import { checkPlainRequests } from "../play/readiness.ts";
 import { runFactsOf } from "../play/run-facts.ts";
 import { playAll, type Stages } from "../play/running-order.ts";
 import { newRunId, openStage, type Stage } from "../play/stage.ts";
+import { watchTables } from "../play/watch-tables.ts";
 import { Journal } from "../recording/journal.ts";
 import { readHistory } from "../recording/read-history.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
@@ -100,6 +101,7 @@ async function record(path: string, { target, scenarios, labs, secrets }: Settin
   const looked = await checkPlainRequests(first);
   const found = { ...looked, notes: [...notes, ...looked.notes] };
   for (const { running } of opened) for (const gate of running.gates) gate.stopLearning();
+  await using _tables = await watchTables(opened, given.backends);
   const { stages, options } = await fitRun(opened, given);
   const learned = scenarios.some((scenario) => !scenario.usesGate)
     ? await learnStatements(stages, !options.size.takesTurns && scenarios.some(({ isLong }) => isLong))

@@ -24,6 +24,7 @@ import { refusalNotes } from "./evidence/refusals.ts";
 import { situationOf } from "./evidence/situation.ts";
 import { tellsReplays } from "./evidence/telling.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
+import { withFootprints } from "./footprints/with-footprints.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
@@ -84,7 +85,8 @@ export interface Judgement {
   readonly invariants: readonly InvariantVerdict[];
 }
 
-export function judge(history: RunHistory, invariants: readonly Invariant[]): Judgement {
+export function judge(recorded: RunHistory, invariants: readonly Invariant[]): Judgement {
+  const history = withFootprints(recorded);
   const { scenarios, reasons: ofSearch } = concludeSearch(judgeScenarios(history, invariants));
   const reasons = [...runReasons(history, scenarios), ...ofSearch];
   const results = scenarios.map(({ result }) => result);

@@ -65,6 +65,7 @@ export async function openLabs(
     signal,
     over: over.signal,
     onStep: progress.step,
+    showsChanges: target.file.tables?.watch !== false,
   };
   const apart = scenarios.filter(({ faulty }) => faulty);
   const usesLinks = apart.some((scenario) => scenario.usesLinks);

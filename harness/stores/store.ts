@@ -5,6 +5,7 @@
 import type { LabStore } from "../lab/store.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { QueryReader } from "../probes/reading.ts";
+import type { ChangeLog } from "../probes/tables/change-log.ts";
 import type { CommandCounter, OpenedMeter } from "./request-costs.ts";
 import type { SqlSyntax } from "./sql-syntax.ts";
 import type { WrittenRow } from "./written-row.ts";
@@ -31,6 +32,15 @@ export interface SqlAccess {
   readonly syntax: SqlSyntax;
   /** Shows `init` the rows that a request wrote. A text says why this server has no stream. */
   changeStream?(url: string, signal: AbortSignal): Promise<ChangeStream | string>;
+  /** Shows a run every change of a row. A text says why this server has no log. */
+  changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
+}
+
+export interface ChangeLogOptions {
+  readonly signal: AbortSignal;
+  /** The database, or the whole server, ends with the run. Only then may the log leave something in it. */
+  readonly isOwnDatabase: boolean;
+  readonly isOwnServer: boolean;
 }
 
 export interface ChangeStream extends AsyncDisposable {

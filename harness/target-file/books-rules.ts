@@ -33,7 +33,7 @@ function labDatabase(file: Json): readonly Mistake[] {
       ? `found ${name}, the lab's database, expected \${${name}} in start.env or start.command too, so that the target uses it`
       : `found ${name}, the lab's database, expected a ${kindOf(name)}:// URL: the lab does not start this target`;
   const given = namesGivenToReplicas(file);
-  return ["effects", "totals", "records"].flatMap((books) => {
+  return ["effects", "totals", "records", "tables"].flatMap((books) => {
     const path = [books, "on"];
     return [valueIn(file, path)]
       .flat()

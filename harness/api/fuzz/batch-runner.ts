@@ -1,5 +1,6 @@
 /** Runs one batch after another in an environment that stays up, and judges each one at once. */
 import { devNull } from "node:os";
+import { withFootprints } from "../../judge/footprints/with-footprints.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
 import { sequencesBehind } from "../../judge/search.ts";
@@ -50,7 +51,7 @@ export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilde
     }
     await readBooks({ ...stage, journal });
     stage.signal.throwIfAborted();
-    const run = recorded.build();
+    const run = withFootprints(recorded.build());
     const scenarios = run.scenarios.filter(({ scenario }) => scenario.id === id);
     const [verdict] = judgeScenarios({ ...run, scenarios }, invariants);
     if (verdict === undefined) throw new Error(`the history lacks ${id}`);

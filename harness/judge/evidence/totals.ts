@@ -17,10 +17,17 @@ export interface ComparedTotal {
 export interface WrongTotal extends ComparedTotal {
   /** Null: no retry and no fault can have caused it, so the query of the target file is wrong. */
   readonly harm: "lost" | "twice" | null;
+  /** The line of the target file that says that this is no effect. */
+  readonly permit?: string;
 }
 
-/** Null: there are no totals, or the operation was not sent as the plain request was. */
+/** By the query and by the footprint. Null: there are no totals, or the operation was not sent as the plain request was. */
 export function totalsOf(history: History, use: ReferenceUse): readonly ComparedTotal[] | null {
+  const [queried, written] = [queriedTotalsOf(history, use), history.footprints?.compared.get(use.reference)];
+  return written === undefined ? queried : [...(queried ?? []), ...written];
+}
+
+function queriedTotalsOf(history: History, use: ReferenceUse): readonly ComparedTotal[] | null {
   if (!history.totals.known) return null;
   const plain = plainTotalsOf(history, use);
   if (plain === null) return null;
@@ -43,10 +50,13 @@ export function totalsOf(history: History, use: ReferenceUse): readonly Compared
 export function wrongTotalOf(history: History, use: ReferenceUse): WrongTotal | null {
   const { attempts } = use;
   const isAcknowledged = (): boolean => attempts.some((one) => isSuccess(history, one) && promisesEffect(history, one));
-  const wrong = totalsOf(history, use)?.find(
+  const wrong = queriedTotalsOf(history, use)?.find(
     ({ state }) => state === "other" || (state === "missing" && isAcknowledged()),
   );
-  if (wrong === undefined) return null;
+  if (wrong === undefined) {
+    const written = history.footprints?.compared.get(use.reference)?.find(({ harm }) => harm !== undefined);
+    return written?.harm === undefined ? null : { ...written, harm: written.harm };
+  }
   const harm = wrong.state === "missing" ? "lost" : "twice";
   const isLostInFault = harm === "lost" && attempts.some((one) => faultReach(history).lastTouching(one) !== null);
   return { ...wrong, harm: attempts.length > 1 || isLostInFault ? harm : null };

@@ -19,6 +19,9 @@ export const effectMatchesAnswer = {
 
   check(history: History) {
     if (!history.effects.known) return withoutBooks(history.effects);
+    if (history.footprints?.areEffects) {
+      return { result: "skip", reason: "only a query shows the values of an effect (effects.sql)", excused: true };
+    }
     if (history.contract.replay.body === "current-state" && !namesAnyColumn(history)) {
       return {
         result: "skip",

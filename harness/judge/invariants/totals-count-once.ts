@@ -23,7 +23,8 @@ export const totalsCountOnce = {
   statement: "What an operation adds to a total is the same after one delivery and after many",
 
   check(history: History) {
-    if (!history.totals.known) return withoutBooks(history.totals);
+    const { totals, footprints } = history;
+    if (!totals.known && !(totals.absent && footprints)) return withoutBooks(totals);
     const violations: Violation[] = [];
     let checked = 0;
     for (const use of rememberedReferences(history)) {
@@ -32,6 +33,7 @@ export const totalsCountOnce = {
       if (wrong !== null) violations.push(accuse(use, wrong, wrong.harm));
       if (wrong !== null || (use.attempts.length > 1 && totalsOf(history, use) !== null)) checked += 1;
     }
+    if (checked === 0 && !totals.known) return withoutBooks(totals);
     return verdictOf(checked, violations, "no operation with a known total was delivered more than once");
   },
 } as const satisfies Invariant;
@@ -43,12 +45,14 @@ function runningTotal({ reference }: ReferenceUse, { column, expected, found }: 
   };
 }
 
-function accuse({ reference, attempts }: ReferenceUse, { column, expected, found }: WrongTotal, harm: Harm): Violation {
+function accuse({ reference, attempts }: ReferenceUse, wrong: WrongTotal, harm: Harm): Violation {
+  const { column, expected, found, permit } = wrong;
   const named: readonly Recorded[] = attempts.slice(0, NAMED_MAX);
   return violation(attempts, {
     harm,
     message: `${column} of ${reference} is ${found} after ${counted(attempts.length, "attempt")}, and ${expected} after a single one: ${named.map(name).join(", ")}`,
     expected: `${column}: ${expected}`,
     actual: `${column}: ${found}`,
+    ...(permit && { permit }),
   });
 }

@@ -13,6 +13,7 @@ import type { PlainWrite } from "./plain-write.ts";
 import type { Recipe } from "./recipe.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { Batch } from "./sequence.ts";
+import type { TableReading } from "./writes.ts";
 
 /** What a run knew about its target when it began, without secrets. */
 export interface RunFacts {
@@ -290,6 +291,7 @@ export type Event =
       readonly stage?: StageName;
       readonly books: Books;
     }
+  | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
   | {
       readonly type: "ended";
       readonly at: Micros;

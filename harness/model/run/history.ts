@@ -8,9 +8,11 @@ import type { Job } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { Call, Charge } from "./account.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
+import type { Footprints, WatchedTables } from "./footprint.ts";
 import type { Block } from "./lock-wait.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { Batch } from "./sequence.ts";
+import type { TableReading } from "./writes.ts";
 
 /** An attempt with its outcome. To copy it, name each value: some are getters, which `{ ...recorded }` leaves out. */
 export interface Recorded {
@@ -160,6 +162,8 @@ export interface History {
   readonly effects: GroundTruth<ReadonlyMap<string, readonly Effect[]>>;
   /** What each operation adds up to, by reference, from the same reading. */
   readonly totals: GroundTruth<ReadonlyMap<string, Effect>>;
+  /** Set by `withFootprints`, where a change stream showed what the operations wrote. */
+  readonly footprints?: Footprints;
   /** States of key records by key, from the same reading. */
   readonly records: GroundTruth<ReadonlyMap<string, readonly string[]>>;
   /** Keys whose record is unfinished and has no expiry, from the same reading. */
@@ -179,6 +183,10 @@ export interface History {
 export interface RunHistory {
   readonly run: RunFacts | null;
   readonly scenarios: readonly History[];
+  /** The last reading of the change streams of each environment. Left out if no table was watched. */
+  readonly tables?: ReadonlyMap<StageName, TableReading>;
+  /** Set by `withFootprints`. */
+  readonly watchedTables?: WatchedTables;
   readonly durationMs: number;
   readonly attempts: number;
   /** `cut`: the history ends before the run does. */

@@ -117,7 +117,7 @@ function rawSecrets(file: TargetFile): readonly string[] {
       .flatMap(({ request }) =>
         valuesOf(request.headers, (name) => SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name)),
       ),
-    ...urls.flatMap(passwordIn),
+    ...[...urls, file.tables?.on ?? []].flat().flatMap(passwordIn),
   ];
 }
 

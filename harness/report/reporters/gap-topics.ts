@@ -51,6 +51,7 @@ const RULES: readonly (readonly [pattern: RegExp, topic: string, fix?: string])[
   [/no second spelling/, "a retry that is serialized differently", "operations.<name>.equal: [{ raw: … }]"],
   [/start\.redeploy/, "a retry across a deployment", "start.redeploy: { env: … }"],
   [/names no books \(totals\)/, "sums such as a balance, if it keeps any", "totals: { sql: …, on: postgres }"],
+  [/\(effects\.sql\)/, "that responses match the stored values", "effects: { sql: …, on: postgres }"],
   [/no libfaketime/, "clock skew", "apt-get install faketime"],
   [/\(deliveries\)|names no deliveries/, "webhooks and queues"],
   [/\(sign\)/, "signatures"],

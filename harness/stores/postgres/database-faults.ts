@@ -19,11 +19,12 @@ export function databasePowers({ url, mayBeKilled }: Pick<PostgresServer, "url" 
   };
 }
 
-/** Only those that this user may end: a superuser's monitoring and processes of the server are not the target's. */
+/** Only those that this user may end: a superuser's monitoring, the server's processes, and our change stream are not the target's. */
 const END_SESSIONS = `
   select pg_terminate_backend(pid) from pg_stat_activity
   where datname = current_database() and pid <> pg_backend_pid()
-    and backend_type = 'client backend' and pg_has_role(usesysid, 'usage')`;
+    and backend_type = 'client backend' and pg_has_role(usesysid, 'usage')
+    and not exists (select from pg_replication_slots where active_pid = pid and slot_name ~ '^idemproof_')`;
 
 async function endSessions(url: string): Promise<void> {
   await using session = await PostgresSession.open(url);

@@ -20,6 +20,7 @@ export const postgres: Store = {
     syntax,
     query: async (...args) => (await import("./query.ts")).readSql(...args),
     changeStream: async (...args) => (await import("./change-stream.ts")).changeStream(...args),
+    changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   },
   counter: async (url) => (await import("./round-trip-counter.ts")).RoundTripCounter.open(url),
   isDurable: async (url) => (await import("./costs.ts")).isDurable(url),
