@@ -1,7 +1,7 @@
 /** Watches the tables of one environment. A stream that fails never ends the run: its reading says what went wrong. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
-import type { TableReading, TableRules } from "../model/run/writes.ts";
+import { baseNameOf, type TableReading, type TableRules, type Trait } from "../model/run/writes.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { EFFECT_WITHIN_MS } from "../probes/books.ts";
 import type { Lateness, TableProbe } from "../probes/tables/table-probe.ts";
@@ -36,6 +36,19 @@ export class TableWatch {
 
   noteSample(sample: Parameters<TableProbe["noteSample"]>[0]): Promise<void> {
     return this.#use((probe) => probe.noteSample(sample));
+  }
+
+  /** The tables that look like those of this operation's effect, without their schemas. They only help to place faults. */
+  async effectTablesOf(endpoint: string): Promise<readonly string[]> {
+    const { first } = this.#parts;
+    if (first !== null) return first.effectTablesOf(endpoint);
+    const { samples } = await this.read();
+    const retried = samples.find((sample) => sample.endpoint === endpoint && sample.kind === "retried");
+    return (retried?.writes ?? []).flatMap(({ table, kind, traits, commits }) => {
+      const has = (trait: Trait): boolean => traits.includes(trait);
+      const isResult = has("in-response") || (has("marker") && !has("key") && !has("key-columns") && commits === 1);
+      return kind === "rows" && isResult && !has("request") ? baseNameOf(table) : [];
+    });
   }
 
   /** Waits until the writes that come after a response have stopped. */

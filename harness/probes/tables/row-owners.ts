@@ -32,7 +32,7 @@ const mentionsOfChanges = new WeakMap<RowChange, Mentions>();
 export function changesByOperation(
   commits: readonly Commit[],
   names: OperationNames,
-  given: ReadonlyMap<string, string>,
+  given: ReadonlyMap<string, string | null>,
 ): ReadonlyMap<string, readonly OwnedChange[]> {
   // One operation may insert a row that later ones use too, such as a customer. The first pass finds those rows.
   const shared = new Set<string>();
@@ -46,10 +46,10 @@ class Pass {
   readonly #owners: Map<string, string>;
   readonly #owned = new Map<string, OwnedChange[]>();
 
-  constructor(names: OperationNames, given: ReadonlyMap<string, string>, shared: Set<string>) {
+  constructor(names: OperationNames, given: ReadonlyMap<string, string | null>, shared: Set<string>) {
     this.#names = names;
     this.#shared = shared;
-    this.#owners = new Map(given);
+    this.#owners = new Map([...given].flatMap(([row, owner]) => (owner === null ? [] : [[row, owner]])));
   }
 
   over(commits: readonly Commit[]): ReadonlyMap<string, readonly OwnedChange[]> {

@@ -29,8 +29,8 @@ interface Database {
   /** By reference: where its setup ended, and where its sample had its response. */
   readonly setUpAt: Map<string, bigint>;
   readonly respondedAt: Map<string, bigint>;
-  /** The owners of rows whose short id a setup returned. */
-  readonly setupRows: Map<string, string>;
+  /** The owners of rows whose short id a setup returned. Null: several setups returned it. */
+  readonly setupRows: Map<string, string | null>;
 }
 
 interface Tied extends OwnedChange {
@@ -59,7 +59,9 @@ export class TableProbe {
         for (const [step, value] of Object.entries(values)) {
           this.#shared.names.noteSetup(reference, String(value));
           const table = tables.find(({ name }) => [step, `${step}s`].includes(baseNameOf(name)));
-          if (table !== undefined) setupRows.set(idIn(table.name, String(value)), reference);
+          if (table === undefined) continue;
+          const row = idIn(table.name, String(value));
+          setupRows.set(row, setupRows.has(row) ? null : reference);
         }
       }
     }

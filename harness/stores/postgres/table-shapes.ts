@@ -51,7 +51,8 @@ export async function storedTables(session: PostgresSession): Promise<ReadonlyMa
   return new Map(
     rows.map((row) => {
       const columns = Object.entries(row.columns ?? {});
-      const guessed = columns.flatMap(([column]) => tableNamedBy(column, names).map((table) => [column, table]));
+      const others = names.filter((name) => name !== row.name);
+      const guessed = columns.flatMap(([column]) => tableNamedBy(column, others).map((table) => [column, table]));
       const shape = {
         name: row.name ?? row.stored,
         columns: Object.fromEntries(columns.map(([column, category]) => [column, KINDS[category] ?? "other"])),
@@ -64,10 +65,11 @@ export async function storedTables(session: PostgresSession): Promise<ReadonlyMa
   );
 }
 
-/** Many schemas declare no foreign keys: `order_id` refers to `orders`. */
+/** Many schemas declare no foreign keys: `order_id` and `order` refer to `orders`. */
 function tableNamedBy(column: string, tables: readonly string[]): readonly string[] {
-  const noun = /^(.+?)(?:_id|Id)$/.exec(column)?.[1]?.toLowerCase();
-  if (noun === undefined) return [];
+  const noun = column.replace(/(_id|Id)$/, "").toLowerCase();
+  // A column `credits` or `balance` beside a table of that name is an amount.
+  if (noun === column && /s$|balance|amount|stock|price|total|credit|fee|tax/.test(noun)) return [];
   const forms = [noun, `${noun}s`, `${noun}es`, noun.replace(/y$/, "ies")];
   return tables.filter((table) => forms.includes(baseNameOf(table))).slice(0, 1);
 }

@@ -1,0 +1,20 @@
+/** The repair for an operation that left only some of its writes. */
+import { name } from "../../../judge/evidence/answers.ts";
+import { isInDoubt } from "../attempts.ts";
+import { effectsFact } from "../executions.ts";
+import type { Repair } from "../repair.ts";
+
+export const commitWritesTogether: Repair = {
+  id: "commit-writes-together",
+  title: "commit all writes of the operation in one transaction",
+  code: "begin; complete the key; insert the effect; write every other table; commit",
+  text: "A retry skips the work once the key is completed. So a write that comes after that commit is lost if it fails.",
+  requires: "a request got a 5xx or no response, its retry got a success, and the effect lacks one of its writes",
+  evidence(incident) {
+    const { violation, first, successes, effects } = incident;
+    const [retry] = successes;
+    if (violation.harm !== "lost" || retry === undefined || !isInDoubt(first) || effects?.length !== 1) return null;
+    const facts = [`${name(first)} failed, and its retry ${name(retry)} reported success.`, effectsFact(incident)];
+    return { facts: [...facts, `${violation.message}.`], attempts: [first, retry] };
+  },
+};

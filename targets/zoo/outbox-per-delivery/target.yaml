@@ -1,0 +1,12 @@
+# yaml-language-server: $schema=../../../harness/target.schema.json
+name: outbox-per-delivery
+start:
+  command: exec node server.mjs
+  env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
+  ready: GET /health
+deliveries:
+  payment-succeeded:
+    webhook: POST /hooks/payments
+    id: /id
+    body: { id: "${message}", type: payment.succeeded, reference: "${operation}", amount: 1999 }
+    sign: { scheme: standard-webhooks, secret: secret-of-the-sender }
