@@ -33,6 +33,7 @@ import type { RunSize } from "./plan-context.ts";
 import { withIds } from "./request-identity.ts";
 import { sendAttempt } from "./send-attempt.ts";
 import type { Stage } from "./stage.ts";
+import { tableWatchOf } from "./watch-tables.ts";
 
 const SCENARIO = "statements";
 const REPLICA = 0;
@@ -128,13 +129,18 @@ class Lesson {
     this.#firstUse = recurringOf(sightings);
     const replay = sightings.replay.filter(isOwn);
     const { effects } = this.#stage.target.file;
-    const tables = effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : [];
+    const tables =
+      effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : await this.#sampledTables();
     this.#statements.writes.set(this.#endpoint, plainWritesOf(sightings.second.filter(isOwn), tables));
     this.#learn(
       momentsOfFirstUse(this.#firstUse, tables),
       momentOfEffectCommit(this.#firstUse, tables),
       momentsOfReplay(replay),
     );
+  }
+
+  async #sampledTables(): Promise<readonly string[]> {
+    return (await tableWatchOf(this.#stage)?.effectTablesOf(this.#endpoint)) ?? [];
   }
 
   async #twoUses(): Promise<Sightings & { readonly replay: readonly Sighting[] }> {

@@ -70,6 +70,8 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
     ...file,
     totals: { sql: "select reference as operation, sum(change) as stock from stock_moves group by 1", on: "postgres" },
   }),
+  // The change stream alone shows its defect.
+  "outbox-per-delivery": ({ effects: _, ...file }) => file,
   // Its defect needs a second endpoint.
   "inbox-shared-by-endpoints": (file) => ({
     ...file,

@@ -11,6 +11,7 @@ import {
   retryAfterThrottling,
 } from "./blocked-keys.ts";
 import { surviveDisconnect } from "./disconnect.ts";
+import { commitWritesTogether } from "./footprints.ts";
 import {
   durableKeys,
   keepKeysLonger,
@@ -91,7 +92,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "acknowledged-message-has-its-effect": LOST,
   "poison-does-not-block": [parkPoisonMessages],
   "at-most-one-effect": DUPLICATED,
-  "totals-count-once": [recogniseRetries, countOnce],
+  "totals-count-once": [recogniseRetries, countOnce, commitWritesTogether],
   "acknowledged-effect-exists": LOST,
   "no-effect-without-acceptance": [refusalLeavesNothing, compareBeforeTakeover],
   "refusal-is-true": [...REFUSED, resumeAfterFailure],
