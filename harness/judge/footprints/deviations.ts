@@ -2,7 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import type { ComparedWrite } from "../../model/run/footprint.ts";
 import type { TableRules } from "../../model/run/writes.ts";
-import { amountOf, areTogether, executionsOf, writeOf } from "./measures.ts";
+import { amountOf, areTogether, executionsOf, hasUnusualResult, writeOf } from "./measures.ts";
 import { type Footprint, isOfOwnRows, type Part } from "./roles.ts";
 import { senseOfTable } from "./usual-names.ts";
 import type { WrittenUse } from "./written-uses.ts";
@@ -23,7 +23,7 @@ export function deviationsOf(use: WrittenUse, footprint: Footprint, effects: num
       return { part, use, kind: "twice", isProved: part.role === "effect" };
     // A log may lack a line, and nothing says when a background job is done.
     const isLogLike = part.role === "unclear" && senseOfTable(part.table).endsWith("log");
-    if (isLogLike || !showsPresence(part, footprint)) return [];
+    if (isLogLike || !showsPresence(part, footprint) || leftUnusualResult(use, footprint.main)) return [];
     if (use.isRefused && !effects && part.role === "unclear" && executionsOf(part, writeOf(part, use.writes)) > 0) {
       return { part, use, kind: "refused", isProved: false };
     }
@@ -33,11 +33,22 @@ export function deviationsOf(use: WrittenUse, footprint: Footprint, effects: num
   });
 }
 
-function isRepeated(part: Part, use: WrittenUse, { parts }: Footprint, effects: number | null): boolean {
+function isRepeated(part: Part, use: WrittenUse, { parts, main }: Footprint, effects: number | null): boolean {
   const rows = parts.find(({ kind, table }) => kind === "rows" && table === part.table) ?? part;
   // Further rows raise the sums of their table, and the rows decide about that.
   if (rows !== part && amountOf(rows, writeOf(rows, use.writes)) > rows.unit) return false;
-  return executionsOf(part, writeOf(part, use.writes)) > Math.max(use.requests, effects ?? 0);
+  // Each row of the main write has its own lines, also if it failed or if the query leaves it out.
+  const isParent =
+    main?.kind === "rows" &&
+    part !== main &&
+    part.kind === "rows" &&
+    (main.role === "query" || leftUnusualResult(use, main));
+  const parents = isParent ? Math.ceil(amountOf(main, writeOf(main, use.writes)) / main.unit) : 0;
+  return executionsOf(part, writeOf(part, use.writes)) > Math.max(use.requests, effects ?? 0, parents);
+}
+
+function leftUnusualResult({ writes }: WrittenUse, main: Part | undefined): boolean {
+  return main !== undefined && hasUnusualResult([main], writes);
 }
 
 /** Does the write show whether the operation happened? */
@@ -57,7 +68,7 @@ function isMissing(part: Part, { writes, isAcknowledged, hasOwnKey }: WrittenUse
 
 /** The writes that can fail a run, in the form in which totals are compared. `omitted`: the history's effects stand for it. */
 export function comparedWrites(
-  { writes }: WrittenUse,
+  use: WrittenUse,
   footprint: Footprint,
   deviations: readonly Deviation[],
   { rules, omitted }: { readonly rules: TableRules; readonly omitted: Part | undefined },
@@ -65,8 +76,8 @@ export function comparedWrites(
   return footprint.parts.flatMap((part): ComparedWrite | [] => {
     const harm = deviations.find((one) => one.part === part && one.isProved)?.kind;
     const isShown = part.role === "effect" && part !== omitted && showsPresence(part, footprint);
-    if (harm === "refused" || (harm === undefined && !isShown)) return [];
-    const write = writeOf(part, writes);
+    if (harm === "refused" || (harm === undefined && (!isShown || leftUnusualResult(use, footprint.main)))) return [];
+    const write = writeOf(part, use.writes);
     return {
       column: part.kind === "sum" ? `the change to ${part.name}` : `the number of rows in ${part.name}`,
       expected: String(part.unit),

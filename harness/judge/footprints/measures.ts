@@ -71,10 +71,24 @@ export function amountOf({ isTransient }: Pick<Measure, "isTransient">, write: W
   return (write?.net ?? 0) + (isTransient ? (write?.deleted ?? 0) : 0);
 }
 
-/** Without rows that ended in another state than those of the samples, such as a failed payment. */
+/** Rows that ended in another state than those of the samples, such as a failed payment or a reversal. */
+export function unusualRowsOf(measure: Measure, write: Write | undefined): number {
+  if (measure.isTransient) return 0;
+  return Object.entries(write?.states ?? {}).reduce(
+    (sum, [state, rows]) => sum + (measure.states.has(state) ? 0 : rows),
+    0,
+  );
+}
+
+/** An unusual row is no effect, and it may take a usual one back. */
 export function settledAmountOf(measure: Measure, write: Write | undefined): number {
-  if (write?.states === undefined || measure.isTransient) return amountOf(measure, write);
-  return Object.entries(write.states).reduce((sum, [state, rows]) => sum + (measure.states.has(state) ? rows : 0), 0);
+  const unusual = unusualRowsOf(measure, write);
+  return unusual === 0 ? amountOf(measure, write) : Math.max(0, amountOf(measure, write) - 2 * unusual);
+}
+
+/** The operation left a failed or reversed order, to which any of its other writes may belong. */
+export function hasUnusualResult(measures: readonly Measure[], writes: readonly Write[]): boolean {
+  return measures.some((one) => unusualRowsOf(one, writeOf(one, writes)) > 0);
 }
 
 /**

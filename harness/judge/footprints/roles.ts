@@ -3,7 +3,7 @@
  * a write is an effect only on evidence. Without it the write is `unclear`, which can give a warning and never a failure.
  */
 import { baseNameOf, isListed, type TableRules } from "../../model/run/writes.ts";
-import { amountOf, areTogether, isNear, type Measure, writeOf } from "./measures.ts";
+import { amountOf, areTogether, hasUnusualResult, isNear, type Measure, writeOf } from "./measures.ts";
 import { senseOfColumn, senseOfTable } from "./usual-names.ts";
 import { isControl, type WrittenUse } from "./written-uses.ts";
 
@@ -29,7 +29,10 @@ export interface Evidence {
 }
 
 export function footprintOf(measures: readonly Measure[], evidence: Evidence): Footprint {
-  const refused = evidence.uses.filter(({ isRefused, isDisturbed }) => isRefused && !isDisturbed);
+  const results = measures.filter(({ traits }) => traits.has("in-response") || traits.has("marker"));
+  const refused = evidence.uses.filter(
+    ({ isRefused, isDisturbed, writes }) => isRefused && !isDisturbed && !hasUnusualResult(results, writes),
+  );
   const facts = measures.map((measure) => ({
     ...measure,
     isWrittenByRefused: refused.some(({ writes }) => amountOf(measure, writeOf(measure, writes)) !== 0),

@@ -13,7 +13,7 @@ const LOG = words(
 );
 /** Such a table is a log in some services and the effect in others. */
 const MAYBE_LOG = words(
-  "event|request|call|hit|visit|delivery|deliverie|activity|activitie|access|counter|token|run|execution|traffic",
+  "event|request|call|hit|visit|delivery|deliverie|activity|activitie|access|counter|token|run|execution|traffic|intent|draft",
 );
 const EFFECT = /outbox|(^|_)(usage|ledger|billing|e?mails?|notifications?)($|_)/;
 

@@ -13,7 +13,7 @@ export interface Write {
   readonly commits: number;
   /** Inserted rows that were deleted again. Left out: none. */
   readonly deleted?: number;
-  /** How many of the rows ended in each state, by a hash of their statuses and flags. Left out: they have no state. */
+  /** How many of the rows ended in each state, by a hash of their statuses, flags, kinds, and signs. Left out for `sum`. */
   readonly states?: Readonly<Record<string, number>>;
 }
 

@@ -6,6 +6,9 @@ const STATUS = /(^|_)(status|state|state_type|outcome|phase|stage)$|[a-z](Status
 /** Such a column undoes its row when it is set. */
 const UNDONE = /deleted|cancel|void|revers|revoked|failed|discarded|error/i;
 
+/** An entry of another kind, or with the other sign, may take an earlier one back. */
+const KIND = /(^|_)(kind|type|direction|action)$/;
+
 const columnsOfTables = new WeakMap<TableShape, readonly string[]>();
 
 export function stateColumnsOf(table: TableShape): readonly string[] {
@@ -24,12 +27,16 @@ export function stateIn(table: TableShape, values: Values, column: string): stri
 }
 
 /** How many rows have each state. A hash stands for the state, so that no text of a row gets into a history. */
-export function statesOf(table: TableShape, rows: readonly Values[]): Record<string, number> | undefined {
-  const columns = stateColumnsOf(table);
-  if (columns.length === 0) return undefined;
+export function statesOf(table: TableShape, rows: readonly Values[]): Record<string, number> {
   const states: Record<string, number> = {};
   for (const values of rows) {
-    const state = hash("sha256", columns.map((column) => stateIn(table, values, column)).join("\0"), "hex").slice(0, 6);
+    const parts = stateColumnsOf(table).map((column) => stateIn(table, values, column));
+    for (const [column, text] of Object.entries(values)) {
+      if (KIND.test(column) || (table.columns[column] === "number" && text?.startsWith("-"))) {
+        parts.push(KIND.test(column) ? String(text) : column);
+      }
+    }
+    const state = parts.length === 0 ? "" : hash("sha256", parts.join("\0"), "hex").slice(0, 6);
     states[state] = (states[state] ?? 0) + 1;
   }
   return states;

@@ -78,7 +78,7 @@ function rowsOf(table: TableShape, all: readonly OwnedChange[], lives: readonly 
   const deleted = changes.length - left.length;
   const states = statesOf(table, left);
   const write = { table: table.name, kind: "rows", net: left.length, commits: commitsOf(changes) } as const;
-  return [{ write: { ...write, ...(deleted > 0 && { deleted }), ...(states && { states }) }, changes }];
+  return [{ write: { ...write, ...(deleted > 0 && { deleted }), states }, changes }];
 }
 
 function sumOf(table: TableShape, column: string, all: readonly OwnedChange[]): SummedWrite[] {
@@ -102,7 +102,7 @@ function stateOf(
   const rows = lives.flatMap(({ first, last }) => (differs(first.before, last) ? [last] : []));
   if (rows.length === 0) return [];
   const changes = all.filter(({ change }) => differs(change.before, change.after));
-  const states = statesOf(table, rows) ?? {};
+  const states = statesOf(table, rows);
   const write = {
     table: table.name,
     column,

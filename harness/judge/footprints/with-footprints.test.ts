@@ -1,0 +1,131 @@
+import { expect, test } from "vitest";
+import { answer, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../model/run/writes.ts";
+import { historyOf } from "../../recording/history-builder.ts";
+import { invariants } from "../invariants/list.ts";
+import { judge } from "../judge.ts";
+
+const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
+const HARM = ["at-most-one-effect", "totals-count-once", "acknowledged-effect-exists", "no-effect-without-acceptance"];
+
+function rows(table: string, net = 1, more: Partial<Write> = {}): Write {
+  return { table, kind: "rows", net, commits: net, states: { usual: net }, ...more };
+}
+
+/** A write of the samples. `isPerAttempt`: their retry made it again. */
+type Learned = SampleWrite & { readonly isPerAttempt?: boolean };
+
+function learned(table: string, traits: readonly Trait[], more: Partial<Learned> = {}): Learned {
+  return { ...rows(table), traits: ["named", ...traits], transactions: [0], ...more };
+}
+
+const ORDERS = learned("orders", ["marker", "in-response"]);
+
+function retried(): HistorySketch {
+  return new HistorySketch().attempt({ key: KEY }, 0, 1).attempt({ key: KEY }, 2, 3);
+}
+
+function crashed(): HistorySketch {
+  const sketch = new HistorySketch().fault("kill-replica", { replica: 0 }, 0, 1);
+  return sketch.attempt({ key: KEY }, 0, 1, lost).attempt({ key: KEY }, 2, 3);
+}
+
+/** Judges the operation `op` of a target without queries. */
+function judged(
+  sketch: HistorySketch,
+  footprint: readonly Learned[],
+  writes: readonly Write[],
+  more: Partial<TableReading> = {},
+) {
+  const sample = (kind: Sample["kind"]): Sample => ({
+    endpoint: "create",
+    kind,
+    request: '/orders {"reference":""}',
+    writes: footprint.map((one) => (kind === "retried" && one.isPerAttempt ? { ...one, net: 2 * one.net } : one)),
+  });
+  const reading: TableReading = {
+    written: [{ references: ["op"], writes }],
+    quiet: true,
+    omitted: [],
+    samples: (["once", "once", "once", "retried"] as const).map(sample),
+    rules: { count: [], ignore: [], queried: [], records: [] },
+    ...more,
+  };
+  const events = sketch
+    .withoutBooks()
+    .events()
+    .map((event): Event => {
+      const create = event.type === "run" ? event.run.endpoints["create"] : undefined;
+      return event.type === "run" && create ? { ...event, run: { ...event.run, endpoints: { create } } } : event;
+    });
+  const found = judge(historyOf([...events, { type: "written", at: 0, stage: "calm", reading }]), invariants);
+  return {
+    failed: found.invariants.flatMap(({ invariant: { id }, result }) =>
+      result === "fail" && HARM.includes(id) ? id : [],
+    ),
+    warnings: found.history.watchedTables?.warnings.map(({ choices }) => choices[0]?.line),
+    tables: found.history.watchedTables?.tables,
+  };
+}
+
+const CLEAN = { failed: [], warnings: [] };
+
+test("the main write stands in for `effects`", () => {
+  expect(judged(retried(), [ORDERS], [rows("orders")])).toEqual({ ...CLEAN, tables: ["orders"] });
+  expect(judged(retried(), [ORDERS], [rows("orders", 2)]).failed).toEqual(["at-most-one-effect"]);
+  expect(judged(retried(), [ORDERS], []).failed).toEqual(["acknowledged-effect-exists"]);
+  const refused = new HistorySketch().attempt({ key: KEY, payload: { kind: "invalid" } }, 0, 1, answer(400));
+  expect(judged(refused, [ORDERS], [rows("orders")]).failed).toEqual(["no-effect-without-acceptance"]);
+});
+
+test.each<[string, readonly Trait[], number, object]>([
+  ["usage_events", ["link", "quantity"], 0, { failed: ["totals-count-once"], warnings: [] }],
+  ["outbox", [], 0, { failed: ["totals-count-once"], warnings: [] }],
+  ["audit_log", ["link"], 0, { failed: [], warnings: ["tables.count: [audit_log]"] }],
+  ["receipts", ["link"], 1, { failed: [], warnings: ["tables.count: [receipts]"] }],
+  ["inbound", ["key", "quantity", "marker"], 0, { failed: [], warnings: ["tables.count: [inbound]"] }],
+  ["inbound", ["request", "quantity", "link"], 0, CLEAN],
+  ["RequestLog", ["key"], 0, CLEAN],
+  ["idempotency_key", [], 0, CLEAN],
+])("a row in %s with each attempt, with the traits %j in transaction %i", (table, traits, transaction, expected) => {
+  const footprint = [ORDERS, learned(table, traits, { isPerAttempt: true, transactions: [transaction] })];
+  expect(judged(retried(), footprint, [rows("orders"), rows(table, 2)])).toMatchObject(expected);
+});
+
+test("a key table with any name is no effect when it expires", () => {
+  const footprint = [ORDERS, learned("seen", ["key"], { transactions: [1] })];
+  expect(judged(crashed(), footprint, [rows("orders")])).toMatchObject({ ...CLEAN, tables: ["orders"] });
+});
+
+test("half a footprint fails, unless the missing write comes from a background job", () => {
+  const footprint = (...traits: Trait[]) => [ORDERS, learned("shipments", ["link", ...traits], { transactions: [1] })];
+  expect(judged(crashed(), footprint(), [rows("orders")]).failed).toEqual(["totals-count-once"]);
+  expect(judged(crashed(), footprint("late"), [rows("orders")])).toMatchObject(CLEAN);
+});
+
+test("a failed or reversed order is no second order, and neither are its lines", () => {
+  const footprint = [ORDERS, learned("lines", ["link"])];
+  const failed = rows("orders", 2, { states: { usual: 1, failed: 1 } });
+  const reversed = rows("orders", 3, { states: { usual: 2, reversal: 1 } });
+  for (const orders of [failed, reversed]) {
+    expect(judged(crashed(), footprint, [orders, rows("lines", 2)])).toMatchObject(CLEAN);
+  }
+});
+
+test("more rows in one transaction are no second execution", () => {
+  expect(judged(retried(), [ORDERS], [rows("orders", 2, { commits: 1 })])).toMatchObject(CLEAN);
+});
+
+test("a second execution after the retention is no duplicate", () => {
+  const footprint = [ORDERS, learned("lines", ["link"])];
+  const late = new HistorySketch()
+    .contract({ retentionMs: 100 })
+    .attempt({ key: KEY }, 0, 1)
+    .attempt({ key: KEY }, 900, 901);
+  expect(judged(late, footprint, [rows("orders", 2), rows("lines", 2)])).toMatchObject(CLEAN);
+});
+
+test("a stream that was lost judges nothing", () => {
+  expect(judged(retried(), [ORDERS], [], { written: null, samples: [] })).toEqual({ ...CLEAN, tables: [] });
+});

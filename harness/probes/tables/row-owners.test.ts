@@ -1,0 +1,80 @@
+import { expect, test } from "vitest";
+import { answer } from "../../dev/testing/history-builder.ts";
+import type { Attempt } from "../../model/target/operation.ts";
+import type { Commit, RowChange, TableShape, Values } from "./change-log.ts";
+import { OperationNames } from "./operation-names.ts";
+import { changesByOperation } from "./row-owners.ts";
+import { addChangedColumns, summedWrites } from "./summed-writes.ts";
+
+const [A, B] = ["ip0-aaaaaaaaaaaaaaaa", "ip0-bbbbbbbbbbbbbbbb"];
+const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
+
+function change(name: string, before: Values | null, after: Values | null): RowChange {
+  const columns = Object.keys(before ?? after ?? {}).map((one) => [one, one === "balance" ? "number" : "other"]);
+  const references = { order_id: "orders", customer_id: "customers" };
+  const table: TableShape = { name, columns: Object.fromEntries(columns), primaryKey: ["id"], references };
+  return { table, kind: before === null ? "insert" : after === null ? "delete" : "update", before, after };
+}
+
+const insert = (table: string, values: Values): RowChange => change(table, null, values);
+
+/** By marker: what is left of each of its writes. */
+function written(transactions: readonly (readonly RowChange[])[], names = new OperationNames("ip0")) {
+  const commits = transactions.map((changes, index): Commit => ({ position: BigInt(index), atMs: 0, changes }));
+  const columns = new Set<string>();
+  addChangedColumns(columns, commits);
+  const owned = [...changesByOperation(commits, names, new Map())];
+  return Object.fromEntries(
+    owned.map(([owner, changes]) => [
+      owner,
+      summedWrites(changes, columns).map(({ write }) => `${write.column ?? write.table} ${write.net}`),
+    ]),
+  );
+}
+
+test("a transaction that names one operation belongs to it, and so does a later row that refers to its row", () => {
+  const credit = change("accounts", { id: "1", balance: "0.1" }, { id: "1", balance: "0.3" });
+  const found = written([
+    [insert("orders", { id: "7", note: A }), credit],
+    [insert("mails", { id: "1", order_id: "7" })],
+  ]);
+  expect(found).toEqual({ [A]: ["orders 1", "balance 0.2", "mails 1"] });
+});
+
+test("a worker's transaction for two operations is divided row by row", () => {
+  const batch = [
+    insert("mails", { id: "1", note: A }),
+    insert("mails", { id: "2", note: B }),
+    insert("runs", { id: "1" }),
+  ];
+  expect(written([batch])).toEqual({ [A]: ["mails 1"], [B]: ["mails 1"] });
+});
+
+test("a row that a second operation uses too does not tie later rows to the first", () => {
+  const found = written([
+    [insert("customers", { id: "1" }), insert("orders", { id: "1", note: A, customer_id: "1" })],
+    [insert("visits", { id: "1", customer_id: "1" })],
+    [insert("orders", { id: "2", note: B, customer_id: "1" })],
+  ]);
+  expect(found).toEqual({ [A]: ["customers 1", "orders 1"], [B]: ["orders 1"] });
+});
+
+test("a delete counts for the operation that inserted the row, whichever transaction it is in", () => {
+  const job = { id: "1", note: A };
+  const found = written([[insert("jobs", job)], [change("jobs", job, null), insert("orders", { id: "1", note: B })]]);
+  expect(found).toEqual({ [A]: ["jobs 0"], [B]: ["orders 1"] });
+});
+
+test("a key or an id names an operation only if no other operation has it", () => {
+  const names = new OperationNames("ip0");
+  const attempt = (reference: string, key: string) => ({ reference, key }) as Attempt;
+  names.note(attempt(A, KEY), null);
+  names.note(attempt(A, KEY), answer(201, { id: "ord_1111111111", shop: "shop_9999999999" }));
+  names.note(attempt(B, "other"), answer(201, { id: "ord_2222222222", shop: "shop_9999999999" }));
+  const rows = [{ id: `alice:${KEY}` }, { id: "ord_2222222222" }, { id: "shop_9999999999" }];
+  const found = written(
+    rows.map((row, index) => [insert(`table${index}`, row)]),
+    names,
+  );
+  expect(found).toEqual({ [A]: ["table0 1"], [B]: ["table1 1"] });
+});
