@@ -14,8 +14,8 @@ import { isAcknowledged } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 import type { TableWatch } from "./table-watch.ts";
 
-/** Three samples that agree are no chance. */
-const KINDS = ["once", "once", "once", "retried"] as const;
+/** Three samples that agree are no chance. The retry comes first, so that the ids of a log no longer equal those of orders. */
+const KINDS = ["retried", "once", "once", "once"] as const;
 /** For each operation. A job may fail, and a target may ask its client to wait. */
 const FAILURES_MAX = 6;
 const WAIT_MS_MAX = 2_000;

@@ -43,10 +43,13 @@ export class TableWatch {
     const { first } = this.#parts;
     if (first !== null) return first.effectTablesOf(endpoint);
     const { samples } = await this.read();
-    const retried = samples.find((sample) => sample.endpoint === endpoint && sample.kind === "retried");
-    return (retried?.writes ?? []).flatMap(({ table, kind, traits, commits }) => {
+    const [retried = [], once = []] = ["retried", "once"].map(
+      (kind) => samples.find((sample) => sample.endpoint === endpoint && sample.kind === kind)?.writes,
+    );
+    return once.flatMap(({ table, kind, traits, net }) => {
       const has = (trait: Trait): boolean => traits.includes(trait);
-      const isResult = has("in-response") || (has("marker") && !has("key") && !has("key-columns") && commits === 1);
+      const isPerAttempt = retried.some((one) => one.table === table && one.kind === kind && one.net > net);
+      const isResult = has("in-response") || (has("marker") && !has("key") && !has("key-columns") && !isPerAttempt);
       return kind === "rows" && isResult && !has("request") ? baseNameOf(table) : [];
     });
   }

@@ -86,7 +86,8 @@ function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules): 
 /** The response names the row. A log may give its id to a response too, but it describes the request. */
 function isResult({ traits, table, isPerAttempt }: Measure): boolean {
   const sense = senseOfTable(table);
-  const isLikeLog = traits.has("request") || sense === "log" || (sense === "maybe-log" && !traits.has("marker"));
+  const hasContent = traits.has("marker") || (sense !== "maybe-log" && (traits.has("quantity") || traits.has("link")));
+  const isLikeLog = traits.has("request") || sense === "log" || !hasContent;
   return traits.has("in-response") && sense !== "keys" && !(isPerAttempt && isLikeLog);
 }
 
@@ -105,7 +106,8 @@ function isLog({ traits, table, isPerAttempt, isWrittenByRefused }: Facts): bool
   const sense = senseOfTable(table);
   if (sense === "housekeeping") return true;
   if (traits.has("request")) return isPerAttempt || isWrittenByRefused;
-  return (sense === "log" || sense === "maybe-log") && (isWrittenByRefused || (isPerAttempt && traits.has("key")));
+  if (sense === "maybe-log") return isPerAttempt && isWrittenByRefused;
+  return sense === "log" && (isWrittenByRefused || (isPerAttempt && traits.has("key")));
 }
 
 /** An operation that left nothing at all may be lost, so it does not show that a write varies. */
@@ -148,7 +150,7 @@ function rankOf({ traits, kind, unit, isPerAttempt, transactions }: Measure, isQ
 function isEffectBeside(measure: Facts, main: Measure | undefined): boolean {
   const { traits, table, kind, isPerAttempt, isTransient, isWrittenByRefused } = measure;
   if (traits.has("late") || traits.has("request")) return false;
-  if (isResult(measure)) return true;
+  if (isResult(measure) && !(isPerAttempt && traits.has("key"))) return true;
   const sense = senseOfTable(table);
   if (sense === "log" || sense === "maybe-log" || isWrittenByRefused) return false;
   if (kind === "sum") return isQuantity(measure);

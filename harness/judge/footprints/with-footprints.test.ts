@@ -86,6 +86,7 @@ test.each<[string, readonly Trait[], number, object]>([
   ["receipts", ["link"], 1, { failed: [], warnings: ["tables.count: [receipts]"] }],
   ["inbound", ["key", "quantity", "marker"], 0, { failed: [], warnings: ["tables.count: [inbound]"] }],
   ["inbound", ["request", "quantity", "link"], 0, CLEAN],
+  ["journal", ["key", "marker", "in-response"], 0, { failed: [], warnings: ["tables.count: [journal]"] }],
   ["RequestLog", ["key"], 0, CLEAN],
   ["idempotency_key", [], 0, CLEAN],
 ])("a row in %s with each attempt, with the traits %j in transaction %i", (table, traits, transaction, expected) => {
