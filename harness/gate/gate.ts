@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { GatedSession, type GatedStore } from "./gated-session.ts";
-import { type HeldSession, mentions, type Step } from "./held-session.ts";
+import { type HeldSession, mentions, type SessionEvents, type Step } from "./held-session.ts";
 import type { Statement } from "./statement.ts";
 
 export class Gate implements AsyncDisposable {
@@ -22,10 +22,13 @@ export class Gate implements AsyncDisposable {
   #escort: ((step: Step) => void) | null = null;
   #hasLostSession = false;
 
-  /** Opens a door to a store, and resolves to its port on this machine. */
-  async addDoor(store: GatedStore): Promise<number> {
-    const door = createServer({ noDelay: true }, (client) => {
-      const session = new GatedSession(client, store, {
+  /**
+   * Adds a source of steps, such as a connection to a store or an outbound call. While `events.isClosed()`, the session
+   * holds its step and calls `onHeld`. It calls `onEnded` when it has no further step.
+   */
+  admit(open: (events: SessionEvents) => HeldSession): void {
+    this.#sessions.add(
+      open({
         isBackground: (statement, identity) => this.#isBackground(statement, identity),
         isClosed: () => this.#isClosed,
         onHeld: (step) => {
@@ -37,9 +40,15 @@ export class Gate implements AsyncDisposable {
           if (isLost) this.#hasLostSession = true;
           this.#change();
         },
-      });
-      this.#sessions.add(session);
-    });
+      }),
+    );
+  }
+
+  /** Listens for connections to a store, and resolves to the port on this machine. */
+  async addDoor(store: GatedStore): Promise<number> {
+    const door = createServer({ noDelay: true }, (client) =>
+      this.admit((events) => new GatedSession(client, store, events)),
+    );
     this.#doors.push(door);
     door.listen(0, "127.0.0.1").unref();
     await once(door, "listening");
