@@ -1,13 +1,12 @@
-/** Two equal requests arrive at two replicas, and their statements reach the store in every order. */
-import { ordersOf } from "../harness/plan/orders.ts";
+/** Two equal requests arrive at two replicas, and their statements are interleaved in every way. */
+import { interleavingsOf } from "../harness/plan/interleavings.ts";
 
-export default ordersOf({
+export default interleavingsOf({
   id: "orders-of-equal-requests",
-  title: "Every order of statements of two equal requests",
-  requirement:
-    "In whatever order the statements of two equal requests reach the store, the operation takes effect once",
+  title: "Every interleaving of two equal requests",
+  requirement: "However the statements of two equal requests are interleaved, the operation takes effect once",
   exercises: ["at-most-one-effect", "replay-is-identical"],
-  share: 0.5,
+  share: 0.85,
   isSymmetric: true,
   pair: ({ name }, operation, { callers: [caller] }) => {
     const request = { operation, endpoint: name, caller };

@@ -1,13 +1,14 @@
-/** Two callers use one key at the same time, and their statements reach the store in every order. */
+/** Two callers use one key at the same time, and their statements are interleaved in every way. */
+
+import { interleavingsOf } from "../harness/plan/interleavings.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { TWO_CALLERS } from "../harness/plan/needs.ts";
-import { ordersOf } from "../harness/plan/orders.ts";
 
-export default ordersOf({
+export default interleavingsOf({
   id: "orders-of-two-callers",
-  title: "Every order of statements of two callers with one key",
+  title: "Every interleaving of two callers with one key",
   requirement:
-    "In whatever order the statements of two callers reach the store, each caller gets an effect and an answer of its own",
+    "However the statements of two callers are interleaved, each caller gets an effect and a response of its own",
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
   share: 0.5,
   isSymmetric: false,

@@ -1,12 +1,13 @@
-/** Two payloads under one key arrive at two replicas, and their statements reach the store in every order. */
+/** Two payloads under one key arrive at two replicas, and their statements are interleaved in every way. */
+
+import { interleavingsOf } from "../harness/plan/interleavings.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { OUTCOME } from "../harness/plan/needs.ts";
-import { ordersOf } from "../harness/plan/orders.ts";
 
-export default ordersOf({
+export default interleavingsOf({
   id: "orders-of-two-payloads",
-  title: "Every order of statements of two payloads under one key",
-  requirement: "In whatever order the statements of two payloads reach the store, at most one of them is accepted",
+  title: "Every interleaving of two payloads under one key",
+  requirement: "However the statements of two payloads are interleaved, at most one of them is accepted",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
   share: 1,
   isSymmetric: false,

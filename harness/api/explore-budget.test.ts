@@ -5,26 +5,26 @@ function readyAfter(startMs: number, budgetMs: number, isChosen: boolean) {
   const clock = { now: 500 };
   const budget = new ExploreBudget(budgetMs, isChosen, () => clock.now);
   clock.now = startMs;
-  clock.now = Math.max(startMs, budget.ordersEndAt());
-  return { ordersMs: clock.now - startMs, notes: budget.notes, hasTimeForRepeats: budget.hasTimeForRepeats };
+  clock.now = Math.max(startMs, budget.searchEndsAt());
+  return { searchMs: clock.now - startMs, notes: budget.notes, hasTimeForRepeats: budget.hasTimeForRepeats };
 }
 
-test("a target that starts quickly has time for orders and for repeats", () => {
-  expect(readyAfter(3_000, 20_000, false)).toEqual({ ordersMs: 9_500, notes: [], hasTimeForRepeats: true });
+test("a target that starts quickly has time for interleavings and for repeats", () => {
+  expect(readyAfter(3_000, 20_000, false)).toEqual({ searchMs: 14_500, notes: [], hasTimeForRepeats: true });
 });
 
-test("without --budget, a target that starts slowly still gets orders", () => {
-  const notes = ["the target was ready after 30 s, so the orders got 10 s from then on; --budget 80s plays more"];
-  expect(readyAfter(30_000, 20_000, false)).toMatchObject({ ordersMs: 10_000, notes });
+test("without --budget, a target that starts slowly still gets interleavings", () => {
+  const notes = ["the target was ready after 30 s, so the interleavings got 10 s from then on, or more for the floor"];
+  expect(readyAfter(30_000, 20_000, false)).toMatchObject({ searchMs: 10_000, notes });
 });
 
 test("a budget that the user chose holds, and the note names one that is enough", () => {
   expect(readyAfter(30_000, 20_000, true)).toMatchObject({
-    ordersMs: 0,
+    searchMs: 0,
     notes: [expect.stringContaining("--budget 80s")],
   });
 });
 
 test("the target is not started again for repeats if that would exceed the budget", () => {
-  expect(readyAfter(30_000, 60_000, true)).toMatchObject({ ordersMs: 27_500, hasTimeForRepeats: false });
+  expect(readyAfter(30_000, 60_000, true)).toMatchObject({ searchMs: 27_500, hasTimeForRepeats: false });
 });

@@ -1,16 +1,20 @@
-/** Divides the time of `explore` between the target's start, the orders, the repeats of a failing order, and the end. */
+/** Divides the time of `explore` between the target's start, the interleavings, the repeats of a failing one, and the end. */
+import { FLOOR_MS_MAX } from "../model/run/order.ts";
 import type { Scenario } from "../model/run/scenario.ts";
+import type { ViolationWatch } from "./early-stop.ts";
 
-/** Ending the lab and judging take this time, and longer on a machine that took long to load this program. */
+/** Stopping the target and judging take this time, and longer on a machine that took long to load this program. */
 const END_MS = 2_000;
 /** The repeats take this time, beside as much as the first start took. */
 const REPEATS_MS = 2_000;
-/** Time is kept for repeats only if so much is left for the orders, and more than the repeats take. */
-const BESIDE_REPEATS_MS = 8_000;
+/** Without `--budget`, repeats that take no longer than this always run. */
+const SHORT_REPEATS_MS = 15_000;
+/** The first look for a violation comes within these times after the start, and early enough for the repeats. */
+const FIRST_LOOK_MS = { least: 3_000, most: 10_000, beforeRepeats: 2_000 };
 /** With less time than this no scenario begins. */
 const SCENARIO_MS_MIN = 300;
-/** If the start leaves less than `least` of a budget that the user did not choose, the orders get `granted`. */
-const ORDERS_MS = { least: 4_000, granted: 10_000 };
+/** If the start leaves less than `least` of a budget that the user did not choose, the interleavings get `granted`. */
+const SEARCH_MS = { least: 4_000, granted: 10_000 };
 
 export class ExploreBudget {
   readonly #ms: number;
@@ -28,41 +32,51 @@ export class ExploreBudget {
     this.#loadedAt = now();
   }
 
-  /** The same scenario, which ends in time. */
-  limit(scenario: Scenario): Scenario {
+  /** The same scenario, which ends in time. It gets all the time that the scenarios before it have left. */
+  limit(scenario: Scenario, watch: ViolationWatch): Scenario {
     return {
       ...scenario,
       plan: (context) => {
         const { orders } = context;
         if ("skip" in orders) return orders;
-        const endsAt = orders.only === undefined ? this.ordersEndAt() : this.#endsAt;
+        if (orders.only !== undefined) {
+          return scenario.plan({ ...context, orders: { ...orders, ...(this.#isChosen && { endsAt: this.#endsAt }) } });
+        }
+        if (watch.hasSeenViolation) return { skip: "left out, because a violation was found" };
+        const endsAt = this.searchEndsAt();
         const ms = endsAt - this.#now();
         if (ms < SCENARIO_MS_MIN) return { skip: "no time was left (--budget)" };
-        return scenario.plan({ ...context, orders: { ...orders, ms, endsAt } });
+        const floor = this.#isChosen ? { floorMs: ms, floorEndsAt: endsAt } : { floorMs: FLOOR_MS_MAX };
+        return scenario.plan({ ...context, orders: { ...orders, ...floor, ms, endsAt, earlyStop: watch } });
       },
     };
   }
 
-  /** The first call marks the end of the target's start. */
-  ordersEndAt(): number {
+  /** Without `--budget`, the floor may take longer. The first call marks the end of the target's start. */
+  searchEndsAt(): number {
     this.#readyAt ??= this.#now();
-    if (this.#isShort) return this.#isChosen ? this.#endsAt : this.#readyAt + ORDERS_MS.granted;
-    const earlyAt = this.#endsAt - this.#repeatsMs;
-    return earlyAt - this.#readyAt >= Math.max(BESIDE_REPEATS_MS, this.#repeatsMs) ? earlyAt : this.#endsAt;
+    return this.#isShort && !this.#isChosen ? this.#readyAt + SEARCH_MS.granted : this.#endsAt;
+  }
+
+  /** When to look for a violation first. One that is found then leaves time for its repeats. */
+  get firstLookAt(): number {
+    const { least, most, beforeRepeats } = FIRST_LOOK_MS;
+    const readyAt = this.#readyAt ?? Infinity;
+    return Math.min(Math.max(this.#endsAt - this.#repeatsMs - beforeRepeats, readyAt + least), readyAt + most);
   }
 
   get hasTimeForRepeats(): boolean {
-    return this.#now() + this.#repeatsMs < this.#ms;
+    return this.#now() + this.#repeatsMs < this.#ms || (!this.#isChosen && this.#repeatsMs <= SHORT_REPEATS_MS);
   }
 
   /** What the user should know about a slow start. */
   get notes(): readonly string[] {
     if (this.#readyAt === null || !this.#isShort) return [];
     const start = `the target was ready after ${seconds(this.#readyAt)} s`;
-    const advice = `--budget ${seconds(2 * (this.#readyAt + ORDERS_MS.granted))}s plays more`;
+    const advice = `--budget ${seconds(2 * (this.#readyAt + SEARCH_MS.granted))}s`;
     return this.#isChosen
-      ? [`${start}, and the budget of ${seconds(this.#ms)} s includes its start; ${advice}`]
-      : [`${start}, so the orders got ${seconds(ORDERS_MS.granted)} s from then on; ${advice}`];
+      ? [`${start}, and the budget of ${seconds(this.#ms)} s includes its start; ${advice} runs more`]
+      : [`${start}, so the interleavings got ${seconds(SEARCH_MS.granted)} s from then on, or more for the floor`];
   }
 
   get #endsAt(): number {
@@ -70,7 +84,7 @@ export class ExploreBudget {
   }
 
   get #isShort(): boolean {
-    return this.#endsAt - (this.#readyAt ?? 0) < ORDERS_MS.least;
+    return this.#endsAt - (this.#readyAt ?? 0) < SEARCH_MS.least;
   }
 
   get #repeatsMs(): number {

@@ -9,17 +9,20 @@ import { reportOf } from "../report/make-report.ts";
 import { countOf } from "../report/replay.ts";
 import type { Report } from "../report/report.ts";
 import type { LabChoices } from "./backends.ts";
+import { ViolationWatch } from "./early-stop.ts";
 import { type RunOptions, run } from "./engine.ts";
 import { engineOptionsOf } from "./engine-options.ts";
 import { ExploreBudget } from "./explore-budget.ts";
 import { type FinishedRun, finish, type Observer } from "./finished-run.ts";
-import { forOrders, playOrderAgain } from "./order-again.ts";
+import { forInterleavings, runInterleavingAgain } from "./interleaving-again.ts";
 import { withRepeatCalls } from "./repeat-calls.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
 import type { TargetParts } from "./target-parts.ts";
 
 const BUDGET_MS = 20_000;
+/** A held request waits for the whole of the other one, which takes seconds in a large application. */
+const TIMEOUT_MS = 20_000;
 const REPEATS = 10;
 const DELIVERIES_LEFT_OUT =
   "the deliveries were not explored: add #deliveries to the path of the target file, or use run";
@@ -41,12 +44,13 @@ export async function exploreTarget(
   checkStart(target);
   const ms = choices.budgetMs ?? BUDGET_MS;
   const budget = new ExploreBudget(ms, choices.budgetMs !== undefined);
-  const scenarios = (await loadScenarios()).filter(({ usesGate }) => usesGate).map((one) => budget.limit(one));
+  const watch = new ViolationWatch(() => budget.firstLookAt);
+  const scenarios = (await loadScenarios()).filter(({ usesGate }) => usesGate).map((one) => budget.limit(one, watch));
   const directory = resolve(choices.reportDir);
   const size = { ...sizeOf({ quick: true }, false), orders: { switchesMax: null, ms, isWhole: true } };
-  const options = engineOptionsOf(part, choices, { size, directory, signal, progress });
+  const options = engineOptionsOf(part, { ...choices, timeoutMs: TIMEOUT_MS }, { size, directory, signal, progress });
   await using _ = await ReportDirectory.claim(directory);
-  const judgement = await run(forOrders(target), scenarios, invariants, options);
+  const judgement = await run(forInterleavings(target), scenarios, invariants, { ...options, onEvent: watch.onEvent });
   const found = reportOf(judgement);
   const noted = {
     ...found,
@@ -59,14 +63,15 @@ export async function exploreTarget(
 }
 
 function checkStart({ file }: DescribedTarget): void {
-  if (file.start !== undefined) return;
-  throw new Failure(
-    "unavailable",
-    `no order was played: ${file.name} is already running, so nothing can stand between it and its database. Say in \`start\` how to start it`,
-  );
+  if (file.start !== undefined && file.start.replicas >= 2) return;
+  const why =
+    file.start === undefined
+      ? "is already running, so nothing can stand between it and its database. Say in `start` how to start it"
+      : "has one replica, and each of the two requests needs its own. Set `start.replicas: 2`, or use `run`, whose bursts find races within one process";
+  throw new Failure("unavailable", `no interleaving was run: ${file.name} ${why}`);
 }
 
-/** Plays the order again that shows the first cause. */
+/** Runs the interleaving again that shows the first cause. */
 async function withRepeats(
   report: Report,
   target: DescribedTarget,
@@ -79,7 +84,7 @@ async function withRepeats(
   if (violation?.order === undefined || scenario === undefined) return report;
   const { order } = violation;
   const directory = join(options.directory, "again");
-  const { repeats } = await playOrderAgain(target, scenario, { ...violation, order }, REPEATS, {
+  const { repeats } = await runInterleavingAgain(target, scenario, { ...violation, order }, REPEATS, {
     ...options,
     directory,
   });

@@ -11,19 +11,19 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-test("explore finds a race in an early order, repeats it, and replay plays exactly that order", async () => {
+test("explore finds a race in an early interleaving, repeats it, and replay runs exactly that one", async () => {
   const folder = join(directory, "race");
   const explored = await idemproof([
     "explore",
     "targets/zoo/check-then-act",
-    // A busy machine repeats the order only if there is time.
+    // A busy machine repeats the interleaving only if there is time.
     "--budget",
     "40s",
     "--report-dir",
     folder,
   ]);
   expect(explored.code, explored.stderr).toBe(1);
-  expect(explored.stdout).toMatch(/order \d+ .*failed 10 of 10 times/);
+  expect(explored.stdout).toMatch(/interleaving \d+ .*failed 10 of 10 times/);
   expect(explored.stdout).toContain("insert into ledger");
   const report = JSON.parse(await readFile(join(folder, "report.json"), "utf8")) as Report;
   const [cause] = report.causes ?? [];
@@ -44,11 +44,11 @@ test("explore passes a correct service, and says what is left when its time is o
   const { code, stdout, stderr } = await idemproof(args);
   expect(code, `${stderr}${stdout}`).toBe(0);
   expect(stdout).toMatch(
-    /create-order, a fresh key: (all orders with at most \d+ switch(es)?; \d+ left|\d+ of \d+ orders)/,
+    /create-order, a fresh key: (all interleavings with at most \d+ switch(es)?; \d+ left|\d+ of \d+ interleavings)/,
   );
 }, 60_000);
 
-test("a target that the lab did not start has no order to play, which says why", async () => {
+test("a target that the lab did not start has no interleaving to run, which says why", async () => {
   const args = ["explore", "targets/reference/compose.yaml", "--report-dir", join(directory, "urls")];
   const { code, stdout, stderr } = await idemproof(args);
   expect({ code, stdout }).toEqual({ code: 3, stdout: "" });

@@ -1,6 +1,5 @@
 /**
- * `idemproof explore [target]`: plays every order of the statements of two requests, and repeats the first order that
- * fails.
+ * `idemproof explore [target]`: runs every interleaving of two requests, and repeats the first one that fails.
  */
 
 import { Command } from "commander";
@@ -31,7 +30,7 @@ export function exploreCommand(): Command {
   return addLabOptions(command)
     .option(
       "--budget <time>",
-      "how long the whole command may take, such as 20s or 5m (default: 20s, longer for a target that starts slowly)",
+      "how long the whole command may take, such as 20s or 5m (default: 20s, and up to 3m more to run every interleaving with at most one switch)",
       durationMs,
     )
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")

@@ -1,4 +1,4 @@
-/** Several statements that a client sends at once. They are one step. */
+/** Several statements that a client sends at once. */
 import { readStatement, type Statement, withoutTexts } from "./statement.ts";
 
 export function statementsIn(sql: string): readonly string[] {
@@ -25,5 +25,29 @@ export function together(statements: readonly Statement[]): Statement {
     writes: all.flatMap(({ writes }) => writes),
     touchesAll: all.some(({ touchesAll }) => touchesAll),
     locks: all.some(({ locks }) => locks),
+    calls: all.flatMap(({ calls = [] }) => calls),
   };
+}
+
+/** Does it need a step of its own? A setting or a `begin` can go with its neighbour. */
+export function isStep({ kind }: Statement): boolean {
+  return kind !== "none" && kind !== "begin";
+}
+
+/** Divides a batch into groups with one step each. The statements before a step go with it. */
+export function stepGroups<One extends { readonly statement: Statement }>(batch: readonly One[]): readonly One[][] {
+  const groups: One[][] = [[]];
+  for (const one of batch) {
+    groups.at(-1)?.push(one);
+    if (isStep(one.statement)) groups.push([]);
+  }
+  const rest = groups.pop() ?? [];
+  groups.at(-1)?.push(...rest);
+  return groups;
+}
+
+/** For `Step.whole`. The database runs these statements one after another, and others can come between them. */
+export function wholeOf(statements: readonly Statement[]): string | undefined {
+  if (statements.some(({ text }) => /^(call|do \?|do language|begin not atomic)/.test(text))) return "a procedure";
+  return statements.filter(({ kind }) => kind === "read" || kind === "write").length > 1 ? "a batch" : undefined;
 }

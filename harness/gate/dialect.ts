@@ -3,17 +3,25 @@ import type { StepResult } from "./held-session.ts";
 import type { Statement } from "./statement.ts";
 import type { Wire } from "./wire.ts";
 
-/** What a client sends before it waits for an answer. */
-export interface Command {
+/** A statement of a batch, or a whole command. */
+export interface Part {
   readonly statement: Statement;
   /** Its text with its values. */
   readonly identity: string;
   /** Tables or keys that it would change for others at once, with no commit as a step of its own. */
   publishes(): readonly string[];
+  /** Resolves when the store has responded. A write outside of a transaction stays uncommitted. */
+  execute(): Promise<StepResult>;
+  /** What runs inside it without a chance to switch. */
+  whole?(): string | undefined;
+}
+
+/** What a client sends before it waits for a response. */
+export interface Command extends Part {
   /** Sends it unchanged. */
   pass(): void;
-  /** Resolves when the store has answered. A write outside of a transaction stays uncommitted. */
-  execute(): Promise<StepResult>;
+  /** The first part of a batch. Executing it sets `nextPart`. Null: it is no batch, or a split would change its meaning. */
+  split?(): Part | null;
   /** The client gets an error instead. A refused commit ends its transaction. */
   refuse(): Promise<StepResult>;
 }
@@ -28,6 +36,12 @@ export interface Dialect {
   readonly hasSaidGoodbye: boolean;
   /** The second half of a write that was executed outside of a transaction. */
   readonly splitCommit: Pick<Command, "execute" | "refuse"> | null;
+  /** The next part of a split batch. It follows `splitCommit`. */
+  readonly nextPart?: Part | null;
+  /** False: the next statement begins a transaction that the client ends. */
+  readonly isAutocommit?: boolean;
+  /** The client has asked for an isolation level with one snapshot for a whole transaction. */
+  readonly usesSnapshots?: boolean;
   /** The commands that these bytes complete. Other messages, such as those of a login, go to the store at once. */
   clientSent(bytes: Buffer): Iterable<Command>;
   storeSent(bytes: Buffer): void;

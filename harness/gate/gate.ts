@@ -1,6 +1,6 @@
 /**
- * The gate between one replica and its stores, with a door for each of them. Open, it forwards bytes unchanged. Closed, it holds every statement until
- * the player releases it.
+ * The store proxy of one replica, with a listener for each store. Open, it forwards bytes unchanged. Closed, it holds
+ * every statement until it is released.
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
@@ -17,6 +17,7 @@ export class Gate implements AsyncDisposable {
   readonly backgroundWrites = new Set<string>();
   #isOfRequest: (identity: string) => boolean = () => false;
   #isClosed = false;
+  #splitsBatches = false;
   #isLearning = false;
   readonly #waiters = new Set<() => void>();
   #escort: ((step: Step) => void) | null = null;
@@ -31,6 +32,7 @@ export class Gate implements AsyncDisposable {
       open({
         isBackground: (statement, identity) => this.#isBackground(statement, identity),
         isClosed: () => this.#isClosed,
+        splitsBatches: () => this.#splitsBatches,
         onHeld: (step) => {
           this.#escort?.(step);
           this.#change();
@@ -74,7 +76,8 @@ export class Gate implements AsyncDisposable {
   }
 
   /** Holds every statement from now on. One with a name of `keyNames` is held even if a timer sends the same text. */
-  close(keyNames: readonly string[] = []): void {
+  close(keyNames: readonly string[] = [], { splitsBatches = false } = {}): void {
+    this.#splitsBatches = splitsBatches;
     this.#isOfRequest = (identity) => mentions(identity, keyNames);
     this.#hasLostSession = false;
     this.#escort = null;
@@ -83,6 +86,7 @@ export class Gate implements AsyncDisposable {
 
   /** Lets everything pass, beginning with what is held. */
   reopen(): void {
+    this.#splitsBatches = false;
     this.#isClosed = false;
     for (const session of this.#sessions) session.open();
   }
@@ -123,15 +127,22 @@ export class Gate implements AsyncDisposable {
     });
   }
 
+  /** Calls `listener` whenever a statement is held or a session ends, until the returned function is called. */
+  onChange(listener: () => void): () => void {
+    this.#waiters.add(listener);
+    return () => void this.#waiters.delete(listener);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const session of this.#sessions) session.cut();
     await Promise.all(this.#doors.map((door) => once(door.close(), "close")));
   }
 
-  #isBackground({ text, writes }: Statement, identity: string): boolean {
+  #isBackground({ text, writes, waitsInStore }: Statement, identity: string): boolean {
     if (this.#isLearning) this.#background.add(text);
     if (this.#isLearning) for (const table of writes) this.backgroundWrites.add(table);
-    return this.#background.has(text) && !this.#isOfRequest(identity);
+    // A worker that waits for a job would never end its step.
+    return (waitsInStore === true || this.#background.has(text)) && !this.#isOfRequest(identity);
   }
 
   #change(): void {

@@ -3,7 +3,7 @@
  * every statement until it is released, and keeps the answer back until it is delivered.
  */
 import type { Socket } from "node:net";
-import type { Command, Dialect, DialectClass } from "./dialect.ts";
+import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
 import type { HeldSession, SessionEvents, Step, StepResult } from "./held-session.ts";
 import { COMMIT, isEnd, lockedBy } from "./statement.ts";
 import { type Upstream, Wire } from "./wire.ts";
@@ -24,6 +24,10 @@ export class GatedSession implements HeldSession {
   /** Tables that a request has changed or locked in the open transaction. */
   readonly #locked = new Set<string>();
   #held: Step | null = null;
+  /** What the held step executes, unless it is a split commit. */
+  #heldPart: Part | null = null;
+  /** The open transaction has made a plain read. Its snapshot is taken by then at the latest. */
+  #hasRead = false;
   /** The step that the store works on. `isLeft`: the gate was opened meanwhile, so no `deliver` will come. */
   #working: { readonly resolve: (result: StepResult) => void; isLeft: boolean } | null = null;
   #isBackground = false;
@@ -66,19 +70,30 @@ export class GatedSession implements HeldSession {
     return !this.isInTransaction && this.#waiting.length > (this.#held === null ? 0 : 1);
   }
 
+  get isPreparing(): boolean {
+    return this.#working === null && !this.#isBackground && !this.#dialect.isQuiet;
+  }
+
   release(): Promise<StepResult> {
-    return this.#await(this.#takeHeld().execute());
+    const part = this.#heldPart;
+    const whole = this.#takeHeld();
+    return this.#await(this.#some(part ?? whole).execute());
   }
 
   refuse(): Promise<StepResult> {
-    return this.#await(this.#takeHeld().refuse());
+    return this.#await(this.#some(this.#takeHeld()).refuse());
   }
 
-  /** Gives the client its answer, or, after the first half of a write, holds the second half. */
+  /** Gives the client its response. If the proxy has split the command, it holds the next part instead. */
   deliver(): void {
     if (this.#isEnded || this.#working !== null) return;
     if (this.#dialect.splitCommit !== null) {
       this.#hold({ statement: COMMIT, publishes: [...this.#locked], identity: "commit", isSplitCommit: true });
+      return;
+    }
+    const { nextPart } = this.#dialect;
+    if (nextPart) {
+      this.#holdPart(nextPart, true);
       return;
     }
     this.#wire.flush();
@@ -88,8 +103,9 @@ export class GatedSession implements HeldSession {
   open(): void {
     if (this.#isEnded) return;
     this.#held = null;
-    const { splitCommit } = this.#dialect;
-    if (this.#working === null && splitCommit !== null) void this.#await(splitCommit.execute());
+    this.#heldPart = null;
+    const rest = this.#dialect.splitCommit ?? this.#dialect.nextPart;
+    if (this.#working === null && rest) void this.#await(rest.execute());
     if (this.#working === null) this.deliver();
     else this.#working.isLeft = true;
   }
@@ -115,11 +131,15 @@ export class GatedSession implements HeldSession {
 
   #storeSent(bytes: Buffer): void {
     this.#dialect.storeSent(bytes);
-    if (this.#dialect.isQuiet && !this.isInTransaction) {
-      this.#locked.clear();
-      this.#isWorker = false;
-    }
+    if (this.#working === null) this.#forgetTransaction();
     this.#advance();
+  }
+
+  #forgetTransaction(): void {
+    if (!this.#dialect.isQuiet || this.isInTransaction) return;
+    this.#locked.clear();
+    this.#isWorker = false;
+    this.#hasRead = false;
   }
 
   /** Holds the first command that decides something, once all that was sent before it is answered. */
@@ -129,7 +149,7 @@ export class GatedSession implements HeldSession {
       if (next === undefined) return;
       const isDecision = this.#isDecision(next);
       if (isDecision && this.#events.isClosed()) {
-        if (this.#dialect.isQuiet) this.#holdCommand(next);
+        if (this.#dialect.isQuiet) this.#holdPart((this.#events.splitsBatches() && next.split?.()) || next, false);
         return;
       }
       this.#waiting.shift();
@@ -148,10 +168,19 @@ export class GatedSession implements HeldSession {
     return !this.#isBackground;
   }
 
-  #holdCommand(command: Command): void {
-    const { statement, identity } = command;
-    const publishes = isEnd(statement) ? [...this.#locked, ...lockedBy(statement)] : command.publishes();
-    this.#hold({ statement, identity, publishes, isSplitCommit: false });
+  #holdPart(part: Part, isPart: boolean): void {
+    const { statement, identity } = part;
+    const publishes = isEnd(statement) ? [...this.#locked, ...lockedBy(statement)] : part.publishes();
+    const snapshot = this.#snapshotOf(part);
+    this.#heldPart = part;
+    this.#hold({ statement, identity, publishes, isSplitCommit: false, isPart, snapshot, whole: part.whole?.() });
+  }
+
+  #snapshotOf({ statement }: Part): Step["snapshot"] {
+    const { isAutocommit = true, usesSnapshots } = this.#dialect;
+    const isInTransaction = this.isInTransaction || !isAutocommit || /^(begin|start)\b/.test(statement.text);
+    if (!isInTransaction || this.#hasRead || isEnd(statement)) return undefined;
+    return usesSnapshots ? "taken" : "by-default";
   }
 
   #hold(step: Omit<Step, "session" | "heldAt">): void {
@@ -159,17 +188,24 @@ export class GatedSession implements HeldSession {
     this.#events.onHeld(this.#held);
   }
 
-  #takeHeld(): Pick<Command, "execute" | "refuse"> {
-    const command = this.#held?.isSplitCommit === false ? this.#waiting.shift() : undefined;
-    const taken = command ?? this.#dialect.splitCommit;
-    if (this.#held === null || taken === null) throw new Error("no statement is held here");
-    if (command !== undefined) this.#lock(command);
+  /** Returns the client's command or the split commit. Null: a further part of a batch was held. */
+  #takeHeld(): Pick<Command, "execute" | "refuse"> | null {
+    const { isSplitCommit, isPart, statement } = this.#some(this.#held);
+    if (this.#heldPart !== null) this.#lock(this.#heldPart);
+    this.#hasRead ||= statement.kind === "read";
     this.#held = null;
+    this.#heldPart = null;
     this.#wire.keep();
-    return taken;
+    if (isSplitCommit) return this.#dialect.splitCommit;
+    return isPart ? null : (this.#waiting.shift() ?? null);
   }
 
-  #lock({ statement }: Command): void {
+  #some<Value>(held: Value | null): Value {
+    if (held === null) throw new Error("no statement is held here");
+    return held;
+  }
+
+  #lock({ statement }: Part): void {
     for (const table of lockedBy(statement)) this.#locked.add(table);
   }
 
@@ -180,6 +216,7 @@ export class GatedSession implements HeldSession {
       this.#working = working;
       void answer.then((result) => {
         this.#working = null;
+        this.#forgetTransaction();
         if (working.isLeft) this.open();
         resolve(result);
       });

@@ -1,4 +1,4 @@
-/** One connection of a replica to a store, as the player sees it: it holds a step, lets it go, and delivers its answer. */
+/** One connection of a replica to a store, as the scheduler sees it: it holds a step, releases it, and delivers its response. */
 import type { Statement } from "./statement.ts";
 
 /** What a session waits with. */
@@ -11,6 +11,12 @@ export interface Step {
   readonly identity: string;
   /** The second half of a write outside of a transaction. */
   readonly isSplitCommit: boolean;
+  /** A further statement of a batch that the proxy has split. */
+  readonly isPart?: boolean;
+  /** What runs inside this step without a chance to switch, such as "a procedure call". */
+  readonly whole?: string | undefined;
+  /** It can fix what its transaction reads from then on. `by-default`: only if the database is set up that way. */
+  readonly snapshot?: "taken" | "by-default" | undefined;
   /** Since when it is held, on the clock of `performance.now()`. */
   readonly heldAt: number;
 }
@@ -27,10 +33,12 @@ export interface HeldSession {
   /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
   readonly pid: number | null;
   readonly held: Step | null;
-  /** Does it keep its locks until the player releases a step? A timer's session goes on by itself. */
+  /** Does it keep its locks until the scheduler releases a step? A timer's session goes on by itself. */
   readonly standsStill: boolean;
   /** Do commands wait behind its step that other requests may have sent? Most clients of Redis share one connection. */
   readonly keepsOthersWaiting: boolean;
+  /** It logs in, or waits for the response to something like `begin`. A step is likely to follow. */
+  readonly isPreparing?: boolean;
   readonly isEnded: boolean;
   /** Does the next statement belong to the same transaction as the last one? */
   readonly isInTransaction: boolean;
@@ -50,6 +58,8 @@ export interface SessionEvents {
   /** Does the replica send this by itself, so that it passes a closed gate? */
   readonly isBackground: (statement: Statement, identity: string) => boolean;
   readonly isClosed: () => boolean;
+  /** Is each statement of a batch a step of its own? */
+  readonly splitsBatches: () => boolean;
   readonly onHeld: (step: Step) => void;
   /** `isLost`: the store ended it unasked, as after a long idle time, or the client stopped waiting for a step. */
   readonly onEnded: (session: HeldSession, isLost: boolean) => void;

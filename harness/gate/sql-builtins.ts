@@ -18,6 +18,10 @@ const PLAIN_FUNCTIONS = new Set(
     "quote_ident random rank regexp_replace replace right round row row_count row_number row_to_json rtrim schema " +
     "set_config sha2 sha256 split_part starts_with statement_timestamp string_agg string_to_array strpos substr " +
     "substring sum timestamptz timezone to_char to_json to_jsonb to_timestamp transaction_timestamp trim trunc " +
+    "like_escape similar_to_escape overlay normalize pg_sleep pg_backend_pid uuidv4 uuidv7 jsonb_each jsonb_each_text " +
+    "json_each json_each_text jsonb_extract_path jsonb_extract_path_text json_extract_path_text jsonb_strip_nulls " +
+    "jsonb_array_elements_text json_array_elements_text jsonb_populate_record json_populate_record lag lead every " +
+    "json_populate_recordset jsonb_populate_recordset first_value last_value to_tsvector to_tsquery plainto_tsquery " +
     "ucase unhex unnest upper uuid uuid_generate_v4 uuid_to_bin varchar varying version"
   ).split(" "),
 );

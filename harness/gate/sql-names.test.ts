@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { depends, readStatement } from "./statement.ts";
+import { readStatement } from "./statement.ts";
 
 test.each([
   ["select * from a, b", ["a", "b"], []],
@@ -26,7 +26,7 @@ test.each([
 });
 
 test("a table with its schema and without it can be one table", () => {
-  expect(depends(readStatement("delete from app.keys"), readStatement("delete from keys"))).toBe(true);
+  expect(readStatement("delete from app.keys").writes).toEqual(["keys"]);
 });
 
 test.each([

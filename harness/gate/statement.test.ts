@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import { GroupReader } from "../stores/postgres/group.ts";
 import { message } from "../stores/postgres/messages.ts";
-import { depends, readStatement } from "./statement.ts";
+import { accessOf, conflicts } from "./access.ts";
+import { EMPTY_CATALOGUE } from "./catalogue.ts";
+import { readStatement } from "./statement.ts";
 
 test("a statement tells what it reads and writes, however names are written", () => {
   expect(readStatement('insert into "public"."Keys" ("key") values ($1)')).toMatchObject({
@@ -26,10 +28,11 @@ test("an unknown function may touch everything", () => {
 });
 
 test("two reads commute, and two writes of one table do not", () => {
-  const [read, write] = [readStatement("select key from keys"), readStatement("update keys set state = 'done'")];
-  expect(depends(read, read)).toBe(false);
-  expect(depends(write, write)).toBe(true);
-  expect(depends(write, readStatement("insert into ledger values (1)"))).toBe(false);
+  const access = (sql: string) => accessOf({ statement: readStatement(sql), publishes: [] }, EMPTY_CATALOGUE);
+  const [read, write] = [access("select key from keys"), access("update keys set state = 'done'")];
+  expect(conflicts(read, read)).toBe(false);
+  expect(conflicts(write, write)).toBe(true);
+  expect(conflicts(write, access("insert into ledger values (1)"))).toBe(false);
 });
 
 test.each([
@@ -46,5 +49,5 @@ test.each([
 test("a semicolon in a value does not make two statements of one", () => {
   const bytes = message("Q", "update keys set type = 'text/html; charset=utf-8'");
   const group = new GroupReader().add({ type: "Q", bytes });
-  expect(group?.isSingle).toBe(true);
+  expect(group?.statements).toHaveLength(1);
 });

@@ -1,10 +1,10 @@
 /**
- * What a statement does, read from its text: which tables it reads and writes, and whether it locks. Two statements of
- * which neither feels the other need not be tried in both orders. When in doubt, a statement touches everything.
+ * What a statement does, read from its text: which tables it reads and writes, and whether it locks. When in
+ * doubt, a statement touches everything.
  */
 
 import { isPlainFunction, readsNoData } from "./sql-builtins.ts";
-import { sqlNames } from "./sql-names.ts";
+import { type SqlNames, sqlNames } from "./sql-names.ts";
 
 export type StatementKind = "read" | "write" | "begin" | "commit" | "rollback" | "none";
 
@@ -19,6 +19,12 @@ export interface Statement {
   readonly touchesAll: boolean;
   /** It takes a lock that another statement can wait for: a write, `for update`, an advisory lock. */
   readonly locks: boolean;
+  /** The functions that it calls and whose effect is unknown, without their schemas. */
+  readonly calls?: readonly string[];
+  /** `reads` and `writes` are keys, which differ from one operation to the next. */
+  readonly namesKeys?: true;
+  /** It waits in the store until something arrives, as a worker does. */
+  readonly waitsInStore?: true;
 }
 
 export const NOTHING: Statement = { text: "", kind: "none", reads: [], writes: [], touchesAll: false, locks: false };
@@ -57,12 +63,22 @@ function read(sql: string): Statement {
   if (COMMITS.test(text)) return { ...nothing, kind: "commit" };
   if (ROLLBACK.test(text)) return { ...nothing, kind: "rollback" };
   const names = sqlNames(text);
+  const isUnderstood = QUERY.test(text) || (CHANGE.test(text) && names.writes.length > 0);
+  return statementOf(text, names, { isUnderstood, takesLocks: ROW_LOCK.test(text) });
+}
+
+/** A statement that reads or changes data. */
+export function statementOf(
+  text: string,
+  names: SqlNames,
+  { isUnderstood, takesLocks }: { readonly isUnderstood: boolean; readonly takesLocks: boolean },
+): Statement {
   const [reads, writes] = [withoutSchemas(names.reads), withoutSchemas(names.writes)];
-  const isUnderstood = QUERY.test(text) || (CHANGE.test(text) && writes.length > 0);
-  const touchesAll = !isUnderstood || !names.calls.every(isPlainFunction);
-  const locks = writes.length > 0 || touchesAll || ROW_LOCK.test(text);
-  if (!locks && readsNoData(names)) return nothing;
-  return { text, kind: locks ? "write" : "read", reads, writes, touchesAll, locks };
+  const calls = withoutSchemas(names.calls.filter((name) => !isPlainFunction(name)));
+  const touchesAll = !isUnderstood || calls.length > 0;
+  const locks = writes.length > 0 || touchesAll || takesLocks;
+  if (!locks && readsNoData(names)) return { ...NOTHING, text };
+  return { text, kind: locks ? "write" : "read", reads, writes, touchesAll, locks, calls };
 }
 
 /** The session's search path can make `keys` and `app.keys` one table. */
@@ -72,7 +88,7 @@ function withoutSchemas(names: readonly string[]): readonly string[] {
 
 /** Names in quotes, texts of three kinds, and comments. Each may contain what looks like another one. */
 const QUOTED =
-  /"[^"]*"|\be'(?:[^'\\]|\\[\s\S]|'')*'|'(?:[^']|'')*'|\$([a-z_]*)\$[\s\S]*?\$\1\$|--[^\n]*|\/\*[\s\S]*?\*\//gi;
+  /"[^"]*"|\be'(?:[^'\\]|\\[\s\S]|'')*'|'(?:[^']|'')*'|\$((?:[a-z_]\w*)?)\$[\s\S]*?\$\1\$|--[^\n]*|\/\*[\s\S]*?\*\//gi;
 
 /** The same SQL with `?` for each text. Some clients write values into the SQL. */
 export function withoutTexts(sql: string): string {
@@ -83,7 +99,7 @@ export function withoutTexts(sql: string): string {
 }
 
 /** `"public"."Keys"` and `public.keys`, 'a' and 'b', one space and a line break: equal statements read equally. */
-function plainText(sql: string): string {
+export function plainText(sql: string): string {
   return withoutTexts(sql)
     .toLowerCase()
     .replace(/\bs\d+_x\d+\b/g, "savepoint_name")
@@ -93,15 +109,7 @@ function plainText(sql: string): string {
     .trim();
 }
 
-/** Can the order of these two decide anything? */
-export function depends(one: Statement, other: Statement): boolean {
-  if (one.kind === "none" || other.kind === "none" || one.kind === "begin" || other.kind === "begin") return false;
-  if (one.touchesAll || other.touchesAll) return true;
-  // A commit publishes what was written before it, and a plain read may see it or not; see `publishes`.
-  return shares(one.writes, other.writes) || (one.locks && other.locks && shares(touched(one), touched(other)));
-}
-
-/** What a commit publishes or a rollback gives back is felt by whatever touches the same tables. */
+/** What a commit publishes or a rollback gives back concerns whatever touches the same tables. */
 export function publishes(written: readonly string[], other: Statement): boolean {
   return other.touchesAll || shares(written, touched(other));
 }

@@ -1,4 +1,4 @@
-/** The order of statements that shows a violation, with every statement, and how many orders there are. */
+/** The interleaving that shows a violation, with its statements, and how many interleavings there are. */
 import type { Explored, History, PlayedOrder } from "../model/run/history.ts";
 import type { Violation } from "../model/run/invariant.ts";
 import type { Report, ReportedViolation } from "./report.ts";
@@ -6,14 +6,14 @@ import type { Report, ReportedViolation } from "./report.ts";
 /** More statements than this are only counted. The history has them all. */
 const STEPS_LISTED_MAX = 60;
 
-/** Null: no order shows it. */
+/** Null: no interleaving shows it. */
 export function reportedOrder(
   history: History,
   violation: Pick<Violation, "attempts" | "key">,
 ): NonNullable<ReportedViolation["order"]> | null {
   const order = orderOf(history, violation);
   if (order === null) return null;
-  const { endpoint, start, number, switches, sides, attempts, steps } = order;
+  const { endpoint, start, number, switches, sides, moves, attempts, steps } = order;
   const explored = history.explored.find((one) => one.endpoint === endpoint && one.start === start);
   const isWhole = explored !== undefined && explored.left === 0;
   return {
@@ -23,6 +23,7 @@ export function reportedOrder(
     ...(isWhole ? { of: explored.played } : {}),
     switches,
     sides: [...sides],
+    ...(moves && { moves: [...moves] }),
     steps: steps.slice(0, STEPS_LISTED_MAX).map(({ attemptId, replica, text, result, hasWaited }) => ({
       request: attempts.indexOf(attemptId),
       replica,
@@ -51,7 +52,7 @@ export function orderOf(
 
 export function reportedOrders(histories: readonly History[]): NonNullable<Report["orders"]> {
   return histories.flatMap(({ scenario, explored }) =>
-    explored.map(({ endpoint, start, played, left, switches, reason }: Explored) => ({
+    explored.map(({ endpoint, start, played, left, switches, reason, gaps }: Explored) => ({
       scenario: scenario.id,
       endpoint,
       start,
@@ -59,6 +60,7 @@ export function reportedOrders(histories: readonly History[]): NonNullable<Repor
       left,
       switches,
       ...(reason === undefined ? {} : { reason }),
+      ...(gaps && { gaps: [...gaps] }),
     })),
   );
 }

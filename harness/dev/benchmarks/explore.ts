@@ -1,5 +1,5 @@
 /**
- * `npm run bench:explore [target …]`: explores each target and prints how many orders there are and how long one takes.
+ * `npm run bench:explore [target …]`: explores each target and prints how many interleavings there are and how long one takes.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -29,7 +29,7 @@ async function measure(target: string, folder: string): Promise<void> {
       const took = times.get(name) ?? [];
       const seconds = took.reduce((sum, one) => sum + one, 0) / 1_000;
       process.stdout.write(
-        `${name}: ${event.played} orders, ${event.left} left, ${seconds.toFixed(1)} s, median ${median(took).toFixed(1)} ms\n`,
+        `${name}: ${event.played} interleavings, ${event.left} left, ${seconds.toFixed(1)} s, median ${median(took).toFixed(1)} ms\n`,
       );
     }
     if (event.type !== "order") continue;

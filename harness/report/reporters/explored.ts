@@ -1,9 +1,10 @@
-/** The report of `explore` for the terminal: how many orders were played, and what failed. */
+/** The report of `explore` for the terminal: how many interleavings were run, and what failed. */
 import pc from "picocolors";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { caseText, playedText } from "./order-text.ts";
 import { printable } from "./printable.ts";
+import { remarksOf, remarkText } from "./remarks.ts";
 import { failures, type TerminalOptions } from "./terminal.ts";
 
 export function exploredReport(given: Report, options: TerminalOptions): string {
@@ -14,10 +15,10 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
     colors.bold(`idemproof explore ${report.target}`),
     ...report.notes.map((note) => colors.yellow(`note: ${note}`)),
   ];
-  // What keeps the first pair of requests from the gate keeps the others from it too.
+  // What keeps the first pair of requests from the store proxy keeps the others from it too.
   const [why] = report.scenarios.every(({ verdict }) => verdict === "skip") ? (report.scenarios[0]?.reasons ?? []) : [];
   if (why !== undefined)
-    return `${[...head, `${report.verdict.toUpperCase()}  no order was played: ${why}`].join("\n")}\n`;
+    return `${[...head, `${report.verdict.toUpperCase()}  no interleaving was run: ${why}`].join("\n")}\n`;
   const lines = [
     ...head,
     "",
@@ -32,25 +33,28 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
       ];
     }),
     ...failures(report, options, colors),
+    ...remarksOf(report)
+      .filter(({ kind }) => kind !== "detail")
+      .map(remarkText),
     ...report.reasons.map((reason) => colors.yellow(`because ${reason}`)),
     summary(report),
   ];
   return `${lines.join("\n")}\n`;
 }
 
-type Orders = NonNullable<Report["orders"]>[number];
+type Explored = NonNullable<Report["orders"]>[number];
 
-function isLeftOut({ played, reason }: Orders): boolean {
+function isLeftOut({ played, reason }: Explored): boolean {
   return played === 0 && reason === undefined;
 }
 
-function leftOut(orders: readonly Orders[]): string[] {
+function leftOut(orders: readonly Explored[]): string[] {
   const cases = orders.filter(isLeftOut).map(caseText);
-  return cases.length === 0 ? [] : [`  no time was left (--budget) for ${cases.join("; ")}`];
+  return cases.length === 0 ? [] : [`  not begun: ${cases.join("; ")}`];
 }
 
 function summary({ verdict, orders = [], durationMs }: Report): string {
   const played = orders.reduce((sum, one) => sum + one.played, 0);
   const left = orders.reduce((sum, one) => sum + one.left, 0);
-  return `${verdict.toUpperCase()}  ${counted(played, "order")} played${left === 0 ? "" : `, ${left.toLocaleString("en-US")} left`} in ${(durationMs / 1000).toFixed(1)} s`;
+  return `${verdict.toUpperCase()}  ${counted(played, "interleaving")} run${left === 0 ? "" : `, ${left.toLocaleString("en-US")} left`} in ${(durationMs / 1000).toFixed(1)} s`;
 }

@@ -28,7 +28,7 @@ test.each([
   expect(shown(text)).toBe(short);
 });
 
-test("orders that could not be held to their end are named beside the number of all", () => {
+test("interleavings that could not be held to their end are named beside the number of all", () => {
   const explored = {
     scenario: "orders",
     endpoint: "order",
@@ -38,6 +38,6 @@ test("orders that could not be held to their end are named beside the number of 
     switches: null,
   };
   expect(playedText({ ...explored, reason: "in 2 of them the requests took too long" })).toBe(
-    "order, a fresh key: 9 of 9 orders (in 2 of them the requests took too long)",
+    "order, a fresh key: 9 of 9 interleavings (in 2 of them the requests took too long)",
   );
 });

@@ -1,25 +1,25 @@
-/** The statements of an order side by side, and how many orders were played. */
+/** The statements of an interleaving side by side, and how many interleavings were run. */
 import type { Report, ReportedViolation } from "../report.ts";
 import { counted } from "./counted.ts";
 
-type Order = NonNullable<ReportedViolation["order"]>;
-type Orders = NonNullable<Report["orders"]>[number];
+type Interleaving = NonNullable<ReportedViolation["order"]>;
+type Explored = NonNullable<Report["orders"]>[number];
 
-const STARTS: Readonly<Record<Order["start"], string>> = {
+const STARTS: Readonly<Record<Interleaving["start"], string>> = {
   fresh: "a fresh key",
   finished: "a finished key",
   orphaned: "a key whose first request was lost",
 };
 
-/** Such as `order 2 of 23 (1 switch), failed 10 of 10 times`. */
-export function orderTitle({ number, of, switches, start, again }: Order): string {
-  const which = `order ${number}${of === undefined ? "" : ` of ${of}`} from ${STARTS[start]}`;
+/** Such as `interleaving 2 of 23 (1 switch), failed 10 of 10 times`. */
+export function orderTitle({ number, of, switches, start, again }: Interleaving): string {
+  const which = `interleaving ${number}${of === undefined ? "" : ` of ${of}`} from ${STARTS[start]}`;
   const times = again === undefined ? "" : `, failed ${again.failed} of ${again.times} times`;
   return `${which} (${counted(switches, "switch", "switches")})${times}`;
 }
 
 /** Two columns, one for each request. `width`: of the first column. */
-export function sideBySide({ steps, moreSteps }: Order, width: number): readonly string[] {
+export function sideBySide({ steps, moreSteps }: Interleaving, width: number): readonly string[] {
   const replicas = [0, 1].map((request) => steps.find((step) => step.request === request)?.replica ?? request);
   const texts = steps.map(({ request, text, result, hasWaited }) => {
     const after = `${hasWaited ? " → waited for a lock" : ""}${resultText(result)}`;
@@ -33,20 +33,20 @@ export function sideBySide({ steps, moreSteps }: Order, width: number): readonly
 }
 
 /** Such as `create-order, a fresh key`. */
-export function caseText({ endpoint, start }: Pick<Order, "endpoint" | "start">): string {
+export function caseText({ endpoint, start }: Pick<Interleaving, "endpoint" | "start">): string {
   return `${endpoint}, ${STARTS[start]}`;
 }
 
-/** Such as `create-order, a fresh key: 26 of 26 orders`. */
-export function playedText({ endpoint, start, played, left, switches, reason }: Orders): string {
+/** Such as `create-order, a fresh key: 26 of 26 interleavings`. */
+export function playedText({ endpoint, start, played, left, switches, reason }: Explored): string {
   const name = caseText({ endpoint, start });
-  if (played === 0) return `${name}: no order, because ${reason ?? "no time was left"}`;
+  if (played === 0) return `${name}: no interleaving, because ${reason ?? "no time was left"}`;
   const doubt = reason === undefined ? "" : ` (${reason})`;
-  if (left === 0) return `${name}: ${played} of ${played} orders${doubt}`;
+  if (left === 0) return `${name}: ${played} of ${played} interleavings${doubt}`;
   const whole =
     switches === null || switches < 1
-      ? counted(played, "order")
-      : `all orders with at most ${counted(switches, "switch", "switches")}`;
+      ? counted(played, "interleaving")
+      : `all interleavings with at most ${counted(switches, "switch", "switches")}`;
   return `${name}: ${whole}; ${left} left${doubt}`;
 }
 

@@ -1,19 +1,40 @@
 /**
- * The protocol of MySQL and MariaDB. Each query is one step. Outside of a transaction a write is two steps, executed and
+ * The protocol of MySQL and MariaDB. Each statement is one step. Outside of a transaction a write is two steps, executed and
  * committed: the proxy puts `begin` and `commit` around it. Where that would change its meaning, the write stays whole.
  */
 
-import { together } from "../../gate/batch.ts";
-import type { Command, Dialect } from "../../gate/dialect.ts";
+import { isStep, together, wholeOf } from "../../gate/batch.ts";
+import type { Command, Dialect, Part } from "../../gate/dialect.ts";
 import type { StepResult } from "../../gate/held-session.ts";
 import { lockedBy, type Statement } from "../../gate/statement.ts";
 import type { Wire } from "../../gate/wire.ts";
-import { errorPacket, type Packet, PacketReader, plainGreeting, queryPacket } from "./packets.ts";
+import { errorPacket, type Packet, PacketReader, packet, plainGreeting, queryPacket } from "./packets.ts";
 import { type AnswerKind, AnswerReader } from "./response.ts";
-import { hasTableLocksAfter, isSplittable, mysqlStatements, readsRowCount, restoringRowCount } from "./statements.ts";
+import {
+  batchParts,
+  hasTableLocksAfter,
+  isSplittable,
+  mysqlStatements,
+  readsRowCount,
+  restoringRowCount,
+} from "./statements.ts";
 
-const COMMAND = { quit: 0x01, query: 0x03, prepare: 0x16, execute: 0x17, longData: 0x18, close: 0x19, fetch: 0x1c };
+const COMMAND = {
+  quit: 0x01,
+  query: 0x03,
+  prepare: 0x16,
+  execute: 0x17,
+  longData: 0x18,
+  close: 0x19,
+  setOption: 0x1b,
+  fetch: 0x1c,
+};
 const UNANSWERED: readonly number[] = [COMMAND.quit, COMMAND.longData, COMMAND.close];
+
+/** Without this flag in the client's login, the server refuses a batch. */
+const MULTI_STATEMENTS = 0x1_0000;
+/** At these levels a plain read takes locks, or sees what is not committed. */
+const SEES_WRITES = /\b(serializable|read.uncommitted)\b/i;
 
 const TABLE_FULL = { code: 1114, message: "The table is full" };
 
@@ -25,6 +46,8 @@ interface Request {
   readonly kind: AnswerKind | null;
   /** The text of a statement that this command prepares. */
   readonly prepares?: string;
+  /** For a statement of a split batch. The client must get one response with consecutive packets. */
+  readonly batch?: { readonly sequence: { last: number }; readonly hasMore: boolean };
 }
 
 interface Expected {
@@ -32,6 +55,7 @@ interface Expected {
   /** The client has not sent this command. */
   readonly isOwn: boolean;
   readonly prepares: string | undefined;
+  readonly batch?: Request["batch"];
   readonly resolve: ((result: StepResult) => void) | null;
 }
 
@@ -40,6 +64,9 @@ export class MysqlDialect implements Dialect {
   readonly pid = null;
   hasSaidGoodbye = false;
   splitCommit: Dialect["splitCommit"] = null;
+  nextPart: Part | null = null;
+  /** False: each statement begins a transaction, which the client ends. JDBC and Python's clients work like that. */
+  isAutocommit = true;
   readonly #wire: Wire;
   readonly #fromClient = new PacketReader();
   readonly #fromServer = new PacketReader();
@@ -47,8 +74,9 @@ export class MysqlDialect implements Dialect {
   readonly #expected: Expected[] = [];
   #phase: "greeting" | "login" | "commands" = "greeting";
   #isInTransaction = false;
-  /** False: each statement begins a transaction, which the client ends. JDBC and Python's clients work like that. */
-  #isAutocommit = true;
+  /** Null: the client has not begun its login. */
+  #allowsBatches: boolean | null = null;
+  #seesWrites = false;
   #hasTableLocks = false;
   /** The response to the client's last statement, if the proxy's `commit` or `rollback` came after it. */
   #splitResponse: AnswerReader | null = null;
@@ -62,11 +90,12 @@ export class MysqlDialect implements Dialect {
   }
 
   get isQuiet(): boolean {
-    return this.#expected.length === 0;
+    return this.#phase === "commands" && this.#expected.length === 0;
   }
 
   *clientSent(bytes: Buffer): Iterable<Command> {
     for (const one of this.#fromClient.read(bytes)) {
+      this.#allowsBatches ??= one.payload.length >= 4 && (one.payload.readUInt32LE(0) & MULTI_STATEMENTS) !== 0;
       if (this.#phase !== "commands" || one.sequence !== 0) this.#wire.toStore(one.bytes);
       else yield this.#commandOf(this.#requestOf(one));
     }
@@ -78,13 +107,20 @@ export class MysqlDialect implements Dialect {
 
   #commandOf(request: Request): Command {
     const { statements, identity } = request;
-    const statement = together(statements);
+    const read = together(statements);
+    this.#seesWrites ||= read.kind === "none" && SEES_WRITES.test(identity);
+    const statement = this.#seesWrites && read.kind === "read" ? { ...read, locks: true } : read;
     // These open a transaction or handle locks, and show others no rows.
     const mayPublish = !/^(begin|start|lock|unlock|do)\b/.test(statement.text);
     return {
       statement,
       identity,
       publishes: () => (mayPublish && this.#commitsAtOnce && !this.#canSplit(request) ? lockedBy(statement) : []),
+      whole: () => {
+        const isCommitted = this.#commitsAtOnce && statement.writes.length > 0 && readsRowCount(statement.text);
+        return wholeOf(statements) ?? (isCommitted ? "a write that reads row_count()" : undefined);
+      },
+      split: () => this.#split(request),
       pass: () => this.#send(request, null),
       execute: () => this.#execute(request),
       // No server refuses to unlock tables. The locks would stay on a pooled connection and block every request.
@@ -93,10 +129,52 @@ export class MysqlDialect implements Dialect {
     };
   }
 
+  /** In a batch of MySQL each statement commits by itself, as if it had been sent alone. */
+  #split({ bytes, statements }: Request): Part | null {
+    const isBatch = this.#allowsBatches && bytes[4] === COMMAND.query && statements.length > 1;
+    const parts = isBatch ? batchParts(bytes.subarray(5)) : null;
+    if (parts === null) return null;
+    const sequence = { last: 0 };
+    const requests = parts.map(
+      ({ sql, statement }, index): Request => ({
+        bytes: packet(0, Buffer.concat([Buffer.from([COMMAND.query]), sql])),
+        statements: [statement],
+        identity: sql.toString(),
+        kind: "results",
+        batch: { sequence, hasMore: index < parts.length - 1 },
+      }),
+    );
+    return this.#partOf(requests);
+  }
+
+  /** The first of these statements that is a step, with the settings before it. */
+  #partOf(requests: readonly Request[]): Part | null {
+    const index = requests.findIndex(({ statements }) => statements.some(isStep));
+    const main = requests.at(index);
+    if (main === undefined) return null;
+    const count = index < 0 ? requests.length : index + 1;
+    const command = this.#commandOf(main);
+    const execute = async (): Promise<StepResult> => {
+      this.nextPart = null;
+      let found: StepResult = { result: "ok", hasFailed: false };
+      // After an error the server skips the rest of a batch.
+      for (const request of requests.slice(0, count)) if (!found.hasFailed) found = await this.#execute(request);
+      if (!found.hasFailed) this.nextPart = this.#partOf(requests.slice(count));
+      return found;
+    };
+    // A setting before it can switch autocommit on.
+    return {
+      ...command,
+      execute,
+      ...(count > 1 && !isSplittable(main.statements) && { publishes: () => lockedBy(command.statement) }),
+    };
+  }
+
   #requestOf({ bytes, payload }: Packet): Request {
     const code = payload[0] ?? 0;
     const plain = { bytes, statements: [], identity: "" };
     if (code === COMMAND.quit) this.hasSaidGoodbye = true;
+    if (code === COMMAND.setOption) this.#allowsBatches = payload[1] === 0;
     if (UNANSWERED.includes(code)) return { ...plain, kind: null };
     if (code === COMMAND.prepare) return { ...plain, kind: "prepared", prepares: payload.subarray(1).toString() };
     if (code === COMMAND.fetch) return { ...plain, kind: "rows" };
@@ -108,7 +186,7 @@ export class MysqlDialect implements Dialect {
   }
 
   get #commitsAtOnce(): boolean {
-    return this.#isAutocommit && !this.#isInTransaction;
+    return this.isAutocommit && !this.#isInTransaction;
   }
 
   #canSplit({ statements }: Request): boolean {
@@ -140,16 +218,16 @@ export class MysqlDialect implements Dialect {
     return new Promise((resolve) => this.#sendOwn(how, resolve));
   }
 
-  #send({ bytes, kind, prepares, statements }: Request, resolve: Expected["resolve"]): void {
+  #send({ bytes, kind, prepares, statements, batch }: Request, resolve: Expected["resolve"]): void {
     this.#hasTableLocks = hasTableLocksAfter(statements, this.#hasTableLocks);
     if (this.#splitResponse !== null && readsRowCount(prepares ?? statements[0]?.text ?? "")) {
       for (const sql of restoringRowCount(this.#splitResponse.rowCount)) this.#sendOwn(sql, null);
     }
     if (kind !== null) {
       const isSplit = this.splitCommit !== null;
-      const answer = new AnswerReader(kind, isSplit);
+      const answer = new AnswerReader(kind, isSplit, batch?.hasMore);
       this.#splitResponse = isSplit ? answer : null;
-      this.#expected.push({ answer, isOwn: false, prepares, resolve });
+      this.#expected.push({ answer, isOwn: false, prepares, batch, resolve });
     }
     this.#wire.toStore(bytes);
   }
@@ -168,13 +246,17 @@ export class MysqlDialect implements Dialect {
     }
     const [expected] = this.#expected;
     const isComplete = expected?.answer.add(one);
+    if (expected?.batch !== undefined) {
+      expected.batch.sequence.last += 1;
+      one.bytes[3] = expected.batch.sequence.last % 256;
+    }
     if (expected?.isOwn !== true) this.#wire.toClient(one.bytes);
     if (expected === undefined || !isComplete) return;
     this.#expected.shift();
     const { answer, prepares, resolve } = expected;
     if (answer.preparedId !== null) this.#prepared.set(answer.preparedId, prepares ?? "");
     this.#isInTransaction = answer.isInTransaction ?? this.#isInTransaction;
-    this.#isAutocommit = answer.isAutocommit ?? this.#isAutocommit;
+    this.isAutocommit = answer.isAutocommit ?? this.isAutocommit;
     resolve?.(answer.result);
   }
 }

@@ -2,10 +2,13 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type Connection, createConnection } from "mysql2/promise";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { floorOf } from "../../dev/testing/scheduling.ts";
 import { Gate } from "../../gate/gate.ts";
 import { Keeper } from "../../lab/process/keeper.ts";
 import { MysqlDialect } from "./dialect.ts";
+import { openLockMonitor } from "./lock-monitor.ts";
 import { startMysql } from "./mysql.ts";
 import { MysqlSession } from "./session.ts";
 
@@ -143,4 +146,75 @@ test("a request whose statements are refused can still unlock its tables", async
   await session.query("unlock tables");
   stop();
   expect((await session.query("select id from other")).rows).toEqual([]);
+});
+
+type Handler = (client: Connection, key: string) => Promise<unknown>;
+
+/** Runs the floor with clients that may send batches. */
+async function floor(handler: Handler, { isOnce = false, multipleStatements = true } = {}) {
+  await using beside = await MysqlSession.open(url);
+  await beside.query("create table if not exists ledger (id serial, name varchar(99))");
+  await beside.query("create table if not exists claims (name varchar(99) primary key)");
+  await beside.query("create or replace view done as select name from claims");
+  await beside.query("create or replace procedure claim(wanted text) insert ignore into claims values (wanted)");
+  await using monitor = await openLockMonitor(url, new AbortController().signal);
+  await using one = new Gate();
+  await using other = new Gate();
+  const connect = async (gate: Gate) => createConnection({ uri: (await urlThrough(gate)).href, multipleStatements });
+  const clients = [await connect(one), await connect(other)] as const;
+  for (const client of clients) client.on("error", () => undefined);
+  return await floorOf({
+    requestsFor: (key) => [
+      { gate: one, keyNames: [key], send: () => handler(clients[0], key) },
+      { gate: other, keyNames: [key], send: async () => isOnce || handler(clients[1], key) },
+    ],
+    effectsOf: async (key) =>
+      isOnce ? 0 : (await beside.query(`select 1 from ledger where name = '${key}'`)).rows.length,
+    catalogue: await monitor.catalogue(),
+  });
+}
+
+function batch(sql: string): Handler {
+  return (client, key) => client.query(sql.replaceAll("$1", `'${key}'`));
+}
+
+const CLAIM = "insert ignore into claims values ($1)";
+const BOOK_IF_NEW =
+  "select count(*) into @n from done where name = $1; insert into ledger (name) select $1 from dual where @n = 0";
+
+test.each([
+  [`SET AUTOCOMMIT = 1;\n${BOOK_IF_NEW}; ${CLAIM};`, { effects: 2, gaps: [] }],
+  [`${BOOK_IF_NEW}; call claim($1)`, { effects: 2, gaps: ["no switch inside a procedure"] }],
+  [
+    `${CLAIM}; set @won = row_count(); insert into ledger (name) select $1 from dual where @won = 1`,
+    { effects: 1, gaps: [] },
+  ],
+  [`begin not atomic ${BOOK_IF_NEW}; ${CLAIM}; end`, { effects: 1, gaps: ["no switch inside a procedure"] }],
+])("the floor of the batch %j", { timeout: 60_000 }, async (sql, expected) => {
+  expect(await floor(batch(sql))).toEqual(expected);
+});
+
+test.each([
+  [
+    "set autocommit = 1; insert into claims values ($1); select 'ä;', row_count() from claims limit 1; set @a = 1",
+    true,
+  ],
+  ["insert into claims values ($1); insert into claims values ($1), ($1); delete from claims", true],
+  ["begin; insert into claims values ($1); rollback; select 1 from claims where name = $1", true],
+  ["insert into claims values ($1); select 1", false],
+])("the proxy does not change the response to %j", async (sql, multipleStatements) => {
+  const direct = await createConnection({ uri: url, multipleStatements });
+  const resultOf = async (client: Connection) => {
+    const result = await batch(sql)(client, "same").then((both) => (both as unknown[])[0], String);
+    return [result, (await direct.query("delete from claims where name = 'same'"))[0]];
+  };
+  let split: unknown;
+  await floor(
+    async (client) => {
+      split = await resultOf(client);
+    },
+    { isOnce: true, multipleStatements },
+  );
+  expect(split).toEqual(await resultOf(direct));
+  await direct.end();
 });

@@ -25,14 +25,19 @@ export class AnswerReader {
   #status: number | null = null;
   readonly #kind: AnswerKind;
   readonly #hidesTransaction: boolean;
+  readonly #announcesMore: boolean;
   /** What `row_count()` gives after this response. */
   rowCount = -1;
   result: StepResult = { result: "ok", hasFailed: false };
   /** The statement id of a prepared statement. */
   preparedId: number | null = null;
 
-  /** `hidesTransaction`: the transaction is the proxy's, so `add` clears its flag in the packets. Drivers act on that flag. */
-  constructor(kind: AnswerKind, hidesTransaction = false) {
+  /**
+   * `hidesTransaction`: the transaction is the proxy's, so `add` clears its flag in the packets. Drivers act on that flag.
+   * `announcesMore`: further statements of a split batch follow, so `add` sets the flag that says so.
+   */
+  constructor(kind: AnswerKind, hidesTransaction = false, announcesMore = false) {
+    this.#announcesMore = announcesMore;
     this.#hidesTransaction = hidesTransaction;
     this.#kind = kind;
     this.#stage = kind === "rows" ? "rows" : "first";
@@ -107,7 +112,8 @@ export class AnswerReader {
 
   #readStatus(payload: Buffer, at: number): number {
     this.#status = payload.readUInt16LE(at);
-    if (this.#hidesTransaction) payload.writeUInt16LE(this.#status & ~STATUS.inTransaction, at);
+    const shown = this.#hidesTransaction ? this.#status & ~STATUS.inTransaction : this.#status;
+    payload.writeUInt16LE(this.#announcesMore ? shown | STATUS.moreResults : shown, at);
     return this.#status;
   }
 

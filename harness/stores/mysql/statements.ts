@@ -1,5 +1,5 @@
 /** Reads the SQL of MySQL and MariaDB, and says where the proxy can add a transaction without changing its meaning. */
-import { statementsIn } from "../../gate/batch.ts";
+import { statementsIn, together } from "../../gate/batch.ts";
 import { readStatement, type Statement } from "../../gate/statement.ts";
 
 /** Functions that read nothing but the clock. They get a name that the reader of statements knows. */
@@ -13,10 +13,37 @@ const ATOMIC = /^(insert|update|delete|replace|with|select)\b/;
 /** `begin` would release these locks. */
 const LOCKS_TABLES = /^lock tables?\b|^flush\b.*\b(read lock|for export)\b/;
 
+/** The server runs what stands in these comments. */
+const CODE_IN_COMMENT = /\/\*M?!/;
+/** Such statements contain no semicolon of their own, as a compound statement does. */
+const SIMPLE =
+  /^(insert|update|delete|replace|with|select|set|do|call|begin$|start transaction|commit|rollback|savepoint|release|lock tables?|unlock tables?)/;
+
 export function mysqlStatements(sql: string): readonly Statement[] {
+  const statements = readAll(sql);
+  const hidesCode = sql.includes("!") && (sql.match(QUOTED) ?? []).some((part) => part.search(CODE_IN_COMMENT) === 0);
+  return hidesCode ? statements.map((one) => ({ ...one, kind: "write", touchesAll: true, locks: true })) : statements;
+}
+
+/** The statements of a batch, byte for byte. Null: their borders are not certain, or the batch must stay whole. */
+export function batchParts(bytes: Buffer): readonly { readonly sql: Buffer; readonly statement: Statement }[] | null {
+  const text = bytes.toString("latin1");
+  // A setting of the session decides whether this backslash escapes the quote.
+  if (CODE_IN_COMMENT.test(text) || text.includes("\\'")) return null;
+  if ((text.match(QUOTED) ?? []).some((part) => part.startsWith('"') && part.includes("\\"))) return null;
+  const masked = text.replace(QUOTED, (part) => "?".repeat(part.length)).replace(/;\s*$/, "");
+  const parts = [...`${masked};`.matchAll(/[^;]*;/g)].map(({ index, 0: part }) => {
+    const sql = bytes.subarray(index, index + part.length - 1);
+    return { sql, statement: together(mysqlStatements(sql.toString())) };
+  });
+  return parts.length > 1 && parts.every(({ statement }) => SIMPLE.test(statement.text)) ? parts : null;
+}
+
+function readAll(sql: string): readonly Statement[] {
   const standard = sql
     .replace(QUOTED, standardQuoted)
     .replace(CLOCK, "now(")
+    .replace(/\b0x[0-9a-f]+\b/gi, "?")
     .replace(/\binsert\s+ignore\s+into\b/gi, "insert into");
   return statementsIn(standard).map(readStatement);
 }

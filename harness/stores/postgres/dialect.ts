@@ -1,14 +1,17 @@
 /**
  * The protocol of PostgreSQL. Outside of a transaction a write is two steps, executed and committed: its Sync is sent
- * later, or, for a simple query, the gate puts `begin` and `commit` around it.
+ * later, or, for a simple query, the proxy puts `begin` and `commit` around it. A batch is split in the same way.
  */
-import type { Command, Dialect } from "../../gate/dialect.ts";
+import { wholeOf } from "../../gate/batch.ts";
+import type { Command, Dialect, Part } from "../../gate/dialect.ts";
 import type { StepResult } from "../../gate/held-session.ts";
 import { COMMIT, isEnd, lockedBy, NOTHING, type Statement } from "../../gate/statement.ts";
 import type { Wire } from "../../gate/wire.ts";
+import { type Batch, batchOf } from "./batch.ts";
 import { bytesOf, type Group, GroupReader, SYNC, withoutCommit } from "./group.ts";
 import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
 import { type Expectation, PostgresAnswer } from "./response.ts";
+import { DATA_STATEMENTS } from "./statements.ts";
 
 const SSL_REQUEST = 80_877_103;
 const GSS_REQUEST = 80_877_104;
@@ -19,13 +22,18 @@ const DISK_FULL = message(
   "Q",
   "do $$ begin raise exception 'could not extend file: No space left on device' using errcode = '53100'; end $$",
 );
-/** The first byte of this message. */
+/** The first bytes of these messages. */
 const COMMAND_COMPLETE = "C".charCodeAt(0);
+const READY_FOR_QUERY = "Z".charCodeAt(0);
+const UNLOCKS_ALL = { kind: "write", touchesAll: true, locks: true } as const;
+const SNAPSHOT_LEVELS = /repeatable\W+read|serializable/i;
 
 export class PostgresDialect implements Dialect {
   pid: number | null = null;
   hasSaidGoodbye = false;
   splitCommit: Dialect["splitCommit"] = null;
+  nextPart: Part | null = null;
+  usesSnapshots = false;
   readonly #wire: Wire;
   readonly #fromClient = new MessageReader(false);
   readonly #fromStore = new MessageReader(true);
@@ -49,7 +57,7 @@ export class PostgresDialect implements Dialect {
   }
 
   get isQuiet(): boolean {
-    return this.#outstanding === 0 && this.#awaited === null;
+    return this.#state !== null && this.#outstanding === 0 && this.#awaited === null;
   }
 
   *clientSent(bytes: Buffer): Iterable<Command> {
@@ -85,6 +93,7 @@ export class PostgresDialect implements Dialect {
       this.#wire.toClient(Buffer.from("N"));
       return;
     }
+    this.usesSnapshots = SNAPSHOT_LEVELS.test(one.bytes.toString("latin1"));
     if (code !== CANCEL_REQUEST) this.#fromClient.beginTyped();
     this.#wire.toStore(one.bytes);
   }
@@ -108,11 +117,19 @@ export class PostgresDialect implements Dialect {
 
   #commandOf(group: Group): Command {
     const statement = this.#statementOf(group);
+    const identity = `${statement.text} ${group.parameters}`;
+    this.usesSnapshots ||= SNAPSHOT_LEVELS.test(group.parameters);
     const isAtOnce = (): boolean =>
       this.#state === "I" && group.end !== "H" && !this.#canSplit(group) && !/^(begin|start)\b/.test(statement.text);
     return {
       statement,
-      identity: `${statement.text} ${group.parameters}`,
+      identity,
+      whole: () => wholeOf(group.statements.map((one) => one.statement)),
+      split: () => {
+        const batch = batchOf(group, this.#state === "I");
+        // After a Flush an implicit transaction is open, which a simple query would end.
+        return batch === null || this.#hasFlushed ? null : this.#partOf(group, batch, 0);
+      },
       publishes: () => (isAtOnce() ? lockedBy(statement) : []),
       pass: () => this.#pass(group),
       execute: () => (this.#canSplit(group) ? this.#executeUncommitted(group) : this.#execute(group)),
@@ -126,14 +143,51 @@ export class PostgresDialect implements Dialect {
     // A Sync commits what was executed before a Flush.
     if (executes === 0) return end === "S" && this.#hasFlushed && this.#state === "I" ? COMMIT : NOTHING;
     if (/\bpg_(try_)?advisory_lock/.test(statement.text)) this.#hasSessionLock = true;
+    if (statement.text === "discard all" && this.#hasSessionLock) return { ...statement, ...UNLOCKS_ALL };
     // A pool may give back all locks of a session after each use. That decides nothing if the session has none.
     return statement.text === "select pg_advisory_unlock_all()" && !this.#hasSessionLock ? NOTHING : statement;
   }
 
-  #canSplit({ statement, isSingle, end }: Group): boolean {
-    if (this.#state !== "I" || statement.kind !== "write" || !isSingle) return false;
-    if (end === "S") return !statement.text.startsWith("copy ");
-    return end === "Q" && /^(insert|update|delete|merge|with|select)\b/.test(statement.text);
+  #canSplit({ statement, statements: [first, second], end }: Group): boolean {
+    if (this.#state !== "I" || statement.kind !== "write" || first === undefined || second !== undefined) return false;
+    if (end === "S") return first.type !== "CopyStmt";
+    return end === "Q" && [...DATA_STATEMENTS, "ExecuteStmt"].includes(first.type);
+  }
+
+  #partOf(group: Group, batch: Batch, index: number): Part | null {
+    const part = batch.parts[index];
+    if (part === undefined) return null;
+    const { statement, bytes, executes } = part;
+    const isQuery = group.end === "Q";
+    const execute = async (): Promise<StepResult> => {
+      this.nextPart = null;
+      const next = this.#partOf(group, batch, index + 1);
+      const begins = isQuery && batch.isImplicit && index === 0;
+      if (!isQuery) this.#hasFlushed = true;
+      const found = isQuery
+        ? await this.#ask(begins ? [message("Q", "begin"), bytes] : [bytes], { own: begins ? ["C", "Z", "Z"] : [] })
+        : await this.#ask([bytes, message("H")], { executes });
+      const goesOn = next !== null && !found.hasFailed;
+      // The client expects one ReadyForQuery, after the whole batch.
+      if (isQuery && (goesOn || batch.isImplicit)) this.#dropKept(READY_FOR_QUERY);
+      if (goesOn) this.nextPart = next;
+      else await this.#endBatch(group, batch, found);
+      return found;
+    };
+    return { statement, identity: `${statement.text} ${group.parameters}`, publishes: () => [], execute };
+  }
+
+  /** After an error PostgreSQL skips the rest of a batch, so the proxy does not send it. */
+  async #endBatch({ end }: Group, { isImplicit }: Batch, { hasFailed }: StepResult): Promise<void> {
+    if (end === "H" || (end === "Q" && !isImplicit)) return;
+    const isInBlock = end === "Q";
+    const commit = { execute: () => this.#commitSplit(isInBlock), refuse: () => this.#refuseSplit(isInBlock) };
+    if (isImplicit && !hasFailed) this.splitCommit = commit;
+    else await commit.execute();
+  }
+
+  #dropKept(type: number): void {
+    for (const bytes of this.#wire.takeKept()) if (bytes[0] !== type) this.#wire.toClient(bytes);
   }
 
   #pass(group: Group): void {
@@ -167,7 +221,7 @@ export class PostgresDialect implements Dialect {
   #refuseSplit(isInBlock: boolean): Promise<StepResult> {
     this.splitCommit = null;
     // The client must not read that the statement was complete. It may need the other answers, such as ParseComplete.
-    for (const bytes of this.#wire.takeKept()) if (bytes[0] !== COMMAND_COMPLETE) this.#wire.toClient(bytes);
+    this.#dropKept(COMMAND_COMPLETE);
     return isInBlock ? this.#refuseBlock() : this.#ask([DISK_FULL], {});
   }
 

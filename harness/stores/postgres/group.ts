@@ -1,12 +1,13 @@
 /**
- * A group is what a client sends before it waits for answers: one simple query, or the messages up to a Sync or a
- * Flush. It is the unit that the gate holds.
+ * A group is what a client sends before it waits for responses: one simple query, or the messages up to a Sync or a
+ * Flush. It is the unit that the proxy holds.
  */
 
-import { statementsIn, together } from "../../gate/batch.ts";
-import { readStatement, type Statement } from "../../gate/statement.ts";
+import { together } from "../../gate/batch.ts";
+import type { Statement } from "../../gate/statement.ts";
 import { boundValues } from "./bound-values.ts";
 import { BodyReader, type Message, message } from "./messages.ts";
+import { postgresStatements, type SqlStatement } from "./statements.ts";
 
 export interface Group {
   readonly messages: readonly Message[];
@@ -16,12 +17,13 @@ export interface Group {
   readonly executes: number;
   /** All of its statements together, as one. */
   readonly statement: Statement;
-  /** Several statements in one simple query run in one transaction and cannot be split from their commit. */
-  readonly isSingle: boolean;
+  readonly statements: readonly SqlStatement[];
   /** Its values, inline or bound. They show whose it is, and tell a repeated poll from progress. */
   readonly parameters: string;
 }
 
+/** Stands for a function called by its number, and for a statement that was prepared in SQL. It may do anything. */
+const UNKNOWN = "execute unknown";
 const ENDS = ["Q", "S", "H", "F"];
 /** Data of a COPY belongs to the query that began it. */
 const COPY_DATA = ["d", "c", "f"];
@@ -64,16 +66,16 @@ export class GroupReader {
       else if (one.type === "B") {
         this.#statementOf.set(body.text(), body.text());
         values.push(boundValues(body.rest()).join(" "));
-      } else if (one.type === "E") texts.push(this.#textOf.get(this.#statementOf.get(body.text()) ?? "") ?? "");
-      else if (one.type === "F") texts.push("call by number");
+      } else if (one.type === "E") texts.push(this.#textOf.get(this.#statementOf.get(body.text()) ?? "") ?? UNKNOWN);
+      else if (one.type === "F") texts.push(UNKNOWN);
     }
-    const parts = texts.flatMap(statementsIn);
+    const statements = texts.flatMap(postgresStatements);
     return {
       messages,
       end,
       executes: end === "Q" || end === "F" ? 1 : texts.length,
-      statement: together(parts.map(readStatement)),
-      isSingle: parts.length === 1,
+      statement: together(statements.map(({ statement }) => statement)),
+      statements,
       parameters: [...texts, ...values].join(" "),
     };
   }

@@ -1,47 +1,61 @@
 /** What a Redis command does, in the same words as an SQL statement: which keys it reads and writes. */
-import type { Statement } from "../../gate/statement.ts";
+import { NOTHING, type Statement } from "../../gate/statement.ts";
 
 /** They set up a connection, and decide nothing. */
 const SETTINGS = new Set(
   "auth client command config echo hello info ping quit readonly readwrite reset select time".split(" "),
 );
-/** They read the key that follows them. Every other command may write. */
+/** They read the key that follows them. */
 const READS = new Set(
   (
     "exists get getbit getrange hexists hget hgetall hkeys hlen hmget hvals lindex llen lpos lrange mget pttl scard sismember " +
     "smembers smismember strlen substr ttl type watch xlen xrange zcard zcount zrange zrangebyscore zrank zscore expiretime pexpiretime"
   ).split(" "),
 );
+/** They write the key that follows them. A command in none of these lists, such as a script, may use any key. */
+const WRITES = new Set(
+  (
+    "append decr decrby expire expireat getdel getex getset hdel hincrby hincrbyfloat hmset hset hsetnx incr incrby " +
+    "incrbyfloat linsert lpop lpush lpushx lrem lset ltrim persist pexpire pexpireat pfadd psetex rpop rpush rpushx sadd " +
+    "set setbit setex setnx setrange spop srem xack xadd xdel xtrim zadd zincrby zpopmax zpopmin zrem zremrangebyrank " +
+    "zremrangebyscore del touch unlink mset msetnx rename renamenx copy smove lmove rpoplpush"
+  ).split(" "),
+);
 /** Every word after them is a key. */
 const MANY_KEYS = new Set("del exists mget touch unlink watch".split(" "));
+const TWO_KEYS = new Set("rename renamenx copy smove lmove rpoplpush".split(" "));
 const SCRIPTS = new Set("eval evalsha eval_ro evalsha_ro fcall fcall_ro".split(" "));
 const ANY_KEY = new Set("dbsize flushall flushdb keys scan script function publish".split(" "));
-const SUBSCRIBING = new Set("subscribe psubscribe ssubscribe monitor".split(" "));
+const WAITING = new Set("blpop brpop blmove brpoplpush blmpop bzpopmin bzpopmax bzmpop".split(" "));
+const SUBSCRIPTIONS = /^([ps]?(un)?subscribe|monitor)$/;
 
 export function readCommand(words: readonly string[]): Statement {
   const [first = "", ...rest] = words;
   const name = first.toLowerCase();
   const text = [name, ...rest.map(withoutValues)].join(" ").slice(0, 200).trim();
-  const nothing: Statement = { text, kind: "none", reads: [], writes: [], touchesAll: false, locks: false };
-  if (SETTINGS.has(name) || SUBSCRIBING.has(name)) return nothing;
-  if (ANY_KEY.has(name)) return { ...nothing, kind: "write", touchesAll: true, locks: true };
+  const nothing: Statement = { ...NOTHING, text, namesKeys: true };
+  if (SETTINGS.has(name) || isSubscription(words)) return nothing;
   const keys = keysOf(name, rest);
   if (READS.has(name)) return { ...nothing, kind: "read", reads: keys };
-  return { ...nothing, kind: "write", writes: keys, locks: true };
+  const waits = WAITING.has(name) || (name.startsWith("xread") && rest.some((word) => /^block$/i.test(word)));
+  const write = { ...nothing, kind: "write", writes: keys, locks: true, touchesAll: !WRITES.has(name) } as const;
+  return waits ? { ...write, waitsInStore: true } : write;
 }
 
-export function isSubscribing([name = ""]: readonly string[]): boolean {
-  return SUBSCRIBING.has(name.toLowerCase());
+/** Redis confirms these commands with messages instead of one reply. */
+export function isSubscription([name = ""]: readonly string[]): boolean {
+  return SUBSCRIPTIONS.test(name.toLowerCase());
 }
 
 function keysOf(name: string, rest: readonly string[]): readonly string[] {
   if (SCRIPTS.has(name)) return rest.slice(2, 2 + Number(rest[1] ?? 0));
   if (MANY_KEYS.has(name)) return rest;
   if (name === "mset" || name === "msetnx") return rest.filter((_, index) => index % 2 === 0);
-  return rest.slice(0, 1);
+  if (ANY_KEY.has(name)) return [];
+  return rest.slice(0, TWO_KEYS.has(name) ? 2 : 1);
 }
 
-/** Commands with other keys and values read equally, so that two orders can be compared. */
+/** Commands with other keys and values read equally, so that two interleavings can be compared. */
 function withoutValues(word: string): string {
   if (word.length > 60) return "?";
   return word.replace(/[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{16,}|ip[0-9a-f]{8}-[0-9a-f]{16}|\d+/gi, "?");
@@ -56,5 +70,6 @@ export function transaction(commands: readonly Statement[]): Statement {
     writes: commands.flatMap(({ writes }) => writes),
     touchesAll: commands.some(({ touchesAll }) => touchesAll),
     locks: true,
+    namesKeys: true,
   };
 }

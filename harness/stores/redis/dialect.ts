@@ -1,12 +1,14 @@
 /** The protocol of Redis. Each command is one step, and so is everything between MULTI and EXEC. */
 import type { Command, Dialect } from "../../gate/dialect.ts";
 import type { StepResult } from "../../gate/held-session.ts";
-import type { Statement } from "../../gate/statement.ts";
+import { lockedBy, type Statement } from "../../gate/statement.ts";
 import type { Wire } from "../../gate/wire.ts";
-import { isSubscribing, readCommand, transaction } from "./command.ts";
+import { isSubscription, readCommand, transaction } from "./command.ts";
 import { RespReader, replyText, wordsOf } from "./resp.ts";
 
+/** Messages of a subscription reply to no command. RESP3 gives them a type, and in RESP2 they begin with their name. */
 const PUSH = ">".charCodeAt(0);
+const MESSAGE = /^\*[34]\r\n\$\d+\r\n[ps]?(message|(un)?subscribe)\r\n/;
 
 const OUT_OF_MEMORY = "OOM command not allowed when used memory > 'maxmemory'.";
 const DISCARD = Buffer.from("*1\r\n$7\r\nDISCARD\r\n");
@@ -24,8 +26,7 @@ export class RedisDialect implements Dialect {
   readonly #expected: (((reply: StepResult) => void) | null)[] = [];
   /** Commands since MULTI. Null: no transaction is open. */
   #queued: Statement[] | null = null;
-  /** After SUBSCRIBE, replies answer no command. */
-  #isTransparent = false;
+  #hasSubscribed = false;
 
   constructor(wire: Wire) {
     this.#wire = wire;
@@ -36,18 +37,13 @@ export class RedisDialect implements Dialect {
   }
 
   *clientSent(bytes: Buffer): Iterable<Command> {
-    if (this.#isTransparent) this.#wire.toStore(bytes);
-    else for (const command of this.#commands.read(bytes)) yield this.#commandOf(command);
+    for (const command of this.#commands.read(bytes)) yield this.#commandOf(command);
   }
 
   storeSent(bytes: Buffer): void {
-    if (this.#isTransparent && this.isQuiet) {
-      this.#wire.toClient(bytes);
-      return;
-    }
     for (const reply of this.#replies.read(bytes)) {
-      // A message that answers no command.
-      const resolve = reply[0] === PUSH ? null : this.#expected.shift();
+      const isMessage = reply[0] === PUSH || (this.#hasSubscribed && MESSAGE.test(reply.toString("latin1", 0, 32)));
+      const resolve = isMessage ? null : this.#expected.shift();
       this.#wire.toClient(reply);
       const result = replyText(reply);
       resolve?.({ result, hasFailed: result.startsWith("error") });
@@ -57,14 +53,15 @@ export class RedisDialect implements Dialect {
   #commandOf(bytes: Buffer): Command {
     const words = wordsOf(bytes);
     const name = words[0]?.toLowerCase();
-    if (isSubscribing(words)) this.#isTransparent = true;
+    const isReplied = !isSubscription(words);
+    this.#hasSubscribed ||= !isReplied;
     if (name === "quit") this.hasSaidGoodbye = true;
     const statement = this.#statementOf(words);
     return {
       statement,
       identity: words.join(" "),
-      publishes: () => statement.writes,
-      pass: () => this.#send(bytes, null),
+      publishes: () => lockedBy(statement),
+      pass: () => (isReplied ? this.#send(bytes, null) : this.#wire.toStore(bytes)),
       execute: () => new Promise((resolve) => this.#send(bytes, resolve)),
       refuse: () => this.#refuse(name === "exec"),
     };

@@ -1,19 +1,28 @@
-/** Scenarios that play the orders of the statements of two requests. */
+/** Scenarios that run the interleavings of the statements of two requests. */
 import type { InvariantId } from "../model/run/invariant.ts";
 import { ORDER_STARTS, type OrderStart } from "../model/run/order.ts";
 import { hasLongLease } from "../model/run/patience.ts";
-import type { AttemptPlan, Endpoint, Need, OrderCase, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import type {
+  AttemptPlan,
+  Endpoint,
+  Need,
+  OrderCase,
+  Plan,
+  PlanContext,
+  Scenario,
+  Step,
+} from "../model/run/scenario.ts";
 import { needed } from "./need.ts";
 import { warmUpInTurn } from "./warm-up.ts";
 
-export interface Orders {
+interface InterleavingScenario {
   /** The scenario's id. */
   readonly id: string;
   readonly title: string;
   readonly requirement: string;
   readonly exercises: readonly InvariantId[];
   readonly isSymmetric: boolean;
-  /** Where every order is to be played: its part of the time that is left for it and for the scenarios after it. */
+  /** For `explore`: its part of the time that is left for it and for the scenarios after it. */
   readonly share: number;
   /** What the pair needs, beside the store proxy. */
   readonly needs?: readonly Need[];
@@ -27,7 +36,14 @@ const STORE_PROXY: Need = {
   unmet: ({ orders }) => ("skip" in orders ? orders : null),
 };
 
-export function ordersOf({ pair, needs = [], fits = () => true, isSymmetric, share, ...facts }: Orders): Scenario {
+export function interleavingsOf({
+  pair,
+  needs = [],
+  fits = () => true,
+  isSymmetric,
+  share,
+  ...facts
+}: InterleavingScenario): Scenario {
   return {
     ...facts,
     faulty: true,
@@ -47,11 +63,17 @@ export function ordersOf({ pair, needs = [], fits = () => true, isSymmetric, sha
           (start): OrderCase => ({ start, isSymmetric, pair: pair(endpoint, `${endpoint.name}-${start}`, context) }),
         ),
       );
+      const hasFloor = isSymmetric && limits.floorMs !== undefined;
       const chosen = cases.filter(({ pair: [{ endpoint }], start }) =>
-        only === undefined ? limits.isWhole || endpoint === first.name : isCase(only, endpoint, start),
+        only === undefined
+          ? limits.isWhole || endpoint === first.name || (hasFloor && start === "fresh")
+          : isCase(only, endpoint, start),
       );
+      // The first request to an operation can fill caches, with statements that no later one sends.
+      const others = endpoints.slice(1).filter(({ name }) => chosen.some(({ pair }) => pair[0].endpoint === name));
       return [
         ...warmUpInTurn(context, first.name),
+        ...others.flatMap(({ name }) => warmUpOf(context, name)),
         {
           do: "orders",
           cases: chosen,
@@ -60,6 +82,13 @@ export function ordersOf({ pair, needs = [], fits = () => true, isSymmetric, sha
       ];
     },
   };
+}
+
+function warmUpOf({ callers: [caller] }: PlanContext, endpoint: string): readonly Step[] {
+  return [0, 1].map((replica) => ({
+    do: "persist",
+    attempts: [{ operation: `${endpoint}-warm-up-${replica}`, endpoint, caller, replica }],
+  }));
 }
 
 function isCase(

@@ -1,16 +1,18 @@
-/** Orders at a real database, with the habits of real services: timers, polls, time limits, and stored functions. */
+/** Interleavings at a real database, with the habits of real services: timers, polls, time limits, and stored functions. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { schedulerOptions } from "../dev/testing/scheduling.ts";
 import { Gate } from "../gate/gate.ts";
 import { Keeper } from "../lab/process/keeper.ts";
 import type { Side } from "../model/run/order.ts";
 import { PostgresDialect } from "../stores/postgres/dialect.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
-import { playOrder, type Request } from "./conductor.ts";
 import { loseHolder } from "./lost-holder.ts";
+import type { Request } from "./scheduled-request.ts";
+import { runInterleaving } from "./scheduler.ts";
 
 const KEY = "the-key";
 const CLAIM = `insert into keys values ('${KEY}') on conflict do nothing`;
@@ -30,7 +32,7 @@ let one: Replica;
 let other: Replica;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "idemproof-order-habits-"));
+  folder = await mkdtemp(join(tmpdir(), "idemproof-scheduler-"));
   ({ url } = await startPostgres(keeper, folder));
   beside = await connected(url);
   await beside.query(`create table keys (key text primary key, answer text); create table beats (at int);
@@ -75,11 +77,11 @@ function requestOf({ gate, client }: Replica, handler: Handler): Request {
   return { gate, keyNames: [KEY], send: () => handler(client).catch(() => undefined) };
 }
 
-function play(first: Handler, second = sending(), prefix: readonly Side[] = []) {
+function play(first: Handler, second = sending(), sides?: readonly Side[]) {
   const blockersOf = async (pid: number) =>
     (await beside.query("select pg_blocking_pids($1) as pids", [pid])).rows[0].pids;
-  const options = { blockersOf, now: () => 0, signal, until: Infinity };
-  return playOrder([requestOf(one, first), requestOf(other, second)], prefix, options);
+  const schedule = sides === undefined ? { moves: [] } : { sides };
+  return runInterleaving([requestOf(one, first), requestOf(other, second)], schedule, schedulerOptions({ blockersOf }));
 }
 
 async function learn(timer: Handler): Promise<void> {
@@ -151,13 +153,16 @@ test("a Sync that follows the answer of a write is its commit, and a step", asyn
   expect(steps.map(({ statement }) => statement.kind)).toEqual(["write", "commit"]);
 });
 
-test("an order in which a statement waited for a lock is not merged with one in which it came later", async () => {
+test("a statement that waits for a lock ends after the commit that frees it", async () => {
   const handler = sending(CLAIM, "select * from beats");
-  const waited = await play(handler, handler, [0, 1]);
-  await beside.query("delete from keys");
-  const later = await play(handler, handler, [0, 0, 1]);
-  expect(waited.steps[2]).toMatchObject({ side: 1, hasWaited: true });
-  expect(later.choices.map(({ state }) => state)).not.toContain(waited.choices[2]?.state);
+  const { steps, moves } = await play(handler, handler, [0, 1]);
+  expect(steps[2]).toMatchObject({ side: 1, hasWaited: true });
+  expect(moves[2]?.woken).toHaveLength(1);
+});
+
+test("a request that loads a row several times keeps its turn", async () => {
+  const loads = sending(...Array.from({ length: 4 }, () => "select * from keys"), CLAIM);
+  expect((await play(loads, loads)).steps.map(({ side }) => side).join("")).toBe("000000111111");
 });
 
 test("a client that stops waiting for a held statement has lost its session", async () => {

@@ -1,0 +1,47 @@
+/** Runs the scheduler and the search on functions of this process, without a target. */
+import { type Catalogue, EMPTY_CATALOGUE } from "../../gate/catalogue.ts";
+import { InterleavingSearch } from "../../gate/interleaving-search.ts";
+import { InterleavingCoverage } from "../../play/interleaving-coverage.ts";
+import { RequestHabits } from "../../play/request-habits.ts";
+import type { Request } from "../../play/scheduled-request.ts";
+import { runInterleaving, type SchedulerOptions } from "../../play/scheduler.ts";
+
+export function schedulerOptions(given: Partial<SchedulerOptions> = {}): SchedulerOptions {
+  return {
+    blockersOf: async () => [],
+    catalogueOf: () => EMPTY_CATALOGUE,
+    habits: new RequestHabits(),
+    isHarmless: () => false,
+    now: () => 0,
+    signal: new AbortController().signal,
+    until: performance.now() + 60_000,
+    ...given,
+  };
+}
+
+export interface Race {
+  readonly requestsFor: (key: string) => readonly [Request, Request];
+  readonly effectsOf: (key: string) => Promise<number>;
+  readonly catalogue?: Catalogue;
+  readonly blockersOf?: SchedulerOptions["blockersOf"];
+}
+
+let keys = 0;
+
+/** Runs the floor of two equal requests, until one of its interleavings has not exactly one effect. */
+export async function floorOf({ requestsFor, effectsOf, catalogue = EMPTY_CATALOGUE, blockersOf }: Race) {
+  const search = new InterleavingSearch(true);
+  const coverage = new InterleavingCoverage(() => catalogue);
+  const shared = { catalogueOf: () => catalogue, habits: new RequestHabits(), ...(blockersOf && { blockersOf }) };
+  let effects = 1;
+  for (let next = search.next(); next !== null && effects === 1; next = search.left(1) > 0 ? search.next() : null) {
+    keys += 1;
+    const key = `key-${keys}-`;
+    const options = schedulerOptions({ ...shared, isHarmless: (move) => search.isHarmless(move) });
+    const scheduled = await runInterleaving(requestsFor(key), { moves: next.plan }, options);
+    search.learn(next, scheduled.moves, scheduled.planned);
+    coverage.add(scheduled, 0);
+    effects = await effectsOf(key);
+  }
+  return { effects, gaps: coverage.gaps };
+}

@@ -1,0 +1,144 @@
+/** Two small programs at a database with table locks and snapshots. A test chooses each step, as the scheduler does. */
+import { accessOf } from "../../gate/access.ts";
+import { EMPTY_CATALOGUE } from "../../gate/catalogue.ts";
+import type { Step } from "../../gate/held-session.ts";
+import { type MadeMove, type Move, nameOf } from "../../gate/move.ts";
+import { COMMIT, readStatement } from "../../gate/statement.ts";
+import type { Side } from "../../model/run/order.ts";
+
+export interface Query {
+  readonly isWrite: boolean;
+  readonly table: string;
+  /** It is sent only if the request has read no written value so far, or only if it has. */
+  readonly when: "always" | "empty" | "written";
+}
+
+export interface Transaction {
+  readonly queries: readonly Query[];
+  readonly hasSnapshot: boolean;
+}
+
+/** Stages run one after the other, and the transactions of a stage in parallel. */
+export type Program = readonly (readonly Transaction[])[];
+
+interface Session {
+  readonly side: Side;
+  readonly id: string;
+  readonly left: Query[];
+  readonly hasSnapshot: boolean;
+  readonly written: Map<string, string>;
+  snapshot: ReadonlyMap<string, string> | null;
+  hasSeenWrite: boolean;
+}
+
+/** `query` is null for a commit. */
+export type Pending = Move & { readonly session: Session; readonly query: Query | null };
+
+export class SimulatedRequests {
+  readonly moves: (MadeMove & { readonly woken: Move[] })[] = [];
+  /** The one that came first is at the front. */
+  ready: Pending[] = [];
+  readonly #programs: readonly [Program, Program];
+  readonly #requests = [0, 1].map(() => ({ stage: -1, open: 0, hasSeenWrite: false }));
+  readonly #tables = new Map<string, string>();
+  readonly #owners = new Map<string, Session>();
+  readonly #blocked: Pending[] = [];
+  readonly #results: string[] = [];
+  #arrivals = 0;
+
+  constructor(programs: readonly [Program, Program]) {
+    this.#programs = programs;
+    for (const side of [0, 1] as const) this.#nextStage(side);
+  }
+
+  /** What each read returned, and what the tables hold. */
+  get outcome(): string {
+    return JSON.stringify([this.#results.toSorted(), [...this.#tables].sort()]);
+  }
+
+  make(move: Pending): void {
+    this.ready = this.ready.filter((one) => one !== move);
+    this.moves.push({ ...move, woken: [], polling: null });
+    const { session, query } = move;
+    if (query === null) this.#commit(session);
+    else {
+      if (session.hasSnapshot) session.snapshot ??= new Map(this.#tables);
+      if (this.#canRun(move)) this.#run(session, query);
+      else this.#blocked.push(move);
+    }
+  }
+
+  #canRun({ session, query }: Pending): boolean {
+    return !query?.isWrite || (this.#owners.get(query.table) ?? session) === session;
+  }
+
+  #run(session: Session, { isWrite, table }: Query): void {
+    const value =
+      session.written.get(table) ?? (isWrite ? this.#tables : (session.snapshot ?? this.#tables)).get(table);
+    if (isWrite) {
+      this.#owners.set(table, session);
+      session.written.set(table, `${value ?? ""} ${session.id}`);
+    } else {
+      this.#results.push(`${session.id} ${session.left.length} ${value}`);
+      session.hasSeenWrite ||= value !== undefined;
+    }
+    this.#sendNext(session);
+  }
+
+  #commit(session: Session): void {
+    for (const [table, value] of session.written) {
+      this.#tables.set(table, value);
+      this.#owners.delete(table);
+    }
+    this.#end(session);
+    for (const move of [...this.#blocked]) {
+      if (move.query === null || !this.#canRun(move)) continue;
+      this.#blocked.splice(this.#blocked.indexOf(move), 1);
+      this.moves.at(-1)?.woken.push(move);
+      this.#run(move.session, move.query);
+    }
+  }
+
+  #sendNext(session: Session): void {
+    let query = session.left.shift();
+    while (query?.when === (session.hasSeenWrite ? "empty" : "written")) query = session.left.shift();
+    if (query !== undefined) {
+      const statement = readStatement(
+        query.isWrite ? `update ${query.table} set x = 1` : `select x from ${query.table}`,
+      );
+      const snapshot = session.hasSnapshot && session.snapshot === null ? "taken" : undefined;
+      this.#hold(session, query, { statement, publishes: [], snapshot });
+    } else if (session.written.size === 0) this.#end(session);
+    else this.#hold(session, null, { statement: COMMIT, publishes: [...session.written.keys()] });
+  }
+
+  #hold(session: Session, query: Query | null, step: Pick<Step, "statement" | "publishes" | "snapshot">): void {
+    const access = accessOf(step, EMPTY_CATALOGUE);
+    this.#arrivals += 1;
+    this.ready.push({
+      ...{ session, query, access, footprint: access, side: session.side, name: nameOf(step), text: session.id },
+      ...{ writes: step.statement.writes, arrival: this.#arrivals, since: this.moves.length },
+    });
+  }
+
+  #end({ side, hasSeenWrite }: Session): void {
+    const request = this.#requests[side];
+    if (request === undefined) return;
+    request.hasSeenWrite ||= hasSeenWrite;
+    request.open -= 1;
+    if (request.open === 0) this.#nextStage(side);
+  }
+
+  #nextStage(side: Side): void {
+    const request = this.#requests[side];
+    if (request === undefined) return;
+    request.stage += 1;
+    const { stage, hasSeenWrite } = request;
+    const transactions = this.#programs[side][stage] ?? [];
+    request.open = transactions.length;
+    for (const [index, { queries, hasSnapshot }] of transactions.entries()) {
+      const id = `${side}.${stage}.${index}`;
+      this.#sendNext({ side, id, left: [...queries], hasSnapshot, written: new Map(), snapshot: null, hasSeenWrite });
+    }
+  }
+}

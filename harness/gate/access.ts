@@ -1,0 +1,66 @@
+/** What a step uses in its store. Two steps that do not conflict give the same results whichever comes first. */
+import { type Catalogue, linkedTables } from "./catalogue.ts";
+import type { Step } from "./held-session.ts";
+import { lockedBy } from "./statement.ts";
+
+/** Tables or keys. `*` stands for all. */
+export interface Access {
+  readonly reads: ReadonlySet<string>;
+  /** What it changes or locks, or whose locks it releases. */
+  readonly locks: ReadonlySet<string>;
+  /** What others see changed from this step on. */
+  readonly publishes: ReadonlySet<string>;
+}
+
+const ALL = "*";
+const USES = ["reads", "locks", "publishes"] as const;
+
+export function accessOf(step: Pick<Step, "statement" | "publishes" | "snapshot">, catalogue: Catalogue): Access {
+  const { statement, publishes, snapshot } = step;
+  const all = statement.touchesAll ? [ALL] : [];
+  const takesSnapshot = snapshot === "taken" || (snapshot === "by-default" && catalogue.usesSnapshots);
+  const changed = linkedTables(catalogue, "writes", [...lockedBy(statement), ...publishes]);
+  const checked = catalogue.links.filter(({ use, table }) => use === "locks" && changed.has(table));
+  return {
+    reads: linkedTables(catalogue, "reads", [...statement.reads, ...(takesSnapshot ? [ALL] : all)]),
+    locks: new Set([...changed, ...checked.map(({ other }) => other)]),
+    publishes: linkedTables(catalogue, "writes", [...publishes, ...all]),
+  };
+}
+
+/** The same access with one name for all keys. A key contains values that differ in each interleaving. */
+export function asOneName(access: Access, name: string): Access {
+  const renamed = (names: ReadonlySet<string>) => new Set([...names].map((one) => (one === ALL ? ALL : name)));
+  return { reads: renamed(access.reads), locks: renamed(access.locks), publishes: renamed(access.publishes) };
+}
+
+/** A plain read does not conflict with a write, only with its commit. */
+export function conflicts(one: Access, other: Access): boolean {
+  return meet(one.locks, other.locks) || isSeenBy(one, other) || isSeenBy(other, one);
+}
+
+export function isPlainRead({ locks, publishes }: Access): boolean {
+  return locks.size === 0 && publishes.size === 0;
+}
+
+/** Everything that the steps of a request were seen to use. */
+export class Footprint implements Access {
+  readonly reads = new Set<string>();
+  readonly locks = new Set<string>();
+  readonly publishes = new Set<string>();
+
+  add(access: Access): void {
+    for (const use of USES) for (const name of access[use]) this[use].add(name);
+  }
+}
+
+function isSeenBy({ publishes }: Access, other: Access): boolean {
+  return USES.some((use) => meet(publishes, other[use]));
+}
+
+function meet(some: ReadonlySet<string>, others: ReadonlySet<string>): boolean {
+  if (some.size === 0 || others.size === 0) return false;
+  if (some.has(ALL) || others.has(ALL)) return true;
+  for (const name of some) if (others.has(name)) return true;
+  return false;
+}

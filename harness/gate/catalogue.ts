@@ -1,0 +1,29 @@
+/** What a database does beyond the text of a statement: views, triggers, foreign keys, and stored functions. */
+
+/** A statement that uses `table` in this way also uses `other`. `*` stands for any table. Names are in lower case. */
+export interface TableLink {
+  readonly table: string;
+  /** `reads`: a read of one reads the other. `writes`: likewise. `locks`: a write of one can wait for the other. */
+  readonly use: "reads" | "writes" | "locks";
+  readonly other: string;
+}
+
+export interface Catalogue {
+  readonly links: readonly TableLink[];
+  /** Functions of the application that can run several statements. */
+  readonly functions: readonly string[];
+  /** By default, a transaction reads all tables as they were at its first statement. */
+  readonly usesSnapshots: boolean;
+}
+
+/** For a store that has nothing but keys. */
+export const EMPTY_CATALOGUE: Catalogue = { links: [], functions: [], usesSnapshots: false };
+
+/** These tables, and all that their links of this kind lead to. */
+export function linkedTables({ links }: Catalogue, use: TableLink["use"], tables: Iterable<string>): Set<string> {
+  const found = new Set(tables);
+  for (const table of found) {
+    for (const link of links) if (link.use === use && link.table === table) found.add(link.other);
+  }
+  return found;
+}

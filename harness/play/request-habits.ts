@@ -1,0 +1,28 @@
+/** What the scheduler has learned about a pair of requests. It saves the waits that earlier interleavings did not need. */
+
+/** After so many responses of one name the scheduler knows what follows them. */
+const SIGHTINGS = 2;
+/** How long it waits for further statements after a response that it does not know, and after one that can have them. */
+const WAIT_MS = { unknown: 8, several: 3 };
+
+export class RequestHabits {
+  /** Texts that a request repeats without polling. */
+  readonly repeated = new Set<string>();
+  /** False: sending both requests at once may have kept a plan from being followed. */
+  startsTogether = true;
+  readonly #sightings = new Map<string, number>();
+  readonly #several = new Set<string>();
+
+  /** How long to wait for statements that come in parallel, or after the HTTP response. `cause`: the name of a move. */
+  waitMsAfter(cause: string): number {
+    const sightings = (this.#sightings.get(cause) ?? 0) + 1;
+    this.#sightings.set(cause, sightings);
+    if (sightings <= SIGHTINGS) return WAIT_MS.unknown;
+    return this.#several.has(cause) ? WAIT_MS.several : 0;
+  }
+
+  /** The response to this move made the request do more than one thing. */
+  noteSeveralAfter(cause: string): void {
+    this.#several.add(cause);
+  }
+}

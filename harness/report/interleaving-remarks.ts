@@ -1,0 +1,20 @@
+/** Says what the interleavings of a run could not cover. */
+
+interface Explored {
+  readonly gaps?: readonly string[] | undefined;
+}
+
+/** The report has them all. */
+const GAPS_LISTED_MAX = 4;
+
+export function interleavingRemarks({
+  orders = [],
+}: {
+  readonly orders?: readonly Explored[] | undefined;
+}): readonly { readonly kind: "partial"; readonly text: string }[] {
+  const gaps = [...new Set(orders.flatMap(({ gaps = [] }) => gaps))];
+  if (gaps.length === 0) return [];
+  const more = gaps.length > GAPS_LISTED_MAX ? [`and ${gaps.length - GAPS_LISTED_MAX} more in report.json`] : [];
+  const listed = [...gaps.slice(0, GAPS_LISTED_MAX), ...more].join("; ");
+  return [{ kind: "partial", text: `the coverage of interleavings is partial: ${listed}` }];
+}

@@ -1,0 +1,37 @@
+/** Reads from PostgreSQL which tables a statement can use without naming them. */
+import type { Catalogue, TableLink } from "../../gate/catalogue.ts";
+import type { PostgresSession } from "./session.ts";
+
+/** Objects from this number on were not created by `initdb`. */
+const FIRST_OWN_OID = 16_384;
+
+const LINKS = `
+  with own as (select oid, lower(relname) as name, relkind, relrowsecurity, relhasrules from pg_class where oid >= ${FIRST_OWN_OID}),
+  related as (
+    select inhrelid as one, inhparent as other, use from pg_inherits, unnest(array['reads', 'writes']) use
+    union select inhparent, inhrelid, use from pg_inherits, unnest(array['reads', 'writes']) use
+    union select conrelid, confrelid, 'locks' from pg_constraint where contype = 'f'
+    union select confrelid, conrelid, case when confdeltype in ('a', 'r') and confupdtype in ('a', 'r') then 'locks' else 'writes' end
+      from pg_constraint where contype = 'f'
+  )
+  select a.name as "table", use, b.name as other from related join own a on a.oid = one join own b on b.oid = other
+  union select name, 'reads', '*' from own where relkind in ('v', 'f') or relrowsecurity
+  union select name, 'writes', '*' from own
+    where relkind = 'f' or relhasrules or exists (select from pg_trigger where tgrelid = own.oid and not tgisinternal)`;
+
+const FUNCTIONS = `
+  select distinct lower(proname) as name from pg_proc join pg_language on pg_language.oid = prolang
+  where pg_proc.oid >= ${FIRST_OWN_OID} and provolatile = 'v' and lanname not in ('c', 'internal')`;
+
+/** The application may use another role than this session. */
+const SNAPSHOTS = `
+  select current_setting('default_transaction_isolation') in ('repeatable read', 'serializable')
+    or exists (select from pg_db_role_setting where setconfig::text ~* 'repeatable read|serializable') as "usesSnapshots"`;
+
+export async function readCatalogue(session: PostgresSession): Promise<Catalogue> {
+  return {
+    links: (await session.query<TableLink>(LINKS)).rows,
+    functions: (await session.query<{ name: string }>(FUNCTIONS)).rows.map(({ name }) => name),
+    usesSnapshots: (await session.query<{ usesSnapshots: boolean }>(SNAPSHOTS)).rows[0]?.usesSnapshots ?? true,
+  };
+}

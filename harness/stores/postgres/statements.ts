@@ -1,0 +1,140 @@
+/** Reads SQL with the parser of PostgreSQL itself. A statement that is not listed here conflicts with everything. */
+import { loadModule, type Node, parseSync, type RawStmt, type TransactionStmtKind } from "libpg-query";
+import { statementsIn } from "../../gate/batch.ts";
+import type { SqlNames } from "../../gate/sql-names.ts";
+import { NOTHING, plainText, type Statement, type StatementKind, statementOf } from "../../gate/statement.ts";
+
+// Only the store proxy imports this file, when a target with PostgreSQL starts.
+await loadModule();
+
+export interface SqlStatement {
+  readonly sql: string;
+  readonly statement: Statement;
+  /** The type of its node in the parse tree, such as `InsertStmt`. Empty: the parser refused it. */
+  readonly type: string;
+}
+
+const CHANGES = ["InsertStmt", "UpdateStmt", "DeleteStmt", "MergeStmt"];
+export const DATA_STATEMENTS = ["SelectStmt", ...CHANGES];
+/** They concern only their own session. */
+const SETTINGS = new Set(
+  "VariableSetStmt VariableShowStmt DiscardStmt DeallocateStmt PrepareStmt ListenStmt UnlistenStmt ClosePortalStmt".split(
+    " ",
+  ),
+);
+const TRANSACTION_KINDS: Partial<Record<TransactionStmtKind, StatementKind>> = {
+  TRANS_STMT_BEGIN: "begin",
+  TRANS_STMT_START: "begin",
+  TRANS_STMT_COMMIT: "commit",
+  TRANS_STMT_ROLLBACK: "rollback",
+  TRANS_STMT_SAVEPOINT: "none",
+  TRANS_STMT_RELEASE: "none",
+  TRANS_STMT_ROLLBACK_TO: "none",
+};
+/** Functions that lock one thing beside the tables. It counts as a table, so that they do not conflict with every read. */
+const SHARED_THINGS: readonly (readonly [RegExp, string])[] = [
+  [/^(pg_catalog\.)?pg_(try_)?advisory_/, "advisory locks"],
+  [/^(pg_catalog\.)?(nextval|setval|currval|lastval)$/, "all sequences"],
+];
+
+/** By their text without values. Some clients write values into the SQL, and parsing costs more than removing them. */
+const known = new Map<string, Omit<SqlStatement, "sql">>();
+const KNOWN_MAX = 2_000;
+
+/** The statements of one message. There is at least one. */
+export function postgresStatements(sql: string): readonly SqlStatement[] {
+  const text = plainText(sql);
+  if (!text.includes(";")) return [one(sql, text)];
+  const nodes = parsed(sql);
+  // PostgreSQL refuses the whole message too, unless it is newer than the parser.
+  if (nodes === null) return [{ sql, type: "", statement: unknown(statementsIn(text).join(";")) }];
+  const bytes = Buffer.from(sql);
+  const parts = nodes.map(({ stmt_location: from = 0, stmt_len: length }) =>
+    bytes.toString("utf8", from, length ? from + length : undefined),
+  );
+  return (parts.length === 0 ? [""] : parts).map((part) => one(part, plainText(part)));
+}
+
+function one(sql: string, text: string): SqlStatement {
+  let found = known.get(text);
+  if (found === undefined) {
+    found = read(sql, text);
+    if (known.size >= KNOWN_MAX) known.clear();
+    // Another value can repair a syntax error.
+    if (found.type !== "") known.set(text, found);
+  }
+  return { sql, ...found };
+}
+
+function read(sql: string, text: string): Omit<SqlStatement, "sql"> {
+  const nodes = text === "" ? [] : parsed(sql);
+  if (nodes?.length === 0) return { type: "empty", statement: NOTHING };
+  const node = nodes?.length === 1 ? nodes[0]?.stmt : undefined;
+  if (node === undefined) return { type: "", statement: unknown(text) };
+  const [type = ""] = Object.keys(node);
+  const kind = SETTINGS.has(type) ? "none" : transactionKindOf(node);
+  if (kind !== undefined) return { type, statement: { ...NOTHING, text, kind } };
+  const found: Found = { reads: [], writes: [], calls: [], subqueries: [], takesLocks: false, createsTable: false };
+  collect(node, found);
+  const isUnderstood = DATA_STATEMENTS.includes(type) && !found.createsTable;
+  return { type, statement: statementOf(text, found, { isUnderstood, takesLocks: found.takesLocks }) };
+}
+
+function transactionKindOf(node: Node): StatementKind | undefined {
+  const kind = "TransactionStmt" in node ? node.TransactionStmt.kind : undefined;
+  return kind && TRANSACTION_KINDS[kind];
+}
+
+function parsed(sql: string): readonly RawStmt[] | null {
+  try {
+    return parseSync(sql).stmts ?? [];
+  } catch {
+    // The caller treats it as a statement that may do anything.
+    return null;
+  }
+}
+
+function unknown(text: string): Statement {
+  return { ...NOTHING, text, kind: "write", touchesAll: true, locks: true };
+}
+
+type Found = Record<keyof SqlNames, string[]> & { takesLocks: boolean; createsTable: boolean };
+
+/** Visits every member, so that a table or a call is found in whichever clause it stands. */
+function collect(root: Node, found: Found): void {
+  const values: object[] = [root];
+  for (let value = values.pop(); value !== undefined; value = values.pop()) {
+    const members = Object.entries(value).filter(([, inner]) => typeof inner === "object" && inner !== null);
+    for (const [name, inner] of members) note(name, inner, found);
+    for (const [, inner] of members.reverse()) values.push(inner);
+  }
+}
+
+interface Named {
+  readonly schemaname?: string;
+  readonly relname?: string;
+  readonly ctename?: string;
+  readonly relation?: Named;
+  readonly funcname?: readonly Node[];
+}
+
+function note(name: string, node: Named, found: Found): void {
+  if (name === "RangeVar") found.reads.push(tableOf(node));
+  else if (CHANGES.includes(name)) found.writes.push(tableOf(node.relation ?? {}));
+  else if (name === "CommonTableExpr") found.subqueries.push(node.ctename?.toLowerCase() ?? "");
+  else if (name === "LockingClause") found.takesLocks = true;
+  else if (name === "intoClause") found.createsTable = true;
+  else if (name === "FuncCall") noteCall(node, found);
+}
+
+function noteCall({ funcname = [] }: Named, found: Found): void {
+  const call = funcname.map((part) => ("String" in part ? part.String.sval?.toLowerCase() : "")).join(".");
+  const thing = SHARED_THINGS.find(([functions]) => functions.test(call))?.[1];
+  if (thing === undefined) found.calls.push(call);
+  else found.reads.push(thing);
+  found.takesLocks ||= thing !== undefined;
+}
+
+function tableOf({ schemaname, relname = "" }: Named): string {
+  return (schemaname === undefined ? relname : `${schemaname}.${relname}`).toLowerCase();
+}
