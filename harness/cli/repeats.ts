@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import type { LabChoices } from "../api/backends.ts";
 import { type RunOptions, run } from "../api/engine.ts";
 import { engineOptionsOf } from "../api/engine-options.ts";
-import { hasOtherStatements, playOrderAgain, whyNotPlayed } from "../api/order-again.ts";
+import { hasOtherStatements, runInterleavingAgain, whyNotRun } from "../api/interleaving-again.ts";
 import type { RecordedViolation } from "../api/recorded-violation.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
@@ -60,7 +60,7 @@ async function ordersPlayed(
   const progress = progressOn(process.stderr);
   const runOptions = runOptionsOf(replay, { options, directory, signal, progress });
   try {
-    const { judgement, repeats } = await playOrderAgain(
+    const { judgement, repeats } = await runInterleavingAgain(
       target,
       scenario,
       { ...violation, order },
@@ -73,7 +73,7 @@ async function ordersPlayed(
       progress.end();
       process.stderr.write(`note: ${OTHER_STATEMENTS}\n`);
     }
-    const unplayed: Repeat = { result: "inconclusive", because: whyNotPlayed(judgement) };
+    const unplayed: Repeat = { result: "inconclusive", because: whyNotRun(judgement) };
     return Array.from({ length: options.times }, (_, index) => repeats[index] ?? unplayed);
   } finally {
     progress.end();

@@ -18,6 +18,7 @@ export function scenarioReasons(history: History): string[] {
   if (attempts.length === 0) reasons.push("no attempt was made");
   if (scenario.unraced > 0)
     reasons.push(`${counted(scenario.unraced, "burst")} never overlapped, however often repeated`);
+  for (const { endpoint, belowFloor } of history.explored) if (belowFloor) reasons.push(`${endpoint}: ${belowFloor}`);
   const lost = credentialsLostAt(history);
   if (lost !== null) {
     reasons.push(

@@ -1,4 +1,5 @@
 /** Asks the databases of a lab which session waits for the locks of which other one. */
+import type { Catalogue } from "../gate/catalogue.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { HeldSession } from "../gate/held-session.ts";
 import type { LockWait } from "../model/run/lock-wait.ts";
@@ -24,6 +25,11 @@ export class LockWaits implements AsyncDisposable {
   /** The sessions of the same database that block this one. Empty if the store does not report them. */
   readonly blockersOf = async (pid: number, database: string): Promise<readonly number[]> =>
     (await this.#monitors.get(database)?.blockersOf?.(pid)) ?? [];
+
+  async catalogues(): Promise<ReadonlyMap<string, Catalogue>> {
+    const each = [...this.#monitors].map(async ([name, monitor]) => [name, await monitor.catalogue()] as const);
+    return new Map(await Promise.all(each));
+  }
 
   /** Every wait, by database. */
   all(): Promise<readonly (readonly [string, readonly LockWait[]])[]> {

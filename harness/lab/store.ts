@@ -1,5 +1,6 @@
 /** What the lab needs from a kind of store. It gets the list of stores as an option, and names none of them. */
 import { kindOf } from "../core/placeholder.ts";
+import type { Catalogue } from "../gate/catalogue.ts";
 import type { DialectClass } from "../gate/dialect.ts";
 import type { LockWait } from "../model/run/lock-wait.ts";
 import type { DatabasePowers, StorePowers } from "../model/run/powers.ts";
@@ -44,6 +45,8 @@ export interface StoreEndpoint {
 export interface LockMonitor extends AsyncDisposable {
   /** The sessions whose locks this session waits for. Only for stores whose dialect knows the `pid`. */
   blockersOf?(pid: number): Promise<readonly number[]>;
+  /** The views, triggers, and foreign keys of the database. */
+  catalogue(): Promise<Catalogue>;
   /** Every wait in the database. */
   waits(): Promise<readonly LockWait[]>;
 }

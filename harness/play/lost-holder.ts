@@ -3,7 +3,7 @@
  * next statement. So the request cannot take its claim back, as if its process had died.
  */
 import { type HeldSession, mentions, rowsIn, type Step } from "../gate/held-session.ts";
-import type { Request } from "./conductor.ts";
+import type { Request } from "./scheduled-request.ts";
 
 /** A service may try again on new connections, but not forever. */
 const GIVE_UP_MS = 3_000;

@@ -7,7 +7,7 @@ import type { RunningTarget } from "../lab/running-target.ts";
 import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
 import type { Gate } from "../model/run/event.ts";
 import type { LoadLimits } from "../model/run/load.ts";
-import type { OrderLimits } from "../model/run/order.ts";
+import { FLOOR_MS_MAX, type OrderLimits } from "../model/run/order.ts";
 import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { otherSubscribers } from "../model/target/fan-out.ts";
 import { changeableFields, freeTexts, invalidListText, spellingsOf, variedFields } from "../model/target/payload.ts";
@@ -108,6 +108,7 @@ const ORDER_LIMITS = {
 
 /** Each scenario of interleavings gets this share of the remaining budget, so that the faults get most of it. */
 const ORDERS_SHARE = 0.1;
+const FLOOR_SHARE = 0.3;
 
 function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSize): PlanContext["orders"] {
   if (file.start === undefined) return { skip: "the lab did not start the target, so it cannot hold its statements" };
@@ -122,7 +123,8 @@ function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSiz
   }
   const kind = size.takesTurns ? "quick" : "usual";
   const leftMs = (size.scenariosUntil ?? Infinity) - performance.now();
-  return size.orders ?? { ...ORDER_LIMITS[kind], ms: Math.max(0, leftMs) * ORDERS_SHARE, isWhole: false };
+  const floor = size.takesTurns ? {} : { floorMs: Math.min(FLOOR_MS_MAX, Math.max(0, leftMs) * FLOOR_SHARE) };
+  return size.orders ?? { ...ORDER_LIMITS[kind], ...floor, ms: Math.max(0, leftMs) * ORDERS_SHARE, isWhole: false };
 }
 
 function endpointOf(

@@ -11,8 +11,8 @@ import type { Outcome } from "../model/target/operation.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./attempt-builder.ts";
 import { Disturbances } from "./disturbances.ts";
 import { FaultPlayer } from "./fault-player.ts";
+import { runInterleavings } from "./interleavings.ts";
 import { conditionAtStore, type Landed } from "./message-record.ts";
-import { playOrders } from "./orders.ts";
 import { askUntilFinal, type PatientClient } from "./patient-client.ts";
 import { replicaWatch } from "./replica-watch.ts";
 import { Sender } from "./sender.ts";
@@ -178,7 +178,7 @@ class Player {
   }
 
   #orders(step: Extract<Step, { do: "orders" }>): Promise<void> {
-    return playOrders(step, {
+    return runInterleavings(step, {
       stage: this.#stage,
       scenario: this.#scenario,
       prepare: (plans) => this.#builder.prepare(plans),

@@ -1,5 +1,5 @@
 /** Did a request of an order meet a time limit because the gate held it? Its error then says nothing about the service. */
-import type { TimedStep } from "./conductor.ts";
+import type { TimedStep } from "./scheduler.ts";
 
 /**
  * Errors by which PostgreSQL, and after them MySQL and MariaDB, end a statement or a session that took too long, or one

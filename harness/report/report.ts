@@ -41,6 +41,8 @@ const order = z.strictObject({
   switches: z.int(),
   /** The choices that make this order. `replay` plays them again. */
   sides: z.array(z.union([z.literal(0), z.literal(1)])),
+  /** Every step, with the statements that were sent in parallel. `replay` prefers it to `sides`. */
+  moves: z.array(z.string()).optional(),
   steps: z.array(
     z.strictObject({
       /** 0: of the first request. 1: of the second one. */
@@ -249,6 +251,8 @@ export const reportSchema = z.strictObject({
         switches: z.int().nullable(),
         /** Why there was no order to play, or why some of them say less. */
         reason: z.string().optional(),
+        /** What the interleavings do not cover. */
+        gaps: z.array(z.string()).optional(),
       }),
     )
     .optional(),

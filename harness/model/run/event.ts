@@ -263,6 +263,8 @@ export type Event =
       readonly switches: number;
       /** The choices that make this order. */
       readonly sides: readonly Side[];
+      /** Every step, for `replay`. Earlier releases have only `sides`. */
+      readonly moves?: readonly string[];
       /** The first and the second request. */
       readonly attempts: readonly string[];
     }
@@ -280,6 +282,10 @@ export type Event =
       readonly switches: number | null;
       /** Why there was no order to play, or why some of them say less. */
       readonly reason?: string;
+      /** What the interleavings do not cover. */
+      readonly gaps?: readonly string[];
+      /** Why they are too few for a pass of `explore`. */
+      readonly belowFloor?: string;
     }
   | {
       readonly type: "observed";

@@ -1,6 +1,7 @@
 /** What a run says beside its verdict. The terminal, Markdown, and HTML all print this list, and escape it. */
 
 import { excusedLines } from "../excused.ts";
+import { interleavingRemarks } from "../interleaving-remarks.ts";
 import { loadRemarks } from "../load-remarks.ts";
 import type { Report } from "../report.ts";
 import { searchRemarks } from "../sequence-report.ts";
@@ -23,6 +24,7 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
   // A pass has 25 lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
   loadRemarks,
+  interleavingRemarks,
   ({ weakEvidence = [] }) =>
     weakEvidence.map(({ message, choices }) => ({
       kind: "warning",

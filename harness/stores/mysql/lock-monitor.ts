@@ -1,6 +1,7 @@
 /** Reads which session of a MySQL or MariaDB database waits for which. It needs the PROCESS privilege. */
 import type { LockMonitor } from "../../lab/store.ts";
 import { type LockWait, UNNAMED_SESSION } from "../../model/run/lock-wait.ts";
+import { readCatalogue } from "./catalogue.ts";
 import { MysqlSession } from "./session.ts";
 
 const STATEMENT_MS = 5_000;
@@ -31,6 +32,7 @@ export async function openLockMonitor(url: string, signal: AbortSignal): Promise
   let pairs: string | undefined;
   const otherWaits = otherWaitsOf(session);
   return {
+    catalogue: () => readCatalogue(session),
     async waits() {
       pairs ??= (await session.query(HAS_OLD_TABLE)).rows.length > 0 ? OLD_PAIRS : NEW_PAIRS;
       const { rows } = await session.query(waitsIn(pairs));

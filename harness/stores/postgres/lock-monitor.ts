@@ -2,6 +2,7 @@
 
 import type { LockMonitor } from "../../lab/store.ts";
 import type { LockWait } from "../../model/run/lock-wait.ts";
+import { readCatalogue } from "./catalogue.ts";
 import { PostgresSession } from "./session.ts";
 
 const WAITS = `
@@ -19,6 +20,7 @@ export async function openLockMonitor(url: string, signal: AbortSignal): Promise
       const { rows } = await session.query<{ pids: number[] }>("select pg_blocking_pids($1) as pids", [pid]);
       return rows[0]?.pids ?? [];
     },
+    catalogue: () => readCatalogue(session),
     waits: async () => (await session.query<LockWait>(WAITS)).rows,
     [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
   };
