@@ -1,6 +1,6 @@
 /** Two callers use one key at the same time, and their statements are interleaved in every way. */
 
-import { interleavingsOf } from "../harness/plan/interleavings.ts";
+import { hasPayloads, interleavingsOf } from "../harness/plan/interleavings.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { TWO_CALLERS } from "../harness/plan/needs.ts";
 
@@ -10,7 +10,7 @@ export default interleavingsOf({
   requirement:
     "However the statements of two callers are interleaved, each caller gets an effect and a response of its own",
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
-  share: 0.5,
+  share: (context) => (hasPayloads(context) ? 0.5 : 1),
   isSymmetric: false,
   needs: [TWO_CALLERS],
   pair: ({ name }, operation, { callers: [alice, bob = alice] }) => [

@@ -9,7 +9,7 @@ export default interleavingsOf({
   title: "Every interleaving of two payloads under one key",
   requirement: "However the statements of two payloads are interleaved, at most one of them is accepted",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
-  share: 1,
+  share: () => 1,
   isSymmetric: false,
   needs: [OUTCOME],
   fits: ({ fields }) => fields.length > 0,

@@ -47,7 +47,7 @@ export interface CheckOptions {
 }
 
 export interface ExploreOptions extends CheckOptions {
-  /** How long the call may take. No scenario begins that would end later. Default: 20 s for `explore`, none for `run`. */
+  /** How long the call may take. No scenario begins that would end later. Default: none for `run`; for `explore` 20 s, and more for its floor. */
   readonly budgetMs?: number | undefined;
   /** PostgreSQL: `"embedded"` (default), `"container"`, or the URL of a server. */
   readonly database?: string | undefined;

@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -53,4 +53,27 @@ test("a target that the lab did not start has no interleaving to run, which says
   const { code, stdout, stderr } = await idemproof(args);
   expect({ code, stdout }).toEqual({ code: 3, stdout: "" });
   expect(stderr).toContain("Say in `start` how to start it");
+});
+
+test("a target with one replica is refused before it is started", async () => {
+  const path = join(directory, "alone.yaml");
+  const file = {
+    name: "alone",
+    start: { command: "exit 1", env: { PORT: "${port}", DATABASE_URL: "${postgres}" }, replicas: 1, ready: "GET /" },
+    operations: { order: { request: { method: "POST", path: "/", body: { id: "${operation}" } }, success: [201] } },
+    contract: { extends: "ietf-07" },
+  };
+  await writeFile(path, JSON.stringify(file));
+  const { code, stderr } = await idemproof(["explore", path, "--report-dir", join(directory, "alone")]);
+  expect(code, stderr).toBe(3);
+  expect(stderr).toContain("Set `start.replicas: 2`");
+});
+
+test("a history that ends below the floor is inconclusive, and says why", async () => {
+  const history = await readFile(join(directory, "right", "history.ndjson"), "utf8");
+  const path = join(directory, "below.ndjson");
+  await writeFile(path, history.replace('"type":"explored",', '$&"belowFloor":"they need about --budget 90s",'));
+  const { code, stdout } = await idemproof(["check", path]);
+  expect(code, stdout).toBe(3);
+  expect(stdout).toContain("--budget 90s");
 });

@@ -8,12 +8,15 @@ export interface Access {
   readonly reads: ReadonlySet<string>;
   /** What it changes or locks, or whose locks it releases. */
   readonly locks: ReadonlySet<string>;
+  /** Where a lock of another session would have changed its result, although it took none. */
+  readonly avoids: ReadonlySet<string>;
   /** What others see changed from this step on. */
   readonly publishes: ReadonlySet<string>;
 }
 
 const ALL = "*";
-const USES = ["reads", "locks", "publishes"] as const;
+const NONE: ReadonlySet<string> = new Set();
+const USES = ["reads", "locks", "avoids", "publishes"] as const;
 
 export function accessOf(step: Pick<Step, "statement" | "publishes" | "snapshot">, catalogue: Catalogue): Access {
   const { statement, publishes, snapshot } = step;
@@ -24,6 +27,7 @@ export function accessOf(step: Pick<Step, "statement" | "publishes" | "snapshot"
   return {
     reads: linkedTables(catalogue, "reads", [...statement.reads, ...(takesSnapshot ? [ALL] : all)]),
     locks: new Set([...changed, ...checked.map(({ other }) => other)]),
+    avoids: NONE,
     publishes: linkedTables(catalogue, "writes", [...publishes, ...all]),
   };
 }
@@ -31,12 +35,22 @@ export function accessOf(step: Pick<Step, "statement" | "publishes" | "snapshot"
 /** The same access with one name for all keys. A key contains values that differ in each interleaving. */
 export function asOneName(access: Access, name: string): Access {
   const renamed = (names: ReadonlySet<string>) => new Set([...names].map((one) => (one === ALL ? ALL : name)));
-  return { reads: renamed(access.reads), locks: renamed(access.locks), publishes: renamed(access.publishes) };
+  return {
+    ...access,
+    reads: renamed(access.reads),
+    locks: renamed(access.locks),
+    publishes: renamed(access.publishes),
+  };
+}
+
+/** The access of a write that has changed nothing. A trigger may have done more than that shows. */
+export function withoutChanges(access: Access): Access {
+  return access.locks.has(ALL) ? access : { reads: access.reads, locks: NONE, avoids: access.locks, publishes: NONE };
 }
 
 /** A plain read does not conflict with a write, only with its commit. */
 export function conflicts(one: Access, other: Access): boolean {
-  return meet(one.locks, other.locks) || isSeenBy(one, other) || isSeenBy(other, one);
+  return meetsLocks(one, other) || meetsLocks(other, one) || isSeenBy(one, other) || isSeenBy(other, one);
 }
 
 export function isPlainRead({ locks, publishes }: Access): boolean {
@@ -47,11 +61,16 @@ export function isPlainRead({ locks, publishes }: Access): boolean {
 export class Footprint implements Access {
   readonly reads = new Set<string>();
   readonly locks = new Set<string>();
+  readonly avoids = new Set<string>();
   readonly publishes = new Set<string>();
 
   add(access: Access): void {
     for (const use of USES) for (const name of access[use]) this[use].add(name);
   }
+}
+
+function meetsLocks({ locks, avoids }: Access, other: Access): boolean {
+  return meet(locks, other.locks) || meet(avoids, other.locks);
 }
 
 function isSeenBy({ publishes }: Access, other: Access): boolean {

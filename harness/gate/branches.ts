@@ -1,8 +1,8 @@
 /** The points at which an interleaving could have gone another way. */
 import type { Side } from "../model/run/order.ts";
-import { isPlainRead } from "./access.ts";
+import { conflicts, isPlainRead } from "./access.ts";
 import { idOf, type MadeMove, type Move, type MoveId } from "./move.ts";
-import { Trace } from "./trace.ts";
+import { Trace, type Traced } from "./trace.ts";
 
 export interface Cost {
   /** How often a request is left that could have continued. */
@@ -58,17 +58,26 @@ export function branchesOf(
       branches.push({
         ...{ ids, index, id, taken: other, delayed: made, isParallel, urgency, side: other.side },
         isFree: other.side !== side && !isSwitch,
-        state: trace.after(id, other.access),
+        state: trace.after(id, earlier(moves, index, other)),
         switches: cost.switches + Number(isSwitch),
         reorderings: cost.reorderings + reorderingsOf(other, ready, points[other.since]?.ready ?? ready),
       });
     }
-    const state = trace.add(ids[index] ?? "", access);
+    const state = trace.add(ids[index] ?? "", made);
     if (index >= from - 1) visits.push({ state, side, switches: cost.switches, reorderings: cost.reorderings });
-    for (const one of woken) trace.add(`${one.side}-${one.name} woken`, one.access);
+    for (const one of woken) trace.add(`${one.side}-${one.name} woken`, one);
     for (const table of access.reads) read[side].add(table);
   }
   return { visits, branches };
+}
+
+/** A move has the same result earlier, unless it overtakes one that it conflicts with. */
+function earlier(moves: readonly MadeMove[], index: number, move: Move): Traced {
+  const { access, possibleAccess = access, isEmpty } = move;
+  if (possibleAccess === access && !isEmpty) return move;
+  const position = moves.findIndex((one) => one === move);
+  const overtaken = moves.slice(index, position).flatMap((one) => [one, ...one.woken]);
+  return overtaken.some((one) => conflicts(one.access, access)) ? { access: possibleAccess } : move;
 }
 
 /** `group`: what was ready when this move arrived. */

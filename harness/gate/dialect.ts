@@ -20,7 +20,7 @@ export interface Part {
 export interface Command extends Part {
   /** Sends it unchanged. */
   pass(): void;
-  /** The first part of a batch. Executing it sets `nextPart`. Null: it is no batch, or a split would change its meaning. */
+  /** What the scheduler executes instead, such as the first part of a batch, which sets `nextPart`. Null: the command itself. */
   split?(): Part | null;
   /** The client gets an error instead. A refused commit ends its transaction. */
   refuse(): Promise<StepResult>;

@@ -25,6 +25,8 @@ export interface StepResult {
   /** `INSERT 0 1`, `SELECT 3`, or the error's code and message. */
   readonly result: string;
   readonly hasFailed: boolean;
+  /** A write found nothing to change or to lock, and its transaction has ended. */
+  readonly hasChangedNothing?: true;
 }
 
 export interface HeldSession {

@@ -50,6 +50,7 @@ function allOutcomes(pair: Pair, switchesMax = Infinity): Set<string> {
 
 const query: fc.Arbitrary<Query> = fc.record({
   isWrite: fc.boolean(),
+  isClaim: fc.boolean(),
   table: fc.constantFrom("a", "b", "c"),
   when: fc.constantFrom("always", "always", "empty", "written"),
 });

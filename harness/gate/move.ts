@@ -1,7 +1,7 @@
 /** An interleaving as data: the steps that the scheduler released, and from when each of them could have been released. */
 import { createHash } from "node:crypto";
 import type { Side } from "../model/run/order.ts";
-import type { Access } from "./access.ts";
+import { type Access, isPlainRead, withoutChanges } from "./access.ts";
 import type { Step } from "./held-session.ts";
 
 export interface Move {
@@ -12,6 +12,10 @@ export interface Move {
   readonly text: string;
   readonly arrival: number;
   readonly access: Access;
+  /** The access that it can have at another point. It differs for a write that has changed nothing. */
+  readonly possibleAccess?: Access;
+  /** It was a read that found nothing. */
+  readonly isEmpty?: boolean;
   /** Its access in names that are the same in every interleaving. */
   readonly footprint: Access;
   /** The tables that its text changes. */
@@ -50,6 +54,15 @@ export function moveWithId<One extends Move>(id: MoveId, ready: readonly One[]):
   const [, name = "", index = "0", count = "1"] = id.split("-");
   const alike = alikeIn(ready, { side: sideOf(id), name });
   return alike.length < Number(count) ? null : (alike[Number(index)] ?? null);
+}
+
+/** The same move with what its result has shown. */
+export function afterResult<One extends Move>(move: One, hasChangedNothing: boolean, hasFoundNothing: boolean): One {
+  const narrowed = (access: Access): Access => (hasChangedNothing ? withoutChanges(access) : access);
+  const access = narrowed(move.access);
+  // A snapshot matters to later reads, even if this one found nothing.
+  const isEmpty = hasFoundNothing && isPlainRead(access) && !access.reads.has("*");
+  return { ...move, access, isEmpty, footprint: narrowed(move.footprint), possibleAccess: move.access };
 }
 
 export function sideOf(id: MoveId): Side {

@@ -23,7 +23,7 @@ interface InterleavingScenario {
   readonly exercises: readonly InvariantId[];
   readonly isSymmetric: boolean;
   /** For `explore`: its part of the time that is left for it and for the scenarios after it. */
-  readonly share: number;
+  readonly share: (context: PlanContext) => number;
   /** What the pair needs, beside the store proxy. */
   readonly needs?: readonly Need[];
   /** Default: every endpoint has such a pair. */
@@ -77,11 +77,16 @@ export function interleavingsOf({
         {
           do: "orders",
           cases: chosen,
-          limits: limits.isWhole && only === undefined ? { ...limits, ms: limits.ms * share } : limits,
+          limits: limits.isWhole && only === undefined ? { ...limits, ms: limits.ms * share(context) } : limits,
         },
       ];
     },
   };
+}
+
+/** Does the target have two payloads for one key? */
+export function hasPayloads({ endpoints }: PlanContext): boolean {
+  return endpoints.some(({ fields }) => fields.length > 0);
 }
 
 function warmUpOf({ callers: [caller] }: PlanContext, endpoint: string): readonly Step[] {

@@ -73,9 +73,15 @@ export class InterleavingCoverage {
       : "no statement came to the store proxy; the target must use the URL that start.env gives it";
   }
 
-  #wholesIn({ whole, statement: { calls = [] }, database }: TimedStep): readonly string[] {
+  #wholesIn({ whole, statement: { calls = [], writes }, database }: TimedStep): readonly string[] {
     if (whole !== undefined) return [whole];
-    const { functions } = this.#catalogueOf(database);
-    return calls.filter((name) => functions.includes(name)).map((name) => `the function ${name}`);
+    const { functions, links } = this.#catalogueOf(database);
+    const triggering = links.filter(
+      ({ use, other, table }) => use === "writes" && other === "*" && writes.includes(table),
+    );
+    return [
+      ...calls.filter((name) => functions.includes(name)).map((name) => `the function ${name}`),
+      ...triggering.map(({ table }) => `what a write to ${table} triggers`),
+    ];
   }
 }

@@ -29,7 +29,7 @@ export async function runInterleavings(
   const habits = knownHabits.get(running.gates) ?? new RequestHabits();
   knownHabits.set(running.gates, habits);
   const catalogueOf = (database: string) => catalogues.get(database) ?? EMPTY_CATALOGUE;
-  const tools: CaseTools = { ...given, habits, catalogueOf, blockersOf: waits.blockersOf };
+  const tools: CaseTools = { ...given, habits, catalogueOf, blockersOf: oneAtATime(waits.blockersOf) };
   const all = cases.map((one) => {
     const isFloorOnly = !limits.isWhole && one.pair[0].endpoint !== cases[0]?.pair[0].endpoint;
     return new InterleavingCase(one, isFloorOnly ? { ...limits, switchesMax: FLOOR_SWITCHES } : limits, tools);
@@ -48,6 +48,16 @@ export async function runInterleavings(
   for (const one of all) await one.finish();
 }
 
+/** The scheduler does not wait for a question whose statement has ended meanwhile, and a connection takes one query. */
+function oneAtATime(blockersOf: CaseTools["blockersOf"]): CaseTools["blockersOf"] {
+  let last: Promise<unknown> = Promise.resolve();
+  return (pid, database) => {
+    const asked = last.then(() => blockersOf(pid, database));
+    last = asked.catch(() => undefined);
+    return asked;
+  };
+}
+
 /** Runs an interleaving, or prepares one. False: nothing is left that fits into the time. */
 async function advance(
   all: readonly InterleavingCase[],
@@ -60,20 +70,23 @@ async function advance(
   const stockMs = all.reduce((sum, { lost, coverage }) => sum + (lost?.count ?? 0) * coverage.meanMs, 0);
   const canLose = ({ lost, lacksLostRequests }: InterleavingCase): boolean =>
     lacksLostRequests && (lost?.leadMs ?? 0) + 2 * stockMs < leftMs;
-  const isReady = ({ lost }: InterleavingCase): boolean => lost === null || (lost.count > 0 && lost.readyInMs === 0);
-  // Lost requests are made early and used soon, so that other cases run while their leases last.
+  // Lost requests are used as soon as their leases end, before their records can expire.
+  const due = open.find(({ lost }) => lost !== null && lost.count > 0 && lost.readyInMs === 0);
+  // They are made early, so that other cases run while the leases last.
   const [next] = open
-    .filter((one) => isReady(one) || canLose(one))
+    .filter((one) => one.lost === null || canLose(one))
     .sort(
       (one, other) =>
-        Number(one.lost === null) - Number(other.lost === null) ||
         rankOf(one) - rankOf(other) ||
-        (isWhole ? turnOf(one) - turnOf(other) : 0),
+        (isWhole ? turnOf(one) - turnOf(other) : 0) ||
+        Number(one.lost === null) - Number(other.lost === null),
     );
   const waitMs = Math.min(...open.map(({ lost }) => (lost?.count ? lost.readyInMs : Infinity)));
-  if (next !== undefined) await (canLose(next) ? next.loseRequest() : next.runNext(heldUntil));
+  if (due !== undefined) await due.runNext(heldUntil);
+  else if (next !== undefined) await (next.lost === null ? next.runNext(heldUntil) : next.loseRequest());
   else if (waitMs < leftMs) await sleep(waitMs);
-  return next !== undefined || waitMs < leftMs;
+  else return false;
+  return true;
 }
 
 /** One switch shows most races, so no case has to wait until another one has run with more of them. */

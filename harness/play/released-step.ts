@@ -1,9 +1,10 @@
 /** A step that the store is working on. It ends, or it waits for a lock that only another move can free. */
 import type { Gate } from "../gate/gate.ts";
+import type { StepResult } from "../gate/held-session.ts";
 import { sessionsOf } from "../lab/lock-waits.ts";
 import type { HeldMove } from "./scheduled-request.ts";
 
-/** The database is asked about locks after this time: soon if another transaction is open, and else to be safe. */
+/** The database is asked about locks after this time: soon if a wait is likely, and else to be safe. */
 const PAUSE_MS = { likely: 1, unlikely: 25, max: 50 };
 /** A store that cannot say who waits for whom responds within this time, unless the statement waits for a lock. */
 const UNTOLD_MS = 200;
@@ -17,7 +18,7 @@ export interface LockOptions {
 export class ReleasedStep {
   readonly move: HeldMove;
   /** Null: the store has not responded. */
-  result: string | null = null;
+  result: StepResult | null = null;
   readonly #gates: readonly Gate[];
   readonly #options: LockOptions;
   readonly #over: Promise<void>;
@@ -26,27 +27,25 @@ export class ReleasedStep {
     this.move = move;
     this.#gates = gates;
     this.#options = options;
-    this.#over = move.step.session.release().then(({ result }) => {
+    this.#over = move.step.session.release().then((result) => {
       this.result = result;
     });
   }
 
-  async untilOverOrBlocked(): Promise<void> {
+  /** `isLikelyBlocked`: an open transaction has locked one of its tables. */
+  async untilOverOrBlocked(isLikelyBlocked: boolean): Promise<void> {
     const from = performance.now();
     const { pid, database } = this.move.step.session;
-    for (let pause = this.#firstPauseMs; this.result === null; pause = Math.min(2 * pause, PAUSE_MS.max)) {
+    let pause = isLikelyBlocked ? PAUSE_MS.likely : PAUSE_MS.unlikely;
+    for (; this.result === null; pause = Math.min(2 * pause, PAUSE_MS.max)) {
       await this.#overWithin(pause);
       if (this.result !== null || performance.now() >= this.#options.until) return;
-      if (pid === null ? performance.now() - from >= UNTOLD_MS : await this.#isBlocked(pid, database, [])) return;
+      if (pid === null ? performance.now() - from >= UNTOLD_MS : await this.#isOverOrBlocked(pid, database)) return;
     }
   }
 
-  get #firstPauseMs(): number {
-    const { step, access } = this.move;
-    const isOtherOpen = this.#gates.some(({ sessions }) =>
-      [...sessions].some((session) => session !== step.session && session.isInTransaction),
-    );
-    return isOtherOpen && access.locks.size > 0 ? PAUSE_MS.likely : PAUSE_MS.unlikely;
+  #isOverOrBlocked(pid: number, database: string): Promise<boolean> {
+    return Promise.race([this.#over.then(() => true), this.#isBlocked(pid, database, [])]);
   }
 
   #overWithin(ms: number): Promise<void> {
@@ -62,7 +61,7 @@ export class ReleasedStep {
   /** Does it wait for a session that the proxy holds, directly or behind others? `behind`: those that wait for it. */
   async #isBlocked(pid: number, database: string, behind: readonly number[]): Promise<boolean> {
     // The database ends a deadlock by itself.
-    if (behind.includes(pid)) return false;
+    if (behind.includes(pid) || this.result !== null) return false;
     for (const blocker of await this.#options.blockersOf(pid, database)) {
       if (sessionsOf(this.#gates, database, [blocker]).some(({ session }) => session.standsStill)) return true;
       if (await this.#isBlocked(blocker, database, [...behind, pid])) return true;

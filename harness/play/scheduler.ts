@@ -3,8 +3,9 @@
  * releases one at a time. So nothing runs side by side, and the same interleaving always gives the same result.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Step } from "../gate/held-session.ts";
-import { type MadeMove, type Move, type MoveId, otherSide } from "../gate/move.ts";
+import { conflicts } from "../gate/access.ts";
+import { rowsIn, type Step } from "../gate/held-session.ts";
+import { afterResult, type MadeMove, type Move, type MoveId, otherSide } from "../gate/move.ts";
 import { type FinishedStep, pollingSide } from "../gate/polling.ts";
 import type { Side } from "../model/run/order.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -155,13 +156,27 @@ class Scheduler {
     // The session may have ended while the scheduler waited.
     if (move.step.session.held !== move.step) return;
     if (this.#isChoice(polling)) this.#choices += 1;
-    this.#moves.push({ ...move, polling, woken: [] });
+    const made: Made = { ...move, polling, woken: [] };
+    this.#moves.push(made);
     const gates = this.#requests.map(({ gate }) => gate);
     const released = new ReleasedStep(move, gates, this.#options);
-    await released.untilOverOrBlocked();
-    if (released.result !== null) return this.#finish(move, released.result, false);
-    this.#blocked.add(released);
-    this.#requests[move.side].blocked += 1;
+    await released.untilOverOrBlocked(this.#meetsOpenTransaction(move));
+    if (released.result === null) {
+      this.#blocked.add(released);
+      this.#requests[move.side].blocked += 1;
+      return;
+    }
+    const { result, hasChangedNothing = false } = released.result;
+    const hasFoundNothing = move.step.whole === undefined && (rowsIn(result) === 0 || result === "null");
+    this.#moves.splice(-1, 1, afterResult(made, hasChangedNothing, hasFoundNothing));
+    this.#finish(move, result, false);
+  }
+
+  #meetsOpenTransaction({ step: { session }, access }: HeldMove): boolean {
+    return this.#moves.some(
+      ({ step, access: earlier }) =>
+        step.session !== session && step.session.isInTransaction && conflicts(access, earlier),
+    );
   }
 
   #finish(move: HeldMove, result: string, hasWaited: boolean): void {
@@ -182,12 +197,13 @@ class Scheduler {
     const mayHaveWoken = this.#mayHaveWoken;
     this.#mayHaveWoken = false;
     for (const released of this.#blocked) {
-      if (mayHaveWoken || this.#mayHaveWoken) await released.untilOverOrBlocked();
+      if (mayHaveWoken || this.#mayHaveWoken)
+        await released.untilOverOrBlocked(this.#meetsOpenTransaction(released.move));
       if (released.result === null) continue;
       this.#blocked.delete(released);
       this.#requests[released.move.side].blocked -= 1;
       this.#moves.at(-1)?.woken.push(released.move);
-      this.#finish(released.move, released.result, true);
+      this.#finish(released.move, released.result.result, true);
     }
   }
 }

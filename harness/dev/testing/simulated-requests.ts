@@ -2,12 +2,14 @@
 import { accessOf } from "../../gate/access.ts";
 import { EMPTY_CATALOGUE } from "../../gate/catalogue.ts";
 import type { Step } from "../../gate/held-session.ts";
-import { type MadeMove, type Move, nameOf } from "../../gate/move.ts";
+import { afterResult, type MadeMove, type Move, nameOf } from "../../gate/move.ts";
 import { COMMIT, readStatement } from "../../gate/statement.ts";
 import type { Side } from "../../model/run/order.ts";
 
 export interface Query {
   readonly isWrite: boolean;
+  /** A write that changes only an empty table, and tells whether it did. */
+  readonly isClaim?: boolean;
   readonly table: string;
   /** It is sent only if the request has read no written value so far, or only if it has. */
   readonly when: "always" | "empty" | "written";
@@ -63,8 +65,11 @@ export class SimulatedRequests {
     if (query === null) this.#commit(session);
     else {
       if (session.hasSnapshot) session.snapshot ??= new Map(this.#tables);
-      if (this.#canRun(move)) this.#run(session, query);
-      else this.#blocked.push(move);
+      if (!this.#canRun(move)) this.#blocked.push(move);
+      else {
+        const { isRead, isEmpty } = this.#run(session, query);
+        this.moves.push(...this.moves.splice(-1).map((made) => afterResult(made, isRead && query.isWrite, isEmpty)));
+      }
     }
   }
 
@@ -72,17 +77,20 @@ export class SimulatedRequests {
     return !query?.isWrite || (this.#owners.get(query.table) ?? session) === session;
   }
 
-  #run(session: Session, { isWrite, table }: Query): void {
+  #run(session: Session, { isWrite, isClaim, table }: Query) {
     const value =
       session.written.get(table) ?? (isWrite ? this.#tables : (session.snapshot ?? this.#tables)).get(table);
-    if (isWrite) {
+    const isRead = !isWrite || (isClaim === true && value !== undefined);
+    const isEmpty = isRead && (isWrite || value === undefined);
+    if (!isRead) {
       this.#owners.set(table, session);
       session.written.set(table, `${value ?? ""} ${session.id}`);
     } else {
-      this.#results.push(`${session.id} ${session.left.length} ${value}`);
+      this.#results.push(`${session.id} ${session.left.length} ${isEmpty ? "nothing" : value}`);
       session.hasSeenWrite ||= value !== undefined;
     }
     this.#sendNext(session);
+    return { isRead, isEmpty };
   }
 
   #commit(session: Session): void {

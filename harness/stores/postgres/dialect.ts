@@ -8,6 +8,7 @@ import type { StepResult } from "../../gate/held-session.ts";
 import { COMMIT, isEnd, lockedBy, NOTHING, type Statement } from "../../gate/statement.ts";
 import type { Wire } from "../../gate/wire.ts";
 import { type Batch, batchOf } from "./batch.ts";
+import { CHANGE_PROBE, mayBeUnchanged, ProbeResponse } from "./change-probe.ts";
 import { bytesOf, type Group, GroupReader, SYNC, withoutCommit } from "./group.ts";
 import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
 import { type Expectation, PostgresAnswer } from "./response.ts";
@@ -121,11 +122,12 @@ export class PostgresDialect implements Dialect {
     this.usesSnapshots ||= SNAPSHOT_LEVELS.test(group.parameters);
     const isAtOnce = (): boolean =>
       this.#state === "I" && group.end !== "H" && !this.#canSplit(group) && !/^(begin|start)\b/.test(statement.text);
-    return {
+    const command: Command = {
       statement,
       identity,
       whole: () => wholeOf(group.statements.map((one) => one.statement)),
       split: () => {
+        if (this.#canSplit(group)) return { ...command, execute: () => this.#executeAndProbe(group) };
         const batch = batchOf(group, this.#state === "I");
         // After a Flush an implicit transaction is open, which a simple query would end.
         return batch === null || this.#hasFlushed ? null : this.#partOf(group, batch, 0);
@@ -137,6 +139,7 @@ export class PostgresDialect implements Dialect {
       refuse: () =>
         isEnd(group.statement) ? this.#refuseBlock() : this.#ask([DISK_FULL], { own: group.end === "H" ? ["Z"] : [] }),
     };
+    return command;
   }
 
   #statementOf({ executes, end, statement }: Group): Statement {
@@ -213,6 +216,18 @@ export class PostgresDialect implements Dialect {
     return found;
   }
 
+  /** A write that has changed nothing is committed at once. */
+  async #executeAndProbe(group: Group): Promise<StepResult> {
+    const found = await this.#executeUncommitted(group);
+    if (found.hasFailed || !mayBeUnchanged(group.statement, found)) return found;
+    const probed = await this.#ask([CHANGE_PROBE], new ProbeResponse({}));
+    if (!probed.hasFailed && probed.result !== "SELECT 1") return found;
+    // After an error the server skips everything up to a Sync.
+    if (probed.hasFailed && group.end === "Q") await this.#ask([SYNC], { own: ["Z"] });
+    const committed = await this.#commitSplit(group.end === "Q");
+    return [probed, committed].find(({ hasFailed }) => hasFailed) ?? { ...found, hasChangedNothing: true };
+  }
+
   #commitSplit(isInBlock: boolean): Promise<StepResult> {
     this.splitCommit = null;
     return isInBlock ? this.#ask([message("Q", "commit")], { own: ["C"] }) : this.#ask([SYNC], {});
@@ -229,9 +244,10 @@ export class PostgresDialect implements Dialect {
     return this.#ask([DISK_FULL, message("Q", "rollback")], { own: ["Z", "C"] });
   }
 
-  #ask(messages: readonly Buffer[], expectation: Expectation): Promise<StepResult> {
+  #ask(messages: readonly Buffer[], expectation: Expectation | PostgresAnswer): Promise<StepResult> {
     return new Promise((resolve) => {
-      this.#awaited = { answer: new PostgresAnswer(expectation), resolve };
+      const answer = expectation instanceof PostgresAnswer ? expectation : new PostgresAnswer(expectation);
+      this.#awaited = { answer, resolve };
       this.#wire.toStore(Buffer.concat(messages));
     });
   }

@@ -180,6 +180,11 @@ const TWICE = "insert into keys values ($1), ($1)";
 
 test.each<[string, Handler]>([
   ["a batch", batch(BOOK, "set local lock_timeout = 70", "show lock_timeout -- a comment\n", "select 'ä;'", SAVE)],
+  ["a write that changes nothing", batch("update ledger set key = $1 where false")],
+  [
+    "such a write with parameters",
+    (pool, key) => pool.query("with d as (delete from locks where key = $1) select 1", [key]),
+  ],
   ["a batch that fails in the middle", batch(BOOK, TWICE, BOOK)],
   ["a batch with a syntax error", batch(BOOK, "selec 1")],
   [

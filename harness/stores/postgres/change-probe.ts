@@ -1,0 +1,44 @@
+/**
+ * Asks whether an open transaction has changed or locked a row: PostgreSQL gives it an id only then. A claim that lost
+ * has done neither, so its commit is no step, and two of them need not be tried both ways.
+ */
+import { rowsIn, type StepResult } from "../../gate/held-session.ts";
+import type { Statement } from "../../gate/statement.ts";
+import { type Message, message } from "./messages.ts";
+import { PostgresAnswer } from "./response.ts";
+
+/** A name of its own leaves the client's unnamed statement and portal as they are. */
+const NAME = "idemproof_probe\0";
+const SQL = "select where pg_catalog.pg_current_xact_id_if_assigned() is null\0";
+
+const bytes = (text: string): Buffer => Buffer.from(text, "latin1");
+
+/** For an open transaction. Its result is `SELECT 1` if nothing was changed. */
+export const CHANGE_PROBE = Buffer.concat([
+  message("P", bytes(`${NAME}${SQL}\0\0`)),
+  message("B", bytes(`${NAME}${NAME}\0\0\0\0\0\0`)),
+  message("E", bytes(`${NAME}\0\0\0\0`)),
+  message("C", bytes(`P${NAME}`)),
+  message("C", bytes(`S${NAME}`)),
+  message("H"),
+]);
+
+/** It ends with the second CloseComplete. */
+const CLOSES = 2;
+/** An error, a notice, a notification, and a changed setting. */
+const FOR_CLIENT = ["E", "N", "A", "S"];
+
+/** Advisory locks and unknown functions need no id. A result that counts changed rows needs no probe. */
+export function mayBeUnchanged({ touchesAll, text }: Statement, { result }: StepResult): boolean {
+  return !touchesAll && !/advisory|(next|set)val/.test(text) && (result.startsWith("SELECT") || rowsIn(result) === 0);
+}
+
+export class ProbeResponse extends PostgresAnswer {
+  #closes = 0;
+
+  override add(one: Message): { readonly isOwn: boolean; readonly isLast: boolean } {
+    super.add(one);
+    if (one.type === "3") this.#closes += 1;
+    return { isOwn: !FOR_CLIENT.includes(one.type), isLast: this.result.hasFailed || this.#closes === CLOSES };
+  }
+}
