@@ -2,7 +2,7 @@
 import type { Side } from "../model/run/order.ts";
 import { conflicts, isPlainRead } from "./access.ts";
 import { idOf, type MadeMove, type Move, type MoveId } from "./move.ts";
-import { Trace, type Traced } from "./trace.ts";
+import { MirroredTrace, type Traced } from "./trace.ts";
 
 export interface Cost {
   /** How often a request is left that could have continued. */
@@ -40,8 +40,9 @@ export function branchesOf(
   moves: readonly MadeMove[],
   from: number,
   cost: Cost,
+  isMirrored: boolean,
 ): { readonly visits: readonly Visit[]; readonly branches: readonly Branch[] } {
-  const trace = new Trace();
+  const trace = new MirroredTrace(isMirrored);
   const points = pointsOf(moves);
   const ids = points.map(({ made, ready }) => idOf(made, ready));
   const read = [new Set<string>(), new Set<string>()] as const;
@@ -56,15 +57,17 @@ export function branchesOf(
       const id = idOf(other, ready);
       const isSwitch = other.side !== side && moves[index - 1]?.side === side;
       branches.push({
-        ...{ ids, index, id, taken: other, delayed: made, isParallel, urgency, side: other.side },
+        ...{ ids, index, id, taken: other, delayed: made, isParallel, urgency },
         isFree: other.side !== side && !isSwitch,
-        state: trace.after(id, earlier(moves, index, other)),
+        ...trace.after(id, earlier(moves, index, other)),
         switches: cost.switches + Number(isSwitch),
         reorderings: cost.reorderings + reorderingsOf(other, ready, points[other.since]?.ready ?? ready),
       });
     }
-    const state = trace.add(ids[index] ?? "", made);
-    if (index >= from - 1) visits.push({ state, side, switches: cost.switches, reorderings: cost.reorderings });
+    const id = ids[index] ?? "";
+    if (index >= from - 1)
+      visits.push({ ...trace.after(id, made), switches: cost.switches, reorderings: cost.reorderings });
+    trace.add(id, made);
     for (const one of woken) trace.add(`${one.side}-${one.name} woken`, one);
     for (const table of access.reads) read[side].add(table);
   }
@@ -72,12 +75,14 @@ export function branchesOf(
 }
 
 /** A move has the same result earlier, unless it overtakes one that it conflicts with. */
-function earlier(moves: readonly MadeMove[], index: number, move: Move): Traced {
+function earlier(moves: readonly MadeMove[], index: number, move: MadeMove): Traced {
   const { access, possibleAccess = access, isEmpty } = move;
   if (possibleAccess === access && !isEmpty) return move;
-  const position = moves.findIndex((one) => one === move);
+  const position = moves.indexOf(move);
   const overtaken = moves.slice(index, position).flatMap((one) => [one, ...one.woken]);
-  return overtaken.some((one) => conflicts(one.access, access)) ? { access: possibleAccess } : move;
+  return overtaken.some((one) => conflicts(one.access, access))
+    ? { ...move, access: possibleAccess, isEmpty: false }
+    : move;
 }
 
 /** `group`: what was ready when this move arrived. */
@@ -107,8 +112,10 @@ export function switchesIn(moves: readonly MadeMove[]): number {
 }
 
 /** `ready`: the moves that were possible there, the one that was made soonest first. */
-function pointsOf(moves: readonly MadeMove[]): readonly { readonly made: MadeMove; readonly ready: readonly Move[] }[] {
-  const points = moves.map((made) => ({ made, ready: [] as Move[] }));
+function pointsOf(
+  moves: readonly MadeMove[],
+): readonly { readonly made: MadeMove; readonly ready: readonly MadeMove[] }[] {
+  const points = moves.map((made) => ({ made, ready: [] as MadeMove[] }));
   for (const [index, move] of moves.entries()) {
     for (let at = move.since; at <= index; at += 1) points[at]?.ready.push(move);
   }

@@ -27,6 +27,8 @@ export interface StepResult {
   readonly hasFailed: boolean;
   /** A write found nothing to change or to lock, and its transaction has ended. */
   readonly hasChangedNothing?: true;
+  /** A write has locked rows and changed none. Its commit is the next step of the session. */
+  readonly hasOnlyLocked?: true;
 }
 
 export interface HeldSession {

@@ -7,14 +7,14 @@ import {
   SimulatedRequests,
   type Transaction,
 } from "../dev/testing/simulated-requests.ts";
-import { InterleavingSearch } from "./interleaving-search.ts";
+import { InterleavingSearch, type Symmetry } from "./interleaving-search.ts";
 import { moveWithId } from "./move.ts";
 
 type Pair = readonly [Program, Program];
 
 /** Runs the search up to a level. After its plan, an interleaving stays with the request that made the last move. */
-function searched(pair: Pair, { levelMax = Infinity, isSymmetric = false } = {}) {
-  const search = new InterleavingSearch(isSymmetric);
+function searched(pair: Pair, { levelMax = Infinity, symmetry = "none" as Symmetry } = {}) {
+  const search = new InterleavingSearch(symmetry);
   const runs: SimulatedRequests[] = [];
   while (search.left(levelMax) > 0) {
     const interleaving = search.next();
@@ -51,6 +51,7 @@ function allOutcomes(pair: Pair, switchesMax = Infinity): Set<string> {
 const query: fc.Arbitrary<Query> = fc.record({
   isWrite: fc.boolean(),
   isClaim: fc.boolean(),
+  keepsLock: fc.boolean(),
   table: fc.constantFrom("a", "b", "c"),
   when: fc.constantFrom("always", "always", "empty", "written"),
 });
@@ -96,10 +97,29 @@ test.each([1, 2])(
   SLOW_MS,
 );
 
+test.each(["at-start", "everywhere"] as const)(
+  "symmetry %s loses only mirror images",
+  (symmetry) => {
+    const mirrored = (outcome: string) => {
+      const [results, tables] = JSON.parse(outcome.replace(/\b[01](?=\.\d+\.)/g, (side) => `${1 - Number(side)}`));
+      return JSON.stringify([results.sort(), tables]);
+    };
+    const equalPairs = pairs(1, 7).map(([program]): Pair => [program, program]);
+    fc.assert(
+      fc.property(equalPairs, (pair) => {
+        const outcomes = [...searched(pair, { symmetry }).outcomes];
+        expect(new Set([...outcomes, ...outcomes.map(mirrored)])).toEqual(allOutcomes(pair));
+      }),
+      { numRuns: RUNS },
+    );
+  },
+  SLOW_MS,
+);
+
 const alone = (isWrite: boolean, table: string) => [
   { queries: [{ isWrite, table, when: "always" as const }], hasSnapshot: false },
 ];
-const twice = (program: Program) => searched([program, program], { isSymmetric: true, levelMax: 1 }).runs;
+const twice = (program: Program) => searched([program, program], { symmetry: "at-start", levelMax: 1 }).runs;
 
 test("reads of tables that neither request writes add no interleaving", () => {
   const core = [alone(false, "keys"), alone(true, "keys")];

@@ -12,6 +12,13 @@ export interface Interleaving extends Cost {
   readonly plan: readonly MoveId[];
 }
 
+/**
+ * For equal requests it does not matter which one begins. `everywhere` also merges later states with their mirror
+ * images. That pays if either request can win, and costs if the second one never gets far: all that the first one
+ * uses then counts as a conflict.
+ */
+export type Symmetry = "none" | "at-start" | "everywhere";
+
 interface Queued {
   readonly branch: Branch;
   /** Lower ranks run first. */
@@ -22,8 +29,8 @@ const FIRST: Interleaving = { plan: [], switches: 0, reorderings: 0 };
 const URGENCIES = 3;
 
 export class InterleavingSearch {
-  readonly #isSymmetric: boolean;
-  readonly #footprints = [new Footprint(), new Footprint()] as const;
+  readonly #symmetry: Symmetry;
+  readonly #footprints: readonly [Footprint, Footprint];
   #first: Interleaving | null = FIRST;
   #hasRepeatedFirst = false;
   #queue: Queued[] = [];
@@ -34,9 +41,10 @@ export class InterleavingSearch {
   /** How many branches delay a step of this name. A loop of 200 inserts must not keep the other steps waiting. */
   readonly #places = new Map<string, number>();
 
-  /** `isSymmetric`: the two requests are equal, so it does not matter which of them begins. */
-  constructor(isSymmetric: boolean) {
-    this.#isSymmetric = isSymmetric;
+  constructor(symmetry: Symmetry) {
+    this.#symmetry = symmetry;
+    const first = new Footprint();
+    this.#footprints = [first, symmetry === "everywhere" ? first : new Footprint()];
   }
 
   /** Null: all were run. */
@@ -53,7 +61,7 @@ export class InterleavingSearch {
   /** Takes in the moves of an interleaving that was run. `planned`: how many of them its plan made. */
   learn(interleaving: Interleaving, moves: readonly MadeMove[], planned = interleaving.plan.length): void {
     for (const { side, footprint } of moves) this.#footprints[side].add(footprint);
-    const { visits, branches } = branchesOf(moves, planned, interleaving);
+    const { visits, branches } = branchesOf(moves, planned, interleaving, this.#symmetry === "everywhere");
     if (interleaving === FIRST && !this.#hasRepeatedFirst && branches.some((one) => this.#isWasted(one))) {
       // Now the scheduler knows which parallel reads are harmless. It releases them first, so they need no branch.
       this.#hasRepeatedFirst = true;
@@ -61,7 +69,8 @@ export class InterleavingSearch {
       return;
     }
     for (const visit of visits) remember(this.#visited, visit);
-    const mirrored = ({ index, side }: Branch): boolean => this.#isSymmetric && index === 0 && side === 1;
+    const mirrored = ({ index, taken }: Branch): boolean =>
+      this.#symmetry !== "none" && index === 0 && taken.side === 1;
     const found = [...this.#dormant, ...branches.filter((one) => !mirrored(one))];
     this.#dormant = [];
     for (const branch of found) {
@@ -106,7 +115,7 @@ export class InterleavingSearch {
     const before = this.#places.get(place) ?? 0;
     this.#places.set(place, before + 1);
     // A reordering alone shows little before a switch follows it.
-    const urgency = branch.side === branch.delayed.side ? URGENCIES - 1 : branch.urgency;
+    const urgency = branch.taken.side === branch.delayed.side ? URGENCIES - 1 : branch.urgency;
     this.#queue.push({ branch, rank: before * URGENCIES + urgency });
   }
 }

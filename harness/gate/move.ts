@@ -16,6 +16,8 @@ export interface Move {
   readonly possibleAccess?: Access;
   /** It was a read that found nothing. */
   readonly isEmpty?: boolean;
+  /** For the commit of a write that has only locked rows: the `arrival` of that write. */
+  readonly unlocks?: number;
   /** Its access in names that are the same in every interleaving. */
   readonly footprint: Access;
   /** The tables that its text changes. */

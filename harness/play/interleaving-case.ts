@@ -42,7 +42,9 @@ export class InterleavingCase {
     this.#case = given;
     this.#limits = limits;
     this.#tools = tools;
-    this.#search = new InterleavingSearch(given.isSymmetric);
+    this.#search = new InterleavingSearch(
+      !given.isSymmetric ? "none" : given.start === "orphaned" ? "everywhere" : "at-start",
+    );
     this.coverage = new InterleavingCoverage(tools.catalogueOf);
     this.lost = given.start === "orphaned" ? new LostRequests(tools) : null;
   }

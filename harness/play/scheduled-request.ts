@@ -76,12 +76,13 @@ export class ScheduledRequest implements Disposable {
   }
 
   /** Passes on the response of the store. Returns false if the proxy holds a further part of the same command. */
-  deliver({ step: { session }, name }: HeldMove): boolean {
+  deliver({ step: { session }, name, arrival }: HeldMove, hasOnlyLocked: boolean): boolean {
     // What has arrived by now does not depend on this response.
     void this.ready;
     session.deliver();
     const next = session.held;
-    if (next !== null) this.#moves.set(next, this.#moveOf(next, this.#madeMoves()));
+    if (next !== null)
+      this.#moves.set(next, { ...this.#moveOf(next, this.#madeMoves()), ...(hasOnlyLocked && { unlocks: arrival }) });
     if (next?.isSplitCommit || next?.isPart) return false;
     this.#cause = { name, next: this.#madeMoves(), followers: Number(next !== null) };
     this.#isIdle = false;

@@ -166,10 +166,10 @@ class Scheduler {
       this.#requests[move.side].blocked += 1;
       return;
     }
-    const { result, hasChangedNothing = false } = released.result;
+    const { result, hasChangedNothing = false, hasOnlyLocked } = released.result;
     const hasFoundNothing = move.step.whole === undefined && (rowsIn(result) === 0 || result === "null");
     this.#moves.splice(-1, 1, afterResult(made, hasChangedNothing, hasFoundNothing));
-    this.#finish(move, result, false);
+    this.#finish(move, result, false, hasOnlyLocked && !move.access.locks.has("*"));
   }
 
   #meetsOpenTransaction({ step: { session }, access }: HeldMove): boolean {
@@ -179,7 +179,7 @@ class Scheduler {
     );
   }
 
-  #finish(move: HeldMove, result: string, hasWaited: boolean): void {
+  #finish(move: HeldMove, result: string, hasWaited: boolean, hasOnlyLocked = false): void {
     const { side, step, access } = move;
     const { statement, publishes, identity, heldAt, session, whole } = step;
     const request = this.#requests[side];
@@ -190,7 +190,7 @@ class Scheduler {
       leftAfterMs: Math.max(0, request.respondedAt - heldAt),
       at: this.#options.now(),
     });
-    if (request.deliver(move)) this.#unsettled.add(request);
+    if (request.deliver(move, hasOnlyLocked)) this.#unsettled.add(request);
   }
 
   async #wakeBlocked(): Promise<void> {

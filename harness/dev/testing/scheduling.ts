@@ -30,7 +30,7 @@ let keys = 0;
 
 /** Runs the floor of two equal requests, until one of its interleavings has not exactly one effect. */
 export async function floorOf({ requestsFor, effectsOf, catalogue = EMPTY_CATALOGUE, blockersOf }: Race) {
-  const search = new InterleavingSearch(true);
+  const search = new InterleavingSearch("at-start");
   const coverage = new InterleavingCoverage(() => catalogue);
   const shared = { catalogueOf: () => catalogue, habits: new RequestHabits(), ...(blockersOf && { blockersOf }) };
   let effects = 1;

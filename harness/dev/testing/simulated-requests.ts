@@ -10,6 +10,8 @@ export interface Query {
   readonly isWrite: boolean;
   /** A write that changes only an empty table, and tells whether it did. */
   readonly isClaim?: boolean;
+  /** A claim that loses still locks the table, if it is alone in its transaction. */
+  readonly keepsLock?: boolean;
   readonly table: string;
   /** It is sent only if the request has read no written value so far, or only if it has. */
   readonly when: "always" | "empty" | "written";
@@ -66,11 +68,19 @@ export class SimulatedRequests {
     else {
       if (session.hasSnapshot) session.snapshot ??= new Map(this.#tables);
       if (!this.#canRun(move)) this.#blocked.push(move);
-      else {
+      else if (query.isWrite && query.isClaim && query.keepsLock && this.#isAloneAndLoses(move)) {
+        this.#owners.set(query.table, session);
+        this.#results.push(`${session.id} 0 nothing`);
+        this.#hold(session, null, { statement: COMMIT, publishes: [query.table] }, { unlocks: move.arrival });
+      } else {
         const { isRead, isEmpty } = this.#run(session, query);
         this.moves.push(...this.moves.splice(-1).map((made) => afterResult(made, isRead && query.isWrite, isEmpty)));
       }
     }
+  }
+
+  #isAloneAndLoses({ session, query }: Pending): boolean {
+    return session.left.length + session.written.size === 0 && this.#tables.has(query?.table ?? "");
   }
 
   #canRun({ session, query }: Pending): boolean {
@@ -94,10 +104,8 @@ export class SimulatedRequests {
   }
 
   #commit(session: Session): void {
-    for (const [table, value] of session.written) {
-      this.#tables.set(table, value);
-      this.#owners.delete(table);
-    }
+    for (const [table, value] of session.written) this.#tables.set(table, value);
+    for (const [table, owner] of this.#owners) if (owner === session) this.#owners.delete(table);
     this.#end(session);
     for (const move of [...this.#blocked]) {
       if (move.query === null || !this.#canRun(move)) continue;
@@ -120,11 +128,17 @@ export class SimulatedRequests {
     else this.#hold(session, null, { statement: COMMIT, publishes: [...session.written.keys()] });
   }
 
-  #hold(session: Session, query: Query | null, step: Pick<Step, "statement" | "publishes" | "snapshot">): void {
+  #hold(
+    session: Session,
+    query: Query | null,
+    step: Pick<Step, "statement" | "publishes" | "snapshot">,
+    more: Pick<Move, "unlocks"> = {},
+  ): void {
     const access = accessOf(step, EMPTY_CATALOGUE);
     this.#arrivals += 1;
     this.ready.push({
       ...{ session, query, access, footprint: access, side: session.side, name: nameOf(step), text: session.id },
+      ...more,
       ...{ writes: step.statement.writes, arrival: this.#arrivals, since: this.moves.length },
     });
   }

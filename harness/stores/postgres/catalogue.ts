@@ -1,5 +1,8 @@
 /** Reads from PostgreSQL which tables a statement can use without naming them. */
 import type { Catalogue, TableLink } from "../../gate/catalogue.ts";
+import { isPlainFunction } from "../../gate/sql-builtins.ts";
+import { sqlNames } from "../../gate/sql-names.ts";
+import { plainText } from "../../gate/statement.ts";
 import type { PostgresSession } from "./session.ts";
 
 /** Objects from this number on were not created by `initdb`. */
@@ -16,8 +19,15 @@ const LINKS = `
   )
   select a.name as "table", use, b.name as other from related join own a on a.oid = one join own b on b.oid = other
   union select name, 'reads', '*' from own where relkind in ('v', 'f') or relrowsecurity
-  union select name, 'writes', '*' from own
-    where relkind = 'f' or relhasrules or exists (select from pg_trigger where tgrelid = own.oid and not tgisinternal)`;
+  union select name, 'writes', '*' from own where relkind = 'f' or relhasrules`;
+
+/** The triggers of Idemproof's own faults are no part of the application. */
+const TRIGGERS = `
+  select lower(relname) as "table", case when lanname = 'plpgsql' then prosrc end as body
+  from pg_trigger join pg_class on pg_class.oid = tgrelid join pg_proc on pg_proc.oid = tgfoid
+    join pg_language on pg_language.oid = prolang
+  where not tgisinternal and tgname !~ '^idemproof'`;
+const STATEMENT_WORDS = /\b(select|insert|update|delete|merge|truncate|perform|execute|call|table|lock|open|do)\b/;
 
 const FUNCTIONS = `
   select distinct lower(proname) as name from pg_proc join pg_language on pg_language.oid = prolang
@@ -29,9 +39,19 @@ const SNAPSHOTS = `
     or exists (select from pg_db_role_setting where setconfig::text ~* 'repeatable read|serializable') as "usesSnapshots"`;
 
 export async function readCatalogue(session: PostgresSession): Promise<Catalogue> {
+  const triggers = (await session.query<{ table: string; body: string | null }>(TRIGGERS)).rows;
+  const triggered = triggers
+    .filter(({ body }) => body === null || mayUseTables(body))
+    .map(({ table }): TableLink => ({ table, use: "writes", other: "*" }));
   return {
-    links: (await session.query<TableLink>(LINKS)).rows,
+    links: [...(await session.query<TableLink>(LINKS)).rows, ...triggered],
     functions: (await session.query<{ name: string }>(FUNCTIONS)).rows.map(({ name }) => name),
     usesSnapshots: (await session.query<{ usesSnapshots: boolean }>(SNAPSHOTS)).rows[0]?.usesSnapshots ?? true,
   };
+}
+
+/** Most triggers only set `updated_at` or raise an error. */
+function mayUseTables(body: string): boolean {
+  const text = plainText(body);
+  return STATEMENT_WORDS.test(text) || !sqlNames(text).calls.every(isPlainFunction);
 }

@@ -28,9 +28,18 @@ const CLOSES = 2;
 /** An error, a notice, a notification, and a changed setting. */
 const FOR_CLIENT = ["E", "N", "A", "S"];
 
-/** Advisory locks and unknown functions need no id. A result that counts changed rows needs no probe. */
-export function mayBeUnchanged({ touchesAll, text }: Statement, { result }: StepResult): boolean {
-  return !touchesAll && !/advisory|(next|set)val/.test(text) && (result.startsWith("SELECT") || rowsIn(result) === 0);
+/** Advisory locks, sequences, and unknown functions need no id. A result that counts changed rows needs no probe. */
+export function mayBeUnchanged({ touchesAll, text, writes }: Statement, { result }: StepResult): boolean {
+  const usesSequence = /setval/.test(text) || (writes.length === 0 && /nextval/.test(text));
+  return (
+    !touchesAll && !usesSequence && !text.includes("advisory") && (result.startsWith("SELECT") || rowsIn(result) === 0)
+  );
+}
+
+/** The result counts the rows of the outermost statement, so it says all only if no subquery writes too. */
+export function hasOnlyLocked({ text }: Statement, { result }: StepResult): boolean {
+  const changes = text.match(/(?<!\b(for|key|do) )\b(insert|update|delete|merge)\b/g) ?? [];
+  return changes.length === 1 && /^(INSERT 0|UPDATE|DELETE) 0$/.test(result);
 }
 
 export class ProbeResponse extends PostgresAnswer {

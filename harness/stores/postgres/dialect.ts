@@ -8,7 +8,7 @@ import type { StepResult } from "../../gate/held-session.ts";
 import { COMMIT, isEnd, lockedBy, NOTHING, type Statement } from "../../gate/statement.ts";
 import type { Wire } from "../../gate/wire.ts";
 import { type Batch, batchOf } from "./batch.ts";
-import { CHANGE_PROBE, mayBeUnchanged, ProbeResponse } from "./change-probe.ts";
+import { CHANGE_PROBE, hasOnlyLocked, mayBeUnchanged, ProbeResponse } from "./change-probe.ts";
 import { bytesOf, type Group, GroupReader, SYNC, withoutCommit } from "./group.ts";
 import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
 import { type Expectation, PostgresAnswer } from "./response.ts";
@@ -221,7 +221,8 @@ export class PostgresDialect implements Dialect {
     const found = await this.#executeUncommitted(group);
     if (found.hasFailed || !mayBeUnchanged(group.statement, found)) return found;
     const probed = await this.#ask([CHANGE_PROBE], new ProbeResponse({}));
-    if (!probed.hasFailed && probed.result !== "SELECT 1") return found;
+    if (!probed.hasFailed && probed.result !== "SELECT 1")
+      return hasOnlyLocked(group.statement, found) ? { ...found, hasOnlyLocked: true } : found;
     // After an error the server skips everything up to a Sync.
     if (probed.hasFailed && group.end === "Q") await this.#ask([SYNC], { own: ["Z"] });
     const committed = await this.#commitSplit(group.end === "Q");

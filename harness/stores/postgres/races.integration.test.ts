@@ -22,6 +22,8 @@ const SCHEMA = `
   create function keep() returns trigger language plpgsql as
     'begin insert into app.keys values (new.key) on conflict do nothing; return new; end';
   create trigger keep after insert on inbox for each row execute function keep();
+  create function touch() returns trigger language plpgsql as 'begin new.key := trim(new.key); return new; end';
+  create trigger touch before insert on ledger for each row execute function touch();
   create function is_done(k text) returns boolean language sql stable as 'select exists (select from app.keys where key = k)';
   create procedure place(k text) language plpgsql as $$ begin
     if not is_done(k) then insert into ledger values (k); insert into app.keys values (k) on conflict do nothing; end if;
