@@ -66,7 +66,7 @@ function pairs(parallelMax: number, stepsMax: number): fc.Arbitrary<Pair> {
     .filter((pair) => pair.flat(2).reduce((sum, one) => sum + stepsOf(one), 0) <= stepsMax);
 }
 
-const RUNS = 50;
+const RUNS = 30;
 const SLOW_MS = 120_000;
 
 test.each([

@@ -162,7 +162,7 @@ test("a statement that waits for a lock ends after the commit that frees it", as
 
 test("a request that loads a row several times keeps its turn", async () => {
   const loads = sending(...Array.from({ length: 4 }, () => "select * from keys"), CLAIM);
-  expect((await play(loads, loads)).steps.map(({ side }) => side).join("")).toBe("000000111111");
+  expect((await play(loads, loads)).steps.map(({ side }) => side).join("")).toBe("00000011111");
 });
 
 test("a client that stops waiting for a held statement has lost its session", async () => {

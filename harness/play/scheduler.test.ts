@@ -16,7 +16,7 @@ async function requestsOf(replicas: readonly [ScriptedPostgres, ScriptedPostgres
   return clients.map((client, side): Request => {
     const send = async (): Promise<void> => {
       for (let number = 0; number < statements; number += 1) {
-        client.write(message("Q", `select ${"state, ".repeat(number)} key from keys where key = '${key}' for update`));
+        client.write(message("Q", `select ${"state, ".repeat(number)} key from keys where key = '${key}'`));
         await once(client, "data");
       }
     };
