@@ -13,6 +13,7 @@ import type {
   Step,
 } from "../model/run/scenario.ts";
 import { needed } from "./need.ts";
+import { isQuick } from "./quick-run.ts";
 import { warmUpInTurn } from "./warm-up.ts";
 
 interface InterleavingScenario {
@@ -50,7 +51,7 @@ export function interleavingsOf({
     usesGate: true,
     needs: [STORE_PROXY, ...needs],
     plan(context): Plan {
-      const { orders: limits } = context;
+      const limits = limitsOf(context);
       const endpoints = context.endpoints.filter(fits);
       const first = needed(endpoints[0]);
       if ("skip" in limits) return limits;
@@ -82,6 +83,14 @@ export function interleavingsOf({
       ];
     },
   };
+}
+
+/** A quick run has no floor. */
+function limitsOf(context: PlanContext): PlanContext["orders"] {
+  const { orders } = context;
+  if ("skip" in orders || orders.isWhole || !isQuick(context)) return orders;
+  const { floorMs: _, ...limits } = orders;
+  return limits;
 }
 
 /** Does the target have two payloads for one key? */

@@ -123,8 +123,8 @@ function ordersOf({ file }: Target, { gates, databases }: LabParts, size: RunSiz
   }
   const kind = size.takesTurns ? "quick" : "usual";
   const leftMs = (size.scenariosUntil ?? Infinity) - performance.now();
-  const floor = size.takesTurns ? {} : { floorMs: Math.min(FLOOR_MS_MAX, Math.max(0, leftMs) * FLOOR_SHARE) };
-  return size.orders ?? { ...ORDER_LIMITS[kind], ...floor, ms: Math.max(0, leftMs) * ORDERS_SHARE, isWhole: false };
+  const floorMs = Math.min(FLOOR_MS_MAX, Math.max(0, leftMs) * FLOOR_SHARE);
+  return size.orders ?? { ...ORDER_LIMITS[kind], floorMs, ms: Math.max(0, leftMs) * ORDERS_SHARE, isWhole: false };
 }
 
 function endpointOf(
