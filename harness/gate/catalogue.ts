@@ -19,11 +19,19 @@ export interface Catalogue {
 /** For a store that has nothing but keys. */
 export const EMPTY_CATALOGUE: Catalogue = { links: [], functions: [], usesSnapshots: false };
 
+/** For a database whose catalogue cannot be read: any statement may use any table. */
+export const UNKNOWN_CATALOGUE: Catalogue = {
+  links: (["reads", "writes"] as const).map((use) => ({ table: "*", use, other: "*" })),
+  functions: [],
+  usesSnapshots: true,
+};
+
 /** These tables, and all that their links of this kind lead to. */
 export function linkedTables({ links }: Catalogue, use: TableLink["use"], tables: Iterable<string>): Set<string> {
   const found = new Set(tables);
   for (const table of found) {
-    for (const link of links) if (link.use === use && link.table === table) found.add(link.other);
+    for (const link of links)
+      if (link.use === use && (link.table === table || link.table === "*")) found.add(link.other);
   }
   return found;
 }

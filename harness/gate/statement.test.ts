@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { GroupReader } from "../stores/postgres/group.ts";
 import { message } from "../stores/postgres/messages.ts";
 import { accessOf, conflicts } from "./access.ts";
-import { EMPTY_CATALOGUE } from "./catalogue.ts";
+import { EMPTY_CATALOGUE, UNKNOWN_CATALOGUE } from "./catalogue.ts";
 import { readStatement } from "./statement.ts";
 
 test("a statement tells what it reads and writes, however names are written", () => {
@@ -50,4 +50,11 @@ test("a semicolon in a value does not make two statements of one", () => {
   const bytes = message("Q", "update keys set type = 'text/html; charset=utf-8'");
   const group = new GroupReader().add({ type: "Q", bytes });
   expect(group?.statements).toHaveLength(1);
+});
+
+test("without a catalogue, a read conflicts with the commit of any table", () => {
+  const read = { statement: readStatement("select key from done"), publishes: [] };
+  const commit = { statement: readStatement("commit"), publishes: ["keys"] };
+  expect(conflicts(accessOf(read, EMPTY_CATALOGUE), accessOf(commit, EMPTY_CATALOGUE))).toBe(false);
+  expect(conflicts(accessOf(read, UNKNOWN_CATALOGUE), accessOf(commit, UNKNOWN_CATALOGUE))).toBe(true);
 });

@@ -3,7 +3,7 @@
  * few switches, whichever pair they belong to.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { EMPTY_CATALOGUE } from "../gate/catalogue.ts";
+import { EMPTY_CATALOGUE, UNKNOWN_CATALOGUE } from "../gate/catalogue.ts";
 import { FLOOR_SWITCHES, type OrderLimits } from "../model/run/order.ts";
 import type { Step } from "../model/run/scenario.ts";
 import { type CaseTools, InterleavingCase } from "./interleaving-case.ts";
@@ -25,10 +25,12 @@ export async function runInterleavings(
 ): Promise<void> {
   const { running, signal } = given.stage;
   await using waits = await running.lockWaits(signal);
-  const catalogues = await waits.catalogues();
+  // Without a catalogue no interleavings are merged, which costs time and hides nothing.
+  const catalogues = await waits.catalogues().catch(() => null);
   const habits = knownHabits.get(running.gates) ?? new RequestHabits();
   knownHabits.set(running.gates, habits);
-  const catalogueOf = (database: string) => catalogues.get(database) ?? EMPTY_CATALOGUE;
+  const catalogueOf = (database: string) =>
+    catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
   const tools: CaseTools = { ...given, habits, catalogueOf, blockersOf: oneAtATime(waits.blockersOf) };
   const all = cases.map((one) => {
     const isFloorOnly = !limits.isWhole && one.pair[0].endpoint !== cases[0]?.pair[0].endpoint;
