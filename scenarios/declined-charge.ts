@@ -2,6 +2,7 @@
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
+import { forCalls } from "../harness/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
 import { PROCESSOR } from "../harness/plan/needs.ts";
@@ -18,7 +19,8 @@ const scenario: Scenario = {
   isCore: () => true,
   needs: [PROCESSOR],
 
-  plan({ callers, endpoints, samples }) {
+  plan(context) {
+    const { callers, endpoints, samples } = forCalls(context);
     const endpoint = needed(endpoints.find(({ isDownstream }) => isDownstream));
     const attempts = numbered(samples, { operation: "declined", endpoint: endpoint.name, caller: callers[0] });
     const onOneReplica = onReplica(REPLICA, attempts);
@@ -27,7 +29,8 @@ const scenario: Scenario = {
         { do: "start", attempts: onOneReplica },
         { do: "join" },
       ]),
-      { do: "persist", attempts: onOneReplica },
+      // Many services respond to the decline of a dependency with a 5xx. The report advises against that.
+      { do: endpoint.usualCall === undefined ? "persist" : "send", attempts: onOneReplica },
       { do: "send", attempts },
       { do: "observe" },
     ];

@@ -2,6 +2,7 @@
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
+import { forCalls } from "../harness/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
 import { PROCESSOR } from "../harness/plan/needs.ts";
@@ -20,7 +21,8 @@ const scenario: Scenario = {
   isLong: true,
   needs: [PROCESSOR],
 
-  plan({ callers, endpoints, samples }) {
+  plan(context) {
+    const { callers, endpoints, samples } = forCalls(context);
     const endpoint = needed(endpoints.find(({ isDownstream }) => isDownstream));
     const attempts = numbered(samples, { operation: "aborted", endpoint: endpoint.name, caller: callers[0] });
     return [

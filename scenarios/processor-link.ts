@@ -2,6 +2,7 @@
  * The link to the processor fails when the target is about to call. So the target cannot know whether the call was
  * executed.
  */
+import { callLinkCells } from "../harness/plan/call-cells.ts";
 import { processorLinkCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 
@@ -9,6 +10,6 @@ export default faultsAt({
   id: "processor-link",
   phases: ["intent-recorded"],
   when: "of the link to the processor",
-  cells: processorLinkCells,
+  cells: [...processorLinkCells, ...callLinkCells],
   link: "processor",
 });

@@ -6,6 +6,7 @@
 import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
+import { hasUnnamedCalls } from "../harness/plan/call-cells.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
 import { failpoint, SHORT_LEASE } from "../harness/plan/needs.ts";
@@ -27,13 +28,14 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(context.endpoints.find(({ phases }) => phases.includes(PHASE)));
     const leaseMs = assumedLeaseMs(context.contract);
-    const attempts = numbered(context.samples * 2, {
+    const attempts = numbered(hasUnnamedCalls(context) ? 1 : context.samples * 2, {
       operation: "resumed",
       endpoint: endpoint.name,
       caller: context.callers[0],
     });
     // The earlier call may also have been declined.
-    const declined = context.hasProcessor ? attempts.filter((_, index) => index % 2 === 1) : [];
+    const declined =
+      context.hasProcessor && endpoint.usualCall === undefined ? attempts.filter((_, index) => index % 2 === 1) : [];
     const resumed = underFaults(
       [...placedAt(PHASE, { fault: "throw" }, attempts), ...processorWill({ do: "decline" }, declined)],
       [{ do: "persist", attempts }],

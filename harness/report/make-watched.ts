@@ -1,16 +1,20 @@
 /** Collects from a judgement what the run watched, and its warnings. */
 import type { Judgement } from "../judge/judge.ts";
+import { watchedCalls } from "./call-warnings.ts";
 import type { Report } from "./report.ts";
 
-export function watchedIn({ history: { run, watchedTables } }: Judgement): Pick<Report, "watched" | "weakEvidence"> {
+export function watchedIn({ history }: Judgement): Pick<Report, "watched" | "weakEvidence"> {
+  const { run, watchedTables } = history;
   if (run === null) return {};
-  const { tables = [], omitted = [], footprints = [], warnings = [] } = watchedTables ?? {};
+  const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
+  const calls = watchedCalls(history);
+  const warnings = [...ofTables, ...calls.warnings];
   return {
     watched: {
       tables: [...tables],
-      dependencies: run.books.downstream ? ["processor"] : [],
+      dependencies: [...calls.dependencies],
       queries: (["effects", "totals"] as const).filter((name) => run.books[name]),
-      omitted: [...omitted],
+      omitted: [...omitted, ...calls.omitted],
       ...(footprints.length > 0 && { footprints: [...footprints] }),
     },
     ...(warnings.length > 0 && { weakEvidence: warnings.map((one) => ({ ...one, choices: [...one.choices] })) }),

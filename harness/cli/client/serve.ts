@@ -1,6 +1,8 @@
 /** `idemproof serve`: runs the lab's processor alone, as a mock that honours keys. */
+
 import { once } from "node:events";
 import { Command, InvalidArgumentError } from "commander";
+import { PRESETS } from "../../lab/dependencies/presets/list.ts";
 import { Keeper } from "../../lab/process/keeper.ts";
 import { listen } from "../../lab/processor/addresses.ts";
 import { mockApi } from "../../lab/processor/mock-api.ts";
@@ -31,7 +33,13 @@ async function serve(path: string | undefined, options: Options): Promise<void> 
   const stopped = once(interruption(), "abort");
   const client = await readClient(path, options);
   await using keeper = new Keeper();
-  const api = mockApi(client, { mishaps: options.fault ?? [], workMs: options.delay });
+  // A client file that shapes the success itself keeps that shape.
+  const isStripe = client.contract.id === "stripe-v1" && client.file.answers.success === undefined;
+  const api = mockApi(client, {
+    mishaps: options.fault ?? [],
+    workMs: options.delay,
+    preset: isStripe ? PRESETS.stripe : undefined,
+  });
   using addresses = await listen(api, client.file, keeper, options.port);
   const { url, ...others } = addresses.names;
   const more = Object.entries(others).flatMap(([name, value]) => (/^(url|ca)/.test(name) ? `${name} ${value}` : []));

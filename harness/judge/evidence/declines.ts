@@ -6,9 +6,8 @@ export function keepsDeclines({ stored: { declined } }: Contract): boolean {
   return declined !== "undocumented" && !declined.includes("released");
 }
 
-/** Did the processor decline it at some time? Then a refusal may tell of that. */
+/** Did the processor or a dependency decline it at some time? Then a refusal may tell of that. */
 export function wasDeclined({ downstream }: History, reference: string): boolean {
-  return (
-    downstream.known && downstream.value.get(reference)?.calls.some(({ result }) => result === "declined") === true
-  );
+  const { calls = [], outbound = [] } = (downstream.known && downstream.value.get(reference)) || {};
+  return [...calls, ...outbound].some(({ result }) => result === "declined");
 }

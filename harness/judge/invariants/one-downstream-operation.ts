@@ -1,13 +1,15 @@
 /**
  * What a client wants once is one operation at the processor too: however many processes call it, they all send
- * one key, and the processor's own books show one charge.
+ * one key, and the processor's own books show one charge. The same holds for each call to a dependency.
  */
 
 import { counted } from "../../core/counted.ts";
 import type { Call } from "../../model/run/account.ts";
 import type { Downstream, History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
-import { firstSuccess, isSuccess, name, withinRetention } from "../evidence/answers.ts";
+import { endpointOf, firstSuccess, isSuccess, name, withinRetention } from "../evidence/answers.ts";
+import { callFindings } from "../evidence/call-findings.ts";
+import { callViolations } from "../evidence/call-violations.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
 import {
   forgottenReferences,
@@ -24,9 +26,10 @@ export const oneDownstreamOperation = {
 
   check(history: History) {
     if (!history.downstream.known) return withoutBooks(history.downstream);
-    const violations: Violation[] = [];
-    let checked = 0;
+    const violations = [...callViolations(history)];
+    let { checked } = callFindings(history);
     for (const use of rememberedReferences(history)) {
+      if (use.attempts.some((one) => endpointOf(history, one).mainCall !== undefined)) continue;
       const downstream = history.downstream.value.get(use.reference);
       const calls = downstream?.calls.filter(({ kind }) => kind === "charge") ?? [];
       if (downstream === undefined || calls.length === 0) continue;

@@ -1,11 +1,14 @@
 /** The API of the processor for clients. It executes any write on any path, and treats keys as a contract promises. */
+
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { parseJson } from "../../core/json.ts";
 import type { DescribedClient } from "../../model/client/client.ts";
 import type { AnswerKind } from "../../model/client/mishap.ts";
 import { fieldText } from "../../model/client/request-fields.ts";
 import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
 import type { AnswerPattern, Contract } from "../../model/target/contract.ts";
+import type { Executed, Handler, Preset } from "../dependencies/preset.ts";
 import { KeyBook } from "./key-book.ts";
 import type { KeyedRequest } from "./keyed-request.ts";
 import { jsonReply, type Reply } from "./processor-server.ts";
@@ -29,7 +32,11 @@ export class ContractApi {
   readonly #calls: Call[] = [];
   readonly #charges: Charge[] = [];
 
-  constructor(client: DescribedClient) {
+  readonly #preset: Preset | undefined;
+
+  /** `preset` gives the responses on its routes. Keys are still treated as the contract says. */
+  constructor(client: DescribedClient, preset?: Preset) {
+    this.#preset = preset;
     const { retentionMs, afterRetention } = client.contract;
     this.client = client;
     this.#keys = new KeyBook(retentionMs !== "undocumented" && afterRetention.includes("new") ? retentionMs : Infinity);
@@ -49,7 +56,14 @@ export class ContractApi {
     if (used === undefined) {
       const claim = request.key ? this.#keys.claim(name, compared) : null;
       if (workMs > 0) await sleep(workMs, undefined, { ref: false });
-      const reaction = this.#charge(request);
+      const made = await this.#ofPreset(request)?.execute(() => undefined);
+      if (made !== undefined && made.result !== "executed") {
+        if (made.result === "declined") claim?.complete(made.reply);
+        else claim?.release();
+        this.#note(request, "declined");
+        return { reaction: made.reply, kind: "refusal", hasEffect: false };
+      }
+      const reaction = this.#charge(request, made);
       claim?.complete(reaction);
       return { reaction, kind: "success", hasEffect: true };
     }
@@ -85,12 +99,26 @@ export class ContractApi {
     return errorReply(this.client.file, "not_found", { status: 404 }, key);
   }
 
-  #charge(request: KeyedRequest): Reply {
-    const id = `ch_${randomUUID()}`;
+  /** Null: the preset does not have what the request reads. */
+  async readOfPreset(request: KeyedRequest): Promise<Reply | null> {
+    const found = await this.#ofPreset(request)?.execute(() => undefined);
+    // Without an SDK, a client may look a success up by its key or its reference.
+    const isSdk = /^Stripe\//.test(request.incoming.headers["user-agent"] ?? "");
+    return found !== undefined && (isSdk || found.id !== undefined) ? found.reply : null;
+  }
+
+  /** The SDKs send forms. JSON keeps the general response, which accepts any fields. */
+  #ofPreset({ incoming, text }: KeyedRequest): Handler | null | undefined {
+    const isForm = /urlencoded/.test(incoming.headers["content-type"] ?? "") && parseJson(text) === undefined;
+    return isForm || text === "" ? this.#preset?.handlerFor(incoming, text) : null;
+  }
+
+  #charge(request: KeyedRequest, made?: Executed): Reply {
+    const id = made?.id ?? `ch_${randomUUID()}`;
     const { key, fields } = request;
     const field = (name: string): string => fieldText(fields, `/${name}`) ?? "";
     const reference = request.reference ?? field("reference");
-    const reply = successReply(this.client.file, request, id);
+    const reply = made?.reply ?? successReply(this.client.file, request, id);
     this.#charges.push({
       id,
       key,
@@ -109,7 +137,7 @@ export class ContractApi {
 
   #replay(request: KeyedRequest, first: Reply): Answered {
     const { statuses, marker } = this.client.contract.replay;
-    const reply = replayOf(first, statuses[0] ?? first.status);
+    const reply = first.status >= 400 ? first : replayOf(first, statuses[0] ?? first.status);
     this.#note(request, "replayed");
     return {
       reaction: marker ? withHeader(reply, marker.header, marker.value) : reply,

@@ -63,7 +63,7 @@ export function digestOf(value: unknown): string {
 }
 
 /** Throws if the bytes are not what their encoding says. */
-function unpacked(body: Buffer, encoding: string | undefined): string {
+export function unpacked(body: Buffer, encoding: string | undefined): string {
   const content = decoded(body, encoding, BODY_BYTES_MAX);
   if (typeof content === "string") throw new Error(`the compressed body is ${content}`);
   return content.toString();
@@ -73,7 +73,7 @@ function pointerOf({ body, pointer, graphql }: Place): string | undefined {
   return body ?? pointer ?? (graphql && `/variables/${graphql.replace("$", "").replaceAll(".", "/")}`);
 }
 
-function valueIn(incoming: Incoming, text: string, fields: Fields, place: Place): string | null {
+export function valueIn(incoming: Incoming, text: string, fields: Fields, place: Place): string | null {
   const whole = wholeValueIn(incoming, text, fields, place);
   return whole === null || place.pattern === undefined ? whole : matchOf(place.pattern, whole);
 }

@@ -9,6 +9,7 @@
 import { parseJson } from "../../core/json.ts";
 import type { DescribedClient } from "../../model/client/client.ts";
 import { isMishap, MISHAPS, type Mishap } from "../../model/client/mishap.ts";
+import type { Preset } from "../dependencies/preset.ts";
 import { ContractApi } from "./contract-api.ts";
 import { isOperation, keyedRequest } from "./keyed-request.ts";
 import { withMishap } from "./mishaps.ts";
@@ -22,10 +23,16 @@ export interface MockOptions {
   readonly mishaps: readonly Mishap[];
   /** How long a first use is in flight. */
   readonly workMs: number;
+  /** Makes the preset that responds on its own routes. */
+  readonly preset?: (() => Preset) | undefined;
 }
 
-export function mockApi(client: DescribedClient, { mishaps, workMs }: MockOptions): Api {
-  const fresh = () => ({ api: new ContractApi(client), next: [] as Mishap[], uses: new Map<string | null, number>() });
+export function mockApi(client: DescribedClient, { mishaps, workMs, preset }: MockOptions): Api {
+  const fresh = () => ({
+    api: new ContractApi(client, preset?.()),
+    next: [] as Mishap[],
+    uses: new Map<string | null, number>(),
+  });
   let state = fresh();
   return async (incoming) => {
     const { api, next, uses } = state;
@@ -42,7 +49,7 @@ export function mockApi(client: DescribedClient, { mishaps, workMs }: MockOption
     if (incoming.path.startsWith("/lab/"))
       return jsonReply(404, { error: "expected GET /lab/account, POST /lab/faults, or POST /lab/reset" });
     const request = keyedRequest(incoming, client);
-    if (!isOperation(request)) return api.read(request);
+    if (!isOperation(request)) return (await api.readOfPreset(request)) ?? api.read(request);
     if (api.account.calls.length >= CALLS_MAX) throw new Error(`the mock has ${CALLS_MAX} calls: send POST /lab/reset`);
     const isJson = /^application\/json/.test(incoming.headers["content-type"] ?? "");
     if (isJson && request.text !== "" && parseJson(request.text) === undefined) throw new Error("the body is not JSON");

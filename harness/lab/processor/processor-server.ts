@@ -1,4 +1,5 @@
 /** The HTTP server of the lab's processor. It reads whole requests, and answers or fails as its API says. */
+
 import {
   createServer,
   type IncomingHttpHeaders,
@@ -8,6 +9,7 @@ import {
   type ServerResponse,
 } from "node:http";
 import { createServer as createTlsServer } from "node:https";
+import type { TlsOptions } from "node:tls";
 import { messageOf } from "../../core/fail.ts";
 
 /** A call has some hundred bytes. A client may also upload a document. */
@@ -40,7 +42,7 @@ export type Reaction = Reply | "none" | "close" | "reset";
 /** What it throws becomes an answer 400. */
 export type Api = (request: Incoming) => Promise<Reaction>;
 
-export function processorServer(api: Api, tls?: { readonly key: string; readonly cert: string }): Server {
+export function processorServer(api: Api, tls?: TlsOptions): Server {
   const server = tls === undefined ? createServer() : createTlsServer(tls);
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   return server.on("request", (request: IncomingMessage, response: ServerResponse) => {

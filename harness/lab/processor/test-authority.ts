@@ -8,8 +8,10 @@ const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const DAY_MS = 86_400_000;
 const VALID_DAYS = 30;
 
-/** All three are PEM. */
-export async function testCertificates(): Promise<{ authority: string; cert: string; key: string }> {
+/** All three are PEM. The certificate also names these hosts. */
+export async function testCertificates(
+  hosts: readonly string[] = [],
+): Promise<{ authority: string; cert: string; key: string }> {
   const newKeys = () => webcrypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);
   const [authorityKeys, serverKeys] = await Promise.all([newKeys(), newKeys()]);
   const issuer = "CN=Idemproof test authority";
@@ -41,6 +43,7 @@ export async function testCertificates(): Promise<{ authority: string; cert: str
       new x509.SubjectAlternativeNameExtension([
         { type: "dns", value: "localhost" },
         { type: "ip", value: "127.0.0.1" },
+        ...hosts.map((value) => ({ type: "dns" as const, value })),
       ]),
     ]),
     key: KeyObject.from(serverKeys.privateKey).export({ type: "pkcs8", format: "pem" }).toString(),

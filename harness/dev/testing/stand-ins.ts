@@ -1,0 +1,32 @@
+/** The stand-ins of one environment without a target, for tests that make the calls themselves. */
+import { Failure } from "../../core/fail.ts";
+import { Dependencies } from "../../lab/dependencies/dependencies.ts";
+import { Keeper } from "../../lab/process/keeper.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+
+/** Throws what is wrong with the file. Default of `env`: the address of every dependency. */
+export function fileWithDependencies(dependencies: object, env?: object): TargetFile {
+  const addresses = Object.keys(dependencies).map((name) => [name, `\${dependency.${name}}`]);
+  const written = {
+    name: "a",
+    start: { command: "run ${port}", ready: "GET /", env: env ?? Object.fromEntries(addresses) },
+    operations: { create: { request: { method: "POST", path: "/", body: { a: "${operation}" } } } },
+    dependencies,
+  };
+  return parseTarget(written, import.meta.dirname, (all) => new Failure("usage", JSON.stringify(all))).file;
+}
+
+export async function openStandIns(declared: object) {
+  const keeper = new Keeper();
+  const dependencies = await Dependencies.open(keeper, fileWithDependencies(declared), { secrets: ["top-secret"] });
+  return {
+    dependencies,
+    urlOf: (name: string, replica = 0) => new URL(dependencies.namesOf(replica)[`dependency.${name}`] ?? ""),
+    results: () => dependencies.log.calls.map(({ result }) => result),
+    async [Symbol.asyncDispose]() {
+      dependencies[Symbol.dispose]();
+      await keeper[Symbol.asyncDispose]();
+    },
+  };
+}

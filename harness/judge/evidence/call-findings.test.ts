@@ -1,0 +1,143 @@
+import { expect, test } from "vitest";
+import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { Outbound, OutboundCall } from "../../model/run/outbound.ts";
+import { historyOf } from "../../recording/history-builder.ts";
+import { watchedCalls } from "../../report/call-warnings.ts";
+import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
+import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";
+import { oneDownstreamOperation } from "../invariants/one-downstream-operation.ts";
+import { undeclaredCallReasons } from "../undeclared-calls.ts";
+import { callFindings } from "./call-findings.ts";
+
+const CHARGE = { dependency: "stripe", route: "POST /v1/charges", noun: "charge" };
+const MAIL = { dependency: "mail", route: "POST /send", noun: "call" };
+const tie = { reference: "op", endpoint: "create", by: "name" } as const;
+
+type Changes = Partial<OutboundCall>;
+const charge = (ms: number, changes: Changes = {}): OutboundCall => ({
+  ...CHARGE,
+  at: ms * 1000,
+  key: "k",
+  result: "executed",
+  tie,
+  ...changes,
+});
+const mail = (ms: number, changes: Changes = {}): OutboundCall => charge(ms, { ...MAIL, key: null, ...changes });
+const retried = (first = answer(201), second = answer(201)) =>
+  new HistorySketch()
+    .attempt({}, 0, 20, first)
+    .attempt({}, 30, 50, second)
+    .books([effect("op")]);
+
+function judged(
+  sketch: HistorySketch,
+  calls: OutboundCall[],
+  more: Partial<Outbound> & { atMostOnce?: true; mails?: number } = {},
+) {
+  const { atMostOnce = false, mails = 1 } = more;
+  const usual = { count: 1, isAwaited: true, isNamed: true };
+  const footprints = {
+    create: [
+      { ...CHARGE, ...usual },
+      { ...MAIL, ...usual, count: mails },
+    ],
+  };
+  const outbound = { calls, footprints, uncertain: [], called: ["stripe", "mail"], refusedHosts: [], ...more };
+  const events = sketch.events().map((event): Event => {
+    if (event.type !== "run") return event;
+    const facts = { success: [201], invalidStatus: [400], answer: null, slowMs: null };
+    const create = { ...facts, isDownstream: true, mainCall: { ...CHARGE, isRequired: true } };
+    const dependencies = { stripe: { honoursKeys: true, atMostOnce: false }, mail: { honoursKeys: false, atMostOnce } };
+    return { ...event, run: { ...event.run, dependencies, endpoints: { create } } };
+  });
+  const run = historyOf([...events, { type: "calls", at: 0, stage: "calm", outbound }]);
+  const [history] = run.scenarios;
+  if (history === undefined) throw new Error("a sketch has one scenario");
+  return {
+    run,
+    history,
+    kinds: callFindings(history).findings.map(({ kind }) => kind),
+    verdict: oneDownstreamOperation.check(history),
+    warnings: watchedCalls(run).warnings.map(({ message }) => message),
+  };
+}
+
+test.each<[string, OutboundCall[], string[]]>([
+  ["one key", [charge(10), charge(40, { result: "replayed" })], []],
+  ["two keys", [charge(10), charge(40, { key: "other" })], ["twice"]],
+  ["no key", [charge(10, { key: null }), charge(40, { key: null })], ["twice"]],
+  ["a new key after a failure", [charge(10, { result: "failed" }), charge(40, { key: "other" })], ["changed-key"]],
+  ["a new key after a decline", [charge(10, { result: "declined" }), charge(40, { key: "other" })], []],
+  [
+    "a new key after a read",
+    [charge(10, { result: "failed" }), charge(35, { result: "read", route: "GET /" }), charge(40, { key: "other" })],
+    [],
+  ],
+  [
+    "a new key for a capture",
+    [charge(10, { result: "failed", isGuarded: true }), charge(40, { key: "other", isGuarded: true })],
+    [],
+  ],
+  [
+    "a refund of the first charge",
+    [
+      charge(10, { id: "ch1" }),
+      charge(15, { route: "POST /v1/refunds", id: "re1", undoes: "ch1" }),
+      charge(40, { key: "other" }),
+    ],
+    [],
+  ],
+  ["the key of another operation", [charge(40, { result: "replayed", sharedWith: "other" })], ["shared-key"]],
+])("a retry with %s", (_, calls, kinds) => {
+  expect(judged(retried(lost), calls).kinds).toEqual(kinds);
+});
+
+test("a charge whose retries have another payload fails for good", () => {
+  const { verdict } = judged(retried(lost, answer(502)), [charge(10), charge(40, { result: "mismatch" })]);
+  expect(verdict).toMatchObject({ violations: [{ harm: "fails-for-good" }] });
+});
+
+test("a capture whose retries are refused under new keys fails for good", () => {
+  const calls = [charge(10, { isGuarded: true }), charge(40, { isGuarded: true, key: "other", result: "refused" })];
+  expect(judged(retried(lost, answer(502)), calls).verdict).toMatchObject({ violations: [{ harm: "fails-for-good" }] });
+  expect(judged(retried(lost), calls).verdict.result).toBe("pass");
+});
+
+test("a repeated mail fails, unless a fault-free operation sends as many", () => {
+  expect(judged(retried(), [mail(10), mail(40)]).verdict).toMatchObject({ violations: [{ harm: "twice" }] });
+  expect(judged(retried(), [mail(10), mail(11)], { mails: 2 }).verdict.result).toBe("pass");
+});
+
+test("after a fault a repeated mail is advice, unless the file demands at most once", () => {
+  const killed = () => retried(lost).fault("kill-replica", { replica: 0 }, 15, 25);
+  expect(judged(killed(), [mail(10), mail(40)])).toMatchObject({
+    verdict: { result: "pass" },
+    warnings: [expect.stringContaining("after a fault")],
+  });
+  expect(judged(killed(), [mail(10), mail(40)], { atMostOnce: true }).verdict.result).toBe("fail");
+});
+
+test("a fault before the first mail does not explain the second", () => {
+  expect(judged(retried().fault("kill-replica", { replica: 0 }, 0, 5), [mail(10), mail(40)]).kinds).toEqual(["twice"]);
+});
+
+test("a charge of an operation that was refused for good is found", () => {
+  const { history } = judged(retried(answer(403), answer(403)).books([]), [charge(10)]);
+  expect(noEffectWithoutAcceptance.check(history).result).toBe("fail");
+});
+
+test("a success without a charge is lost, but a call without a tie accuses no operation and is reported", () => {
+  expect(acknowledgedEffectExists.check(judged(retried(), []).history).result).toBe("fail");
+  const { tie: _, ...untied } = charge(10);
+  const { history, warnings } = judged(retried(), [untied], { uncertain: ["op"] });
+  expect([acknowledgedEffectExists.check(history).result, warnings]).toEqual([
+    "pass",
+    [expect.stringContaining("could not be tied")],
+  ]);
+});
+
+test("a write of an operation to an undeclared route prevents a pass, and names the line to add", () => {
+  const { run } = judged(retried(), [mail(10, { result: "undeclared" })]);
+  expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining('mail: { respond: { "POST /send":')]);
+});

@@ -1,0 +1,191 @@
+/** Compares the calls of each operation with those of a fault-free one. */
+
+import { grouped } from "../../core/grouped.ts";
+import { cutsConnections, natureOf } from "../../model/run/fault-nature.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import { type CallSite, movesMoney, type OutboundCall, siteOf, standingCalls } from "../../model/run/outbound.ts";
+import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { isServerError, isSuccess } from "./answers.ts";
+import { wasDeclined } from "./declines.ts";
+import { oncePerHistory } from "./once.ts";
+import { type ReferenceUse, rememberedReferences } from "./reference-use.ts";
+
+export interface CallFinding {
+  /**
+   * `twice`: more effects than a fault-free operation has. `after-fault`: the same without keys, where a fault explains
+   * it. `changed-key`: a retry had another provider key. `changed-payload`: it had that key with other parameters.
+   * `shared-key`: it had the key of another operation.
+   */
+  readonly kind: "twice" | "after-fault" | "changed-key" | "changed-payload" | "shared-key";
+  readonly use: ReferenceUse;
+  /** The calls of the operation to one route. */
+  readonly calls: readonly [OutboundCall, ...OutboundCall[]];
+  readonly effects: readonly OutboundCall[];
+  /** How many effects it may have there. */
+  readonly allowed: number;
+  readonly honoursKeys: boolean;
+  /** A fault-free operation responds only after this call. */
+  readonly isAwaited: boolean;
+  /** It has too many effects, and a fault explains each repeat. */
+  readonly followsFault: boolean;
+}
+
+export interface CallFindings {
+  /** How many operations had a writing call. */
+  readonly checked: number;
+  readonly findings: readonly CallFinding[];
+  /** The markers of the findings with a shared key. */
+  readonly sharingKeys: ReadonlySet<string>;
+}
+
+export const callFindings = oncePerHistory((history): CallFindings => {
+  const findings: CallFinding[] = [];
+  let checked = 0;
+  for (const use of history.outbound === null ? [] : rememberedReferences(history)) {
+    const all = outboundCallsOf(history, use.reference);
+    const writes = all.filter(({ result }) => result !== "read" && result !== "undeclared");
+    if (writes.length > 0) checked += 1;
+    const standing = standingCalls(writes, (call) => usualSiteOf(history, call) !== undefined);
+    for (const calls of grouped(standing, siteOf).values()) {
+      const effects = calls.filter(({ result }) => result === "executed");
+      const allowed = Math.max(1, ...calls.map((call) => usualSiteOf(history, call)?.count ?? 0)) * use.requests;
+      const subject = {
+        ...{ use, calls, effects, allowed },
+        honoursKeys: history.run.dependencies?.[calls[0].dependency]?.honoursKeys ?? false,
+        isAwaited: usualSiteOf(history, calls[0])?.isAwaited ?? false,
+        followsFault: effects.length > allowed && areRepeatsExplained(history, use, effects, allowed),
+      };
+      const kind = kindOf(history, subject, all);
+      if (kind !== null) findings.push({ kind, ...subject });
+    }
+  }
+  const shared = findings.filter(({ kind }) => kind === "shared-key");
+  return { checked, findings, sharingKeys: new Set(shared.map(({ use }) => use.reference)) };
+});
+
+/** The finding behind a violation. Undefined: the violation is not about a dependency. */
+export function findingOf(
+  history: History,
+  { call, attempts: [id] }: Pick<Violation, "call" | "attempts">,
+): CallFinding | undefined {
+  if (call === undefined) return undefined;
+  return callFindings(history).findings.find(
+    ({ calls, use }) => siteOf(calls[0]) === siteOf(call) && use.attempts.some(({ attempt }) => attempt.id === id),
+  );
+}
+
+export function outboundCallsOf({ downstream }: History, reference: string): readonly OutboundCall[] {
+  return (downstream.known && downstream.value.get(reference)?.outbound) || [];
+}
+
+/** Undefined: a fault-free operation does not make this call. */
+function usualSiteOf({ outbound }: History, call: OutboundCall): CallSite | undefined {
+  return outbound?.footprints[call.tie?.endpoint ?? ""]?.find((site) => siteOf(site) === siteOf(call));
+}
+
+type Subject = Omit<CallFinding, "kind">;
+
+function kindOf(history: History, subject: Subject, all: readonly OutboundCall[]): CallFinding["kind"] | null {
+  const { use, calls, effects, allowed, honoursKeys, followsFault } = subject;
+  const atMostOnce = history.run.dependencies?.[calls[0].dependency]?.atMostOnce;
+  if (effects.length > allowed) {
+    // A second PUT or DELETE with another payload replaces the first.
+    if (effects.every(({ isGuarded, noun }) => isGuarded && noun === "call")) return null;
+    return honoursKeys || atMostOnce || !followsFault ? "twice" : "after-fault";
+  }
+  if (hasChangedPayload(history, subject)) return "changed-payload";
+  if (honoursKeys && isLockedOut(history, subject)) return "changed-key";
+  if (!honoursKeys || calls.some(({ isGuarded }) => isGuarded)) return null;
+  if (calls.some((call) => suffersFromSharedKey(history, use, call))) return "shared-key";
+  return openKeys(calls, all) > allowed ? "changed-key" : null;
+}
+
+/** Its capture took effect, each retry was refused under a new key, and it never succeeded. */
+export function isLockedOut(history: History, { use, calls, effects }: Subject): boolean {
+  const last = calls.at(-1);
+  return (
+    last?.result === "refused" &&
+    last.isGuarded === true &&
+    effects.some(({ key }) => key === null || key !== last.key) &&
+    use.operations.length === 1 &&
+    !use.attempts.some((one) => isSuccess(history, one))
+  );
+}
+
+/** The client repeated one request, its call took effect, and it never succeeded. */
+function hasChangedPayload(history: History, { use: { operations, attempts }, calls, effects }: Subject): boolean {
+  const last = calls.at(-1);
+  return (
+    last?.result === "mismatch" &&
+    effects.some(({ key }) => key === last.key) &&
+    operations.length === 1 &&
+    new Set(attempts.map(({ attempt }) => attempt.request.body)).size === 1 &&
+    !attempts.some((one) => isSuccess(history, one))
+  );
+}
+
+/**
+ * Operations may share a key on purpose, for example to create their customer once. Then a fault-free one gets a replay
+ * too. And a service may refuse a second operation by its provider's refusal, but a payment can have several refunds.
+ */
+function suffersFromSharedKey(history: History, { attempts }: ReferenceUse, call: OutboundCall): boolean {
+  if (call.sharedWith === undefined) return false;
+  const later = attempts.filter(({ completedAt }) => completedAt >= call.at);
+  const hasSucceeded = later.some((one) => isSuccess(history, one));
+  if (call.result === "mismatch") return call.noun === "refund" || hasSucceeded || later.some(isServerError);
+  return (
+    call.result === "replayed" && hasSucceeded && (movesMoney(call) || (usualSiteOf(history, call)?.count ?? 0) > 0)
+  );
+}
+
+/**
+ * Counts the keys under which the call may have taken effect, as far as the target knew. After a refusal or a decline a
+ * new key is needed, and after a read the target may know that the earlier call did nothing.
+ */
+function openKeys(calls: Subject["calls"], all: readonly OutboundCall[]): number {
+  const closed = new Set(calls.filter(({ result }) => ["declined", "refused"].includes(result)).map(({ key }) => key));
+  const open = calls.filter(({ key, result }) =>
+    key === null ? result !== "declined" && result !== "refused" : !closed.has(key),
+  );
+  const keys = new Set(open.map((call) => call.key ?? call));
+  const { dependency, at } = calls[0];
+  return keys.size - all.filter((one) => one.result === "read" && one.dependency === dependency && one.at > at).length;
+}
+
+/** Without keys, a target that does not know whether its call arrived, or that lost its record of it, must call again. */
+function areRepeatsExplained(
+  history: History,
+  use: ReferenceUse,
+  effects: readonly OutboundCall[],
+  allowed: number,
+): boolean {
+  if (wasDeclined(history, use.reference)) return true;
+  // An interrupted handler of another operation may have made such a call.
+  if (history.faults.length > 0 && effects.some(({ tie }) => tie?.by === "flight")) return true;
+  return effects.slice(allowed).every((repeat, index) => {
+    const earlier = effects[index]?.at ?? -Infinity;
+    const isBetween = (from: number, until: number): boolean => from <= repeat.at && until >= earlier;
+    const isOwn = (operation: string | null): boolean => use.operations.some((one) => one.operation === operation);
+    // A connection that was cut fails at its next use, however late that is.
+    const mayMeetCut = usualSiteOf(history, repeat)?.isAwaited !== true || use.attempts.some(isServerError);
+    return (
+      use.attempts.some((one) => wasInterrupted(history, one) && isBetween(one.invokedAt, endOf(one))) ||
+      [...history.faults, ...history.otherFaults].some(
+        (fault) =>
+          (natureOf(fault.fault)?.reach !== "operation" || isOwn(fault.operation)) &&
+          isBetween(fault.from, mayMeetCut && cutsConnections(fault) ? Infinity : fault.until),
+      )
+    );
+  });
+}
+
+function wasInterrupted({ contract }: History, one: Recorded): boolean {
+  const isLate = contract.leaseMs !== "undocumented" && hasOutlivedLease(contract, one);
+  return isLate || one.attempt.condition === "fails" || one.outcome.kind === "indeterminate";
+}
+
+/** A handler goes on after its client has left. */
+function endOf({ outcome, completedAt }: Recorded): number {
+  return outcome.kind === "indeterminate" ? Infinity : completedAt;
+}

@@ -1,0 +1,78 @@
+/** Puts what the calls of an operation show into words. */
+import { counted } from "../../core/counted.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import { type Proof, type Violation, violation } from "../../model/run/invariant.ts";
+import { mayBeSafe, safeLine, siteOf } from "../../model/run/outbound.ts";
+import { excerpt } from "../../model/target/operation.ts";
+import { name } from "./answers.ts";
+import { type CallFinding, callFindings, isLockedOut } from "./call-findings.ts";
+
+const NAMED_MAX = 8;
+const VERBS: Readonly<Record<string, string>> = { charge: "charged", refund: "refunded", capture: "captured" };
+
+export function callViolations(history: History): readonly Violation[] {
+  return callFindings(history).findings.flatMap((finding) => {
+    const proof = proofOf(history, finding);
+    const { dependency, route } = finding.calls[0];
+    if (proof === null) return [];
+    return { ...violation(witnessesOf(finding), proof), call: { dependency, route } };
+  });
+}
+
+/** Of two operations with one marker, the later one has the harm. */
+function witnessesOf({ kind, use }: CallFinding): readonly Recorded[] {
+  return kind === "shared-key" ? use.operations.toReversed().flatMap(({ attempts }) => attempts) : use.attempts;
+}
+
+function proofOf(history: History, finding: CallFinding): Proof | null {
+  const { kind, use, calls, effects, allowed } = finding;
+  const { reference, attempts } = use;
+  const [first] = calls;
+  const { dependency, noun } = first;
+  const site = siteOf(first);
+  const sent = `${counted(attempts.length, "attempt")}: ${attempts.slice(0, NAMED_MAX).map(name).join(", ")}`;
+  switch (kind) {
+    case "after-fault":
+      return null;
+    case "twice": {
+      const times = effects.length === 2 ? "twice" : `${effects.length} times`;
+      const deed = noun in VERBS ? `was ${VERBS[noun]} ${times} by ${site}` : `called ${site} ${times}`;
+      return {
+        harm: "twice",
+        message: `${reference} ${deed} after ${sent}`,
+        expected: `at most ${counted(allowed, noun)}`,
+        actual: `${counted(effects.length, noun)} at ${dependency}`,
+        ...(mayBeSafe(first) && { permit: safeLine(first) }),
+      };
+    }
+    case "changed-key": {
+      const keys = [...new Set(calls.map(({ key }) => key))];
+      const list = excerpt(keys.map((key) => (key === null ? "none" : JSON.stringify(key))).join(", "));
+      return {
+        message: `${site} was called ${counted(calls.length, "time")} for ${reference}, with these provider keys: ${list}`,
+        ...(isLockedOut(history, finding) && { harm: "fails-for-good" as const }),
+        expected: "the same provider key in every retry",
+        actual: keys.includes(null) ? "a retry without a key" : `${keys.length} keys`,
+      };
+    }
+    case "changed-payload":
+      return {
+        harm: "fails-for-good",
+        message: `${site} took effect for ${reference}, and then refused its provider key with another payload, after ${sent}`,
+        expected: "the same payload in every retry",
+        actual: "the provider refused the retry",
+      };
+    case "shared-key": {
+      const shared =
+        calls.find(({ sharedWith, result }) => sharedWith !== undefined && result !== "in-flight") ?? first;
+      const isReplay = shared.result === "replayed";
+      const other = shared.sharedWith === reference ? "another operation with this marker" : shared.sharedWith;
+      return {
+        harm: isReplay ? "lost" : "fails-for-good",
+        message: `${reference} called ${site} with the provider key ${JSON.stringify(excerpt(shared.key ?? ""))}, which ${other} had used, after ${sent}`,
+        expected: "a provider key of its own for each operation",
+        actual: `the provider ${isReplay ? `replayed the ${noun} of the other operation` : "refused the key"}`,
+      };
+    }
+  }
+}

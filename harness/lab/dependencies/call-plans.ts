@@ -1,0 +1,52 @@
+/** What fault-free operations were seen to call. All environments of a run learn it from the first one. */
+import { type CallSite, type MainCall, siteOf } from "../../model/run/outbound.ts";
+import type { Payload } from "../../model/target/operation.ts";
+
+export interface CallPlan {
+  /** The routes at which faults can be placed, in the order of the operation. */
+  readonly sites: readonly CallSite[];
+  /** The one that the scenarios of the processor strike. Left out if the operation calls `${processor}`. */
+  readonly usual?: string;
+  /** The phases around that call which the operation does not have as failpoints. */
+  readonly phases: readonly string[];
+  readonly main?: MainCall;
+  /** With this payload, a second operation on one resource makes a call of its own. */
+  readonly secondOperation?: Payload;
+}
+
+export interface Lesson {
+  /** When it ended, by the clock of `performance.now`. Earlier calls are not judged. */
+  readonly endedAt: number;
+  /** By endpoint. Background jobs may add to them during the run. */
+  footprints(): Readonly<Record<string, readonly CallSite[]>>;
+}
+
+export class CallPlans {
+  /** Null: this run judges no calls. */
+  lesson: Lesson | null = null;
+  /** Whether the response waits for the call, by route. */
+  readonly awaited = new Map<string, boolean>();
+  readonly #byEndpoint = new Map<string, CallPlan>();
+
+  of(endpoint: string): CallPlan | undefined {
+    return this.#byEndpoint.get(endpoint);
+  }
+
+  set(endpoint: string, plan: CallPlan): void {
+    this.#byEndpoint.set(endpoint, plan);
+  }
+
+  noteSites(sites: readonly CallSite[]): void {
+    for (const site of sites) this.awaited.set(siteOf(site), site.isAwaited && !this.isLate(siteOf(site)));
+  }
+
+  isLate(site: string): boolean {
+    return this.awaited.get(site) === false;
+  }
+
+  /** Without a route, it asks for the usual call of any endpoint. */
+  mayComeLate(site: string | undefined): boolean {
+    const sites = site === undefined ? [...this.#byEndpoint.values()].flatMap(({ usual }) => usual ?? []) : [site];
+    return sites.some((one) => this.isLate(one));
+  }
+}

@@ -1,0 +1,64 @@
+/** The routes that the target file gives a dependency: fixed responses, and the rest forwarded to the team's own server. */
+import { filledIn } from "../../core/placeholder.ts";
+import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
+import type { DependencyFile } from "../../model/target/target-dependencies.ts";
+import type { Incoming } from "../processor/processor-server.ts";
+import { forwarded } from "./forward.ts";
+import { type Executed, type Handler, newId, type Preset } from "./preset.ts";
+
+/** Null: neither the file nor the preset has this route. */
+export function handlerOf(file: DependencyFile, preset: Preset, request: Incoming, text: string): Handler | null {
+  const handler = fixedHandler(file, request) ?? preset.handlerFor(request, text) ?? forwardHandler(file, request);
+  if (handler === null) return null;
+  const isSafe = file.safe.some((pattern) => matches(pattern, request)) || isRead(request, text);
+  return isSafe ? { ...handler, noun: null } : handler;
+}
+
+/** The method and the path, with `*` for each part that looks like an id. */
+export function routeOf({ method, path }: Incoming): string {
+  const isId = (part: string): boolean => /\d|@|%40/.test(part) && !/^(v\d\w*|\d{4}-\d\d(-\d\d)?|oauth2)$/.test(part);
+  const parts = path.split("/").map((part) => (isId(part) ? "*" : part));
+  return `${method} ${parts.join("/")}`;
+}
+
+export function isRead({ method, headers }: Incoming, text: string): boolean {
+  if (["GET", "HEAD", "OPTIONS"].includes(method)) return true;
+  const graphql = text.includes("query") ? fieldText(bodyFields(text, headers["content-type"] ?? ""), "/query") : null;
+  return /^\s*(query\b[^{]*)?\{/.test(graphql ?? "");
+}
+
+function matches(pattern: string, { method, path }: Incoming): boolean {
+  const parts = pattern.split(/\*|\{\w+\}/).map((part) => part.replace(/\W/g, "\\$&"));
+  return new RegExp(`^${parts.join(".*")}$`).test(`${method} ${path}`);
+}
+
+function fixedHandler({ respond = {} }: DependencyFile, request: Incoming): Handler | null {
+  const [pattern, response] = Object.entries(respond).find(([one]) => matches(one, request)) ?? [];
+  if (pattern === undefined || response === undefined) return null;
+  const execute = (): Executed => {
+    const { status, headers, body = "" } = response;
+    const id = newId("id");
+    const fill = (text: string): string => filledIn(text, { id });
+    const own = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), fill(value)]);
+    const type = typeof body === "string" ? "text/plain" : "application/json";
+    const text = status === 204 ? "" : fill(typeof body === "string" ? body : JSON.stringify(body));
+    const reply = { status, headers: { "content-type": type, ...Object.fromEntries(own) }, body: text };
+    return { result: resultOf(status), id, reply };
+  };
+  // `POST /*` stands for many routes, and each has its own count.
+  return { route: pattern.includes("*") ? routeOf(request) : pattern, noun: "call", execute };
+}
+
+function forwardHandler({ forward }: DependencyFile, request: Incoming): Handler | null {
+  if (forward === undefined) return null;
+  const execute = async (): Promise<Executed> => {
+    const reply = await forwarded(new URL(forward), request);
+    return { result: resultOf(reply.status), reply };
+  };
+  return { route: routeOf(request), noun: "call", isForwarded: true, execute };
+}
+
+function resultOf(status: number): Executed["result"] {
+  if (status === 402) return "declined";
+  return status >= 500 ? "failed" : status >= 400 ? "refused" : "executed";
+}

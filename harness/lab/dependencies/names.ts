@@ -1,0 +1,22 @@
+/** The words of a text that can name one operation: markers, UUIDs, hashes, and other long ids. */
+import { unescape as decoded } from "node:querystring";
+import type { Incoming } from "../processor/processor-server.ts";
+
+const WORDS = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}/g;
+/** A call or a response may carry a document. Its names are usually near the start. */
+const CHARACTERS_MAX = 256 * 1024;
+const NAMES_MAX = 200;
+/** They name the connection, the target, or an earlier call. */
+const OTHER_HEADERS = /^(host|authorization|cookie|user-agent|content-.*|x-stripe-client-.*)$/;
+
+/** In lower case. Words of digits alone are left out: two operations can share a time or an amount by chance. */
+export function namesInText(text: string): readonly string[] {
+  const words = text.slice(0, CHARACTERS_MAX).toLowerCase().match(WORDS) ?? [];
+  return [...new Set(words.filter((word) => /\d/.test(word) && /[a-z-]/.test(word)))].slice(0, NAMES_MAX);
+}
+
+export function namesInCall({ path, query, headers }: Incoming, body: string): readonly string[] {
+  const values = Object.entries(headers).flatMap(([name, value]) => (OTHER_HEADERS.test(name) ? [] : [value]));
+  // In JSON, the n of a line break would join the name after it.
+  return namesInText(decoded([path, query, ...values, body].join(" ")).replaceAll(/\\[nrt]/g, " "));
+}

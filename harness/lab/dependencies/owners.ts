@@ -1,0 +1,114 @@
+/** The operations that can make calls: when each is in flight at which replica, and which names belong to it. */
+import type { Attempt } from "../../model/target/operation.ts";
+import { namesOfKey } from "../key-names.ts";
+import { namesInText } from "./names.ts";
+
+/** After its client has left, a handler may go on for this long after its last call. */
+const LINGER_MS = 700;
+/** A retry, a reconciler, or a replica that wakes up may take this long to go on with an unfinished operation. */
+const UNFINISHED_MS = 10_000;
+
+/** An operation, or its `setup`. */
+export interface Owner {
+  readonly reference: string;
+  readonly endpoint: string;
+  readonly key: string | null;
+  /** Equal for requests that the target may take for one operation. */
+  readonly scope: string;
+  readonly isSetup: boolean;
+  readonly beganAt: number;
+  /** The routes at which it has an effect or a decline. */
+  readonly decided: Set<string>;
+  hasFinalResponse: boolean;
+  /** When an attempt last ended without a response, or with a server error. */
+  interruptedAt: number;
+  lastCallAt: number;
+}
+
+export interface Flight {
+  readonly owner: Owner;
+  /** Null: any replica can get it. */
+  readonly replica: number | null;
+  isOver: boolean;
+}
+
+export interface Landing {
+  /** `abandoned`: no response came, so the handler may still be at work. */
+  readonly kind: "final" | "wait" | "error" | "abandoned";
+  /** The response, or the values of a `setup`. */
+  readonly text: string;
+}
+
+export class Owners {
+  readonly byReference = new Map<string, Owner[]>();
+  /** The markers of the operations that sent a key, by each spelling and hash of that key. */
+  readonly keyNames = new Map<string, Set<string>>();
+  /** The same for ids in responses and in the values of `setup`. */
+  readonly ids = new Map<string, Set<string>>();
+  readonly #flights = new Set<Flight>();
+  readonly #interrupted = new Set<Owner>();
+  readonly #abandoned = new WeakSet<Owner>();
+
+  /** Call it before the request is sent, and the returned function when it has ended. */
+  request(attempt: Attempt, replica: number | null): (landing: Landing) => void {
+    const { operation, reference, endpoint, key, caller, query } = attempt;
+    const scope = key === null ? operation : JSON.stringify([caller, endpoint, query, key]);
+    const known = this.byReference.get(reference)?.find((one) => one.scope === scope);
+    if (known === undefined && key !== null)
+      for (const name of namesOfKey(key).flatMap(namesInText)) addTo(this.keyNames, name, reference);
+    return this.#fly(known ?? this.#add({ reference, endpoint, key, scope, isSetup: false }), replica);
+  }
+
+  setup(reference: string, endpoint: string, replica: number): (landing: Landing) => void {
+    return this.#fly(
+      this.#add({ reference, endpoint, key: null, scope: `setup ${reference}`, isSetup: true }),
+      replica,
+    );
+  }
+
+  flightsAt(replica: number | null): readonly Flight[] {
+    return [...this.#flights].filter((one) => replica === null || one.replica === null || one.replica === replica);
+  }
+
+  /** Operations that may call this route although no client waits for them. */
+  lingering(site: string, now: number): readonly Owner[] {
+    for (const owner of this.#interrupted)
+      if (now - owner.interruptedAt > UNFINISHED_MS) this.#interrupted.delete(owner);
+    return [...this.#interrupted].filter(
+      (owner) =>
+        (!owner.hasFinalResponse && !owner.decided.has(site)) ||
+        (this.#abandoned.has(owner) && now - Math.max(owner.interruptedAt, owner.lastCallAt) < LINGER_MS),
+    );
+  }
+
+  /** Some operation was interrupted a short time ago. */
+  get hasInterrupted(): boolean {
+    return this.#interrupted.size > 0;
+  }
+
+  #add(names: Pick<Owner, "reference" | "endpoint" | "key" | "scope" | "isSetup">): Owner {
+    const times = { beganAt: performance.now(), interruptedAt: -Infinity, lastCallAt: -Infinity };
+    const owner: Owner = { ...names, ...times, decided: new Set(), hasFinalResponse: false };
+    this.byReference.set(names.reference, [...(this.byReference.get(names.reference) ?? []), owner]);
+    return owner;
+  }
+
+  #fly(owner: Owner, replica: number | null): (landing: Landing) => void {
+    const flight = { owner, replica, isOver: false };
+    this.#flights.add(flight);
+    return ({ kind, text }) => {
+      flight.isOver = true;
+      this.#flights.delete(flight);
+      for (const name of namesInText(text)) addTo(this.ids, name, owner.reference);
+      owner.hasFinalResponse ||= kind === "final";
+      if (kind === "final" || kind === "wait") return;
+      owner.interruptedAt = performance.now();
+      this.#interrupted.add(owner);
+      if (kind === "abandoned") this.#abandoned.add(owner);
+    };
+  }
+}
+
+export function addTo(index: Map<string, Set<string>>, name: string, reference: string): void {
+  index.set(name, (index.get(name) ?? new Set<string>()).add(reference));
+}

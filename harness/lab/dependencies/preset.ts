@@ -1,0 +1,61 @@
+/** A preset knows the routes of one kind of dependency. Keys, faults, and the record of calls are the same for all. */
+import { randomBytes } from "node:crypto";
+import type { KeyPlace } from "../../model/target/target-dependencies.ts";
+import { type Incoming, jsonReply, type Reply } from "../processor/processor-server.ts";
+
+export interface Executed {
+  readonly reply: Reply;
+  readonly result: "executed" | "declined" | "refused" | "failed";
+  readonly id?: string;
+  readonly amount?: string;
+  /** The id of an earlier effect that this one takes back. */
+  readonly undoes?: string;
+}
+
+/** The first use of a key. Null: it is in flight. Undefined: there was none. */
+export type KeyLookup = (key: string) => Executed | null | undefined;
+
+/** What one request means. */
+export interface Handler {
+  /** Without ids. */
+  readonly route: string;
+  /** What it makes. Null: it is a read, or safe to repeat. */
+  readonly noun: string | null;
+  /** The state of the object lets it take effect only once. */
+  readonly isGuarded?: boolean;
+  /** Another server executes it, and keeps the keys. */
+  readonly isForwarded?: boolean;
+  execute(lookup: KeyLookup): Executed | Promise<Executed>;
+}
+
+/** `fatal` is a server error that an SDK does not retry by itself. */
+export type Problem = "declined" | "unavailable" | "fatal" | "mismatch" | "in-flight" | "undeclared";
+
+export interface Preset {
+  readonly key: KeyPlace | null;
+  /** The header that marks a replay. */
+  readonly replayHeader?: string;
+  /** `text` is the body. Null: the preset has no such route. */
+  handlerFor(request: Incoming, text: string): Handler | null;
+  errorReply(problem: Problem, noun: string | null): Reply;
+}
+
+export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, message: string]>> = {
+  declined: [402, "The call was declined."],
+  unavailable: [500, "An internal error occurred."],
+  fatal: [500, "An internal error occurred."],
+  mismatch: [422, "The idempotency key was used for another request."],
+  "in-flight": [409, "A request with this idempotency key is still in progress."],
+  undeclared: [404, "Idemproof does not know this route. Add it to `dependencies` in the target file."],
+};
+
+/** For a dependency that has only `respond` or `forward`. */
+export const NO_PRESET: Preset = {
+  key: null,
+  handlerFor: () => null,
+  errorReply: (problem) => jsonReply(PROBLEMS[problem][0], { error: PROBLEMS[problem][1] }),
+};
+
+export function newId(prefix: string): string {
+  return `${prefix}_${randomBytes(16).toString("hex")}`;
+}

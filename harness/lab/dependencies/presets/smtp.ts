@@ -1,0 +1,14 @@
+/** A mail server. Each message is an effect, since SMTP has no idempotency keys. `smtp-door.ts` speaks the protocol. */
+import { jsonReply } from "../../processor/processor-server.ts";
+import { NO_PRESET, newId, type Preset } from "../preset.ts";
+
+export function smtpPreset(): Preset {
+  return {
+    ...NO_PRESET,
+    handlerFor: () => ({
+      route: "DATA",
+      noun: "mail",
+      execute: () => ({ result: "executed", id: newId("mail"), reply: jsonReply(200, {}) }),
+    }),
+  };
+}

@@ -1,0 +1,44 @@
+/** Speaks SMTP for a stand-in. It accepts any sender and any password, and delivers nothing. */
+import type { Server } from "node:net";
+import { buffer } from "node:stream/consumers";
+import PostalMime from "postal-mime";
+import { SMTPServer } from "smtp-server";
+import { type Api, BODY_BYTES_MAX, type Reaction } from "../processor/processor-server.ts";
+
+/** RFC 5321 section 4.2.3. The library closes the connection after a 421. */
+const CODES = { closing: 421, tryLater: 451, refused: 550 } as const;
+
+export function smtpServer(api: Api): Server {
+  const smtp = new SMTPServer({
+    authOptional: true,
+    allowInsecureAuth: true,
+    disabledCommands: ["STARTTLS"],
+    disableReverseLookup: true,
+    size: BODY_BYTES_MAX,
+    onAuth: ({ username }, _, done) => done(null, { user: username }),
+    onData: (stream, _, done) => {
+      buffer(stream)
+        .then(readable)
+        .then((body) =>
+          api({ method: "DATA", path: "", query: "", headers: {}, body, left: new AbortController().signal }),
+        )
+        .then((reaction) => done(errorOf(reaction)), done);
+    },
+  });
+  // A replica that is killed resets its connection.
+  smtp.on("error", () => undefined);
+  return smtp.server;
+}
+
+/** Base64 and quoted-printable would hide the names in a message. */
+async function readable(message: Buffer): Promise<Buffer> {
+  const { headers, subject, text, html } = await PostalMime.parse(message);
+  return Buffer.from([subject, ...headers.map(({ value }) => value), text, html].join("\n"));
+}
+
+function errorOf(reaction: Reaction): Error | null {
+  const isLost = typeof reaction === "string" || reaction.isTruncated;
+  if (!isLost && reaction.status < 400) return null;
+  const responseCode = isLost ? CODES.closing : reaction.status >= 500 ? CODES.tryLater : CODES.refused;
+  return Object.assign(new Error("Idemproof injected a fault"), { responseCode });
+}

@@ -1,0 +1,118 @@
+/**
+ * Ties a call to its operation, by the strongest evidence that it has: a marker or a client's key, an id, the provider key
+ * of an earlier call, or being the only operation that can have made it. A call without such evidence gets no tie.
+ */
+import { siteOf, type TiedBy } from "../../model/run/outbound.ts";
+import { namesInText } from "./names.ts";
+import { addTo, type Owner, type Owners } from "./owners.ts";
+import type { SeenCall, Tie } from "./seen-call.ts";
+
+interface Options {
+  /** Calls of this route come after the response, so the requests in flight say nothing about them. */
+  readonly isLate: (site: string) => boolean;
+  /** For placing faults: it ignores operations whose clients have left. */
+  readonly isGuess?: boolean;
+  /** So many calls have this name that it cannot be the id of one operation. */
+  readonly isCommon?: (name: string) => boolean;
+}
+
+export class Ties {
+  readonly #owners: Owners;
+  readonly #options: Options;
+  /** The markers of operations by the ids that their calls had or made. */
+  readonly #ids = new Map<string, Set<string>>();
+  readonly #firstUses = new Map<string, Tie>();
+
+  constructor(owners: Owners, options: Options) {
+    this.#owners = owners;
+    this.#options = options;
+  }
+
+  of(call: SeenCall): Tie | null {
+    const named = this.#named(call);
+    const flying = call.flights.map(({ owner }) => owner.reference);
+    if (named.length > 0) return this.#only(call, narrowed(named, flying), "name");
+    const near = [...flying, ...call.lingering.map(({ reference }) => reference)];
+    const byId = this.#byId(call);
+    const isLate = this.#options.isLate(siteOf(call));
+    const ofId = isLate ? byId : byId.filter((reference) => near.includes(reference));
+    return (
+      this.#only(call, ofId, "id") ??
+      this.#byProviderKey(call, isLate, flying) ??
+      (isLate ? null : this.#only(call, this.#options.isGuess ? flying : near, "flight"))
+    );
+  }
+
+  /** Call it in order of arrival, when the call has its result. */
+  learn(call: SeenCall, tie: Tie): void {
+    const { reference } = tie.owner;
+    if (call.key !== null && call.noun !== null && this.firstUseOf(call) === undefined)
+      this.#firstUses.set(keyOf(call), tie);
+    // A name in the calls of two operations identifies neither.
+    for (const name of call.names)
+      if (tie.by === "name" || this.#ids.has(name) || this.#owners.ids.has(name)) addTo(this.#ids, name, reference);
+    // Among concurrent operations this tie would be missing, so faults cannot rely on it.
+    if (this.#options.isGuess && tie.by === "flight") return;
+    for (const name of madeNames(call)) addTo(this.#ids, name, reference);
+  }
+
+  /** The tie of the first call with this provider key. */
+  firstUseOf(call: SeenCall): Tie | undefined {
+    return call.key === null ? undefined : this.#firstUses.get(keyOf(call));
+  }
+
+  #named(call: SeenCall): readonly string[] {
+    const { byReference, keyNames } = this.#owners;
+    const markers = call.names.filter((name) => byReference.has(name));
+    const all = markers.length > 0 ? markers : call.names.flatMap((name) => [...(keyNames.get(name) ?? [])]);
+    return all.filter((reference) => this.#begun(reference, call).length > 0);
+  }
+
+  #byId(call: SeenCall): readonly string[] {
+    return [...call.names, ...madeNames(call)].flatMap((name) => {
+      const references = new Set([...(this.#owners.ids.get(name) ?? []), ...(this.#ids.get(name) ?? [])]);
+      return references.size === 1 && !this.#options.isCommon?.(name) ? [...references] : [];
+    });
+  }
+
+  /** An operation that ended without any interruption calls no more, so another one has used its key. */
+  #byProviderKey(call: SeenCall, isLate: boolean, flying: readonly string[]): Tie | null {
+    const first = this.firstUseOf(call);
+    if (first === undefined) return null;
+    const { reference, interruptedAt } = first.owner;
+    const mayCall = isLate || flying.includes(reference) || interruptedAt > -Infinity || flying.length === 0;
+    return mayCall ? this.#only(call, [reference], "provider-key") : null;
+  }
+
+  #only(call: SeenCall, references: readonly string[], by: TiedBy): Tie | null {
+    const [reference, other] = new Set(references);
+    if (reference === undefined || other !== undefined) return null;
+    const begun = this.#begun(reference, call);
+    const requests = begun.filter(({ isSetup }) => !isSetup);
+    const flying = call.flights.map(({ owner }) => owner);
+    const possible = requests.length > 0 ? requests : begun;
+    // With an interrupted operation among them, the one in flight is only the likeliest.
+    const isClear = !this.#options.isLate(siteOf(call)) && possible.every((one) => one.interruptedAt === -Infinity);
+    const [owner, second] = narrowed(possible, flying);
+    if (owner === undefined) return null;
+    return { owner, by, isExact: possible.length === 1 || (isClear && second === undefined) };
+  }
+
+  #begun(reference: string, { at }: SeenCall): readonly Owner[] {
+    return this.#owners.byReference.get(reference)?.filter(({ beganAt }) => beganAt <= at) ?? [];
+  }
+}
+
+/** Those that are also among `likely`, if there are any. */
+function narrowed<Item>(all: readonly Item[], likely: readonly Item[]): readonly Item[] {
+  const both = all.filter((one) => likely.includes(one));
+  return both.length > 0 ? both : all;
+}
+
+function madeNames({ result, noun, made }: SeenCall): readonly string[] {
+  return result === "executed" && noun !== null ? namesInText(made.id ?? "") : [];
+}
+
+function keyOf({ dependency, key }: SeenCall): string {
+  return `${dependency} ${key}`;
+}

@@ -1,0 +1,157 @@
+/** The calls of a target to its dependencies, as a history keeps them: without their payloads. */
+
+import type { Micros } from "../target/operation.ts";
+import type { Call, CallResult } from "./account.ts";
+
+/**
+ * `executed` took effect, and `replayed` repeats an earlier result. `declined` is a final decision against the call, and
+ * `refused` an invalid call. `mismatch` and `in-flight` refuse its key. `failed` is a 5xx or a lost call, without an effect.
+ */
+export type OutboundResult =
+  | "executed"
+  | "replayed"
+  | "declined"
+  | "refused"
+  | "mismatch"
+  | "in-flight"
+  | "failed"
+  | "read"
+  | "undeclared";
+
+/**
+ * What shows the operation of a call. `name`: its marker or key. `id`: another value that only this operation has.
+ * `provider-key`: an earlier call with that key. `flight`: no other operation was in flight.
+ */
+export type TiedBy = "name" | "id" | "provider-key" | "flight";
+
+export interface Route {
+  readonly dependency: string;
+  /** Without ids, such as `POST /v1/payment_intents/{id}/capture`. */
+  readonly route: string;
+}
+
+export interface OutboundCall extends Route {
+  readonly at: Micros;
+  /** What it makes, such as `charge` or `mail`. */
+  readonly noun: string;
+  readonly key: string | null;
+  readonly result: OutboundResult;
+  /** Of what it made or repeated. */
+  readonly id?: string;
+  readonly amount?: string;
+  /** The state of the object lets it take effect only once, as with a capture. */
+  readonly isGuarded?: true;
+  /** The id of an earlier effect that it takes back. */
+  readonly undoes?: string;
+  /** Left out if the call could not be tied to an operation. */
+  readonly tie?: { readonly reference: string; readonly endpoint: string; readonly by: TiedBy };
+  /** The marker of another operation that used this key first. */
+  readonly sharedWith?: string;
+}
+
+/** A route that a fault-free operation calls. */
+export interface CallSite extends Route {
+  readonly noun: string;
+  /** Its effects for one operation. 0: the dependency replayed the call of another operation. */
+  readonly count: number;
+  /** The response to the client waits for the call. */
+  readonly isAwaited: boolean;
+  /** The call shows its operation, so that several operations may be in flight. */
+  readonly isNamed: boolean;
+}
+
+export interface Outbound {
+  /** In order of arrival. */
+  readonly calls: readonly OutboundCall[];
+  /** The markers of operations that may have made a call without a tie. */
+  readonly uncertain: readonly string[];
+  /** By endpoint. */
+  readonly footprints: Readonly<Record<string, readonly CallSite[]>>;
+  /** The dependencies that got any call. */
+  readonly called: readonly string[];
+  /** Hosts that the proxy refused. */
+  readonly refusedHosts: readonly string[];
+}
+
+export interface DependencyFacts {
+  readonly honoursKeys: boolean;
+  readonly atMostOnce: boolean;
+}
+
+/** The call that decides an operation, such as its charge. `isRequired`: a success without it is a lost operation. */
+export interface MainCall extends Route {
+  readonly isRequired: boolean;
+}
+
+export function siteOf({ dependency, route }: Route): string {
+  return `${route} at ${dependency}`;
+}
+
+export function movesMoney({ noun }: { readonly noun: string }): boolean {
+  return noun === "charge" || noun === "refund" || noun === "capture";
+}
+
+/** Without failpoints, these phases are before and after the main call. */
+export const CALL_PHASES = { before: "intent-recorded", after: "downstream-called" } as const;
+
+export type CallPosition = keyof typeof CALL_PHASES;
+
+/** The phase before or after any call. `index` is its place among the calls of its endpoint. */
+export function phaseOfCall(position: CallPosition, index: number): string {
+  return `${position}-call-${index + 1}`;
+}
+
+/** The line of the target file that sets one key of a dependency. */
+export function dependencyLine(dependency: string, setting: string): string {
+  return `dependencies: { ${dependency}: { ${setting} } }`;
+}
+
+export function routeLine({ dependency, route }: Route): string {
+  return dependencyLine(dependency, `respond: { ${JSON.stringify(route)}: { status: 200, body: {} } }`);
+}
+
+/** Only the user knows what a call to an API without a preset does. */
+export function mayBeSafe({ noun }: { readonly noun: string }): boolean {
+  return noun === "call";
+}
+
+export function safeLine({ dependency, route }: Route): string {
+  return dependencyLine(dependency, `safe: [${JSON.stringify(route)}]`);
+}
+
+export function hostLine(host: string): string {
+  const name = (host.split(".").at(-2) ?? host).replace(/\W/g, "_");
+  const responses = host === "api.stripe.com" ? "preset: stripe" : 'respond: { "POST /*": { status: 200, body: {} } }';
+  return dependencyLine(name, `host: ${JSON.stringify(host)}, ${responses}`);
+}
+
+/**
+ * The calls of one operation, without effects that it took back itself, such as a charge that it refunded after an error.
+ * `isUsual`: a fault-free operation makes this call too, so it is no compensation.
+ */
+export function standingCalls(
+  calls: readonly OutboundCall[],
+  isUsual: (call: OutboundCall) => boolean,
+): readonly OutboundCall[] {
+  const undoing = calls.filter((call) => call.undoes !== undefined && !isUsual(call));
+  const undone = new Set([...undoing.map(({ undoes }) => undoes), ...undoing.map(({ id }) => id)]);
+  return calls.filter(({ id }) => id === undefined || !undone.has(id));
+}
+
+const RESULTS: Readonly<Record<OutboundResult, CallResult>> = {
+  executed: "charged",
+  replayed: "replayed",
+  declined: "declined",
+  refused: "failed",
+  mismatch: "mismatch",
+  "in-flight": "in-flight",
+  failed: "failed",
+  read: "found",
+  undeclared: "failed",
+};
+
+/** As a call to the processor. */
+export function asCall({ key, tie, result, id }: OutboundCall): Call {
+  const kind = result === "read" ? "query" : "charge";
+  return { kind, key, reference: tie?.reference ?? null, result: RESULTS[result], charge: id ?? null };
+}

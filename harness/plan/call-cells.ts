@@ -1,0 +1,30 @@
+/** Cells of the fault grid for calls to dependencies. The stand-in injects these faults, so they need no Toxiproxy. */
+import type { ProcessorBehaviour } from "../model/run/fault.ts";
+import type { PlanContext } from "../model/run/scenario.ts";
+import type { Cell } from "./fault-cells.ts";
+
+/** `call`: the route that it strikes. Default: the usual one of the operation. */
+export function callCell(name: string, behaviour: ProcessorBehaviour, call?: string): Cell {
+  return {
+    name,
+    kind: "own",
+    isPossible: (_, { usualCall }) => (call ?? usualCall) !== undefined,
+    step: ({ operation }) => ({ fault: "processor", operation, behaviours: [behaviour], ...(call && { call }) }),
+  };
+}
+
+export const callLinkCells: readonly Cell[] = [
+  callCell("the connection closes before the call arrives", { do: "close-before" }),
+  callCell("the connection closes after the call took effect", { do: "close-after" }),
+  callCell("the response to the call is cut short", { do: "truncate" }),
+];
+
+/** Some call shows nothing of its operation, so a fault finds it only while no other operation is in flight. */
+export function hasUnnamedCalls({ endpoints }: PlanContext): boolean {
+  return endpoints.some(({ calls = [] }) => calls.some(({ isNamed }) => !isNamed));
+}
+
+/** The context for a plan that places faults at calls. */
+export function forCalls(context: PlanContext): PlanContext {
+  return hasUnnamedCalls(context) ? { ...context, samples: 1, inFlightMax: 1 } : context;
+}

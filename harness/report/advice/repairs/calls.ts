@@ -1,0 +1,148 @@
+/** Repairs for calls to dependencies. */
+import { counted } from "../../../core/counted.ts";
+import { name } from "../../../judge/evidence/answers.ts";
+import { type CallFinding, findingOf } from "../../../judge/evidence/call-findings.ts";
+import type { Recorded } from "../../../model/run/history.ts";
+import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
+import { excerpt } from "../../../model/target/operation.ts";
+import { isBefore, overlap } from "../attempts.ts";
+import { type Incident, inOrder } from "../incident.ts";
+import { possibleExecutions } from "../proof.ts";
+import type { Evidence, Repair } from "../repair.ts";
+
+export const keyPerOperation: Repair = {
+  id: "provider-key-per-operation",
+  title: "give each operation a provider key of its own",
+  code: "idempotencyKey: sha256(caller, endpoint, client’s key)   // not the payment’s id alone",
+  text: "The provider takes a second call with a used key for a retry: it replays the first result, or refuses the call. Derive the key from everything that tells two operations apart.",
+  requires: "two operations called a dependency with one provider key, and the second call was replayed or refused",
+  evidence(incident) {
+    const call = found(incident, "shared-key")?.calls.find(({ sharedWith }) => sharedWith !== undefined);
+    if (call === undefined) return null;
+    const last = during(incident, call) ?? incident.last;
+    const other = incident.witnesses.find(({ attempt }) => attempt.operation !== last.attempt.operation);
+    return {
+      facts: [
+        `Two operations called ${siteOf(call)} with the provider key ${excerpt(call.key ?? "")}.`,
+        `The call of ${name(last)} was ${call.result === "mismatch" ? "refused" : "not executed"}.`,
+      ],
+      attempts: inOrder([other, last]),
+    };
+  },
+};
+
+export const sameProviderPayload: Repair = {
+  id: "same-provider-payload",
+  title: "repeat a provider call with the same parameters",
+  code: "metadata: { order: idDerivedFromTheKey }   // no new UUID or timestamp",
+  text: "A provider refuses a used key with other parameters, so the operation cannot finish although its first call took effect. Derive every parameter from the request, or store them before the first call.",
+  requires: "the retry of an equal request called a dependency with the same provider key and another payload",
+  evidence(incident) {
+    const finding = found(incident, "changed-payload");
+    const refused = finding?.calls.find(({ result }) => result === "mismatch");
+    if (finding === undefined || refused === undefined) return null;
+    return {
+      facts: [`${siteOf(refused)} took effect, and then refused the same provider key with another payload.`],
+      attempts: inOrder([during(incident, finding.calls[0]), during(incident, refused) ?? incident.last]),
+    };
+  },
+};
+
+export const noCallOnReplay: Repair = {
+  id: "no-call-on-replay",
+  title: "make the call only when the operation runs for the first time",
+  code: "if (stored) return stored;   // before any mail or other call",
+  text: "A dependency without keys executes every call. Make the call in the branch that executes the operation, or write it to an outbox in the same transaction as the effect.",
+  requires:
+    "a dependency without keys was called again for retries that began after the success, and the database has no second effect",
+  evidence(incident) {
+    const finding = withoutKeys(incident);
+    const [success] = incident.successes.toSorted((one, other) => one.completedAt - other.completedAt);
+    if (finding === undefined || success === undefined || (incident.effects?.length ?? 0) > 1) return null;
+    const retries = incident.attempts.filter((one) => isBefore(success, one));
+    if (!finding.isAwaited) return afterEachRetry(incident, finding, success, retries);
+    const retry = retries.find((one) => finding.effects.slice(finding.allowed).some((call) => isDuring(call, one)));
+    if (retry === undefined || incident.attempts.some((one) => overlap(one, retry) && !retries.includes(one)))
+      return null;
+    return {
+      facts: [
+        effectsFact(finding),
+        `${name(retry)} began after ${name(success)} had succeeded, and a call came while it ran.`,
+      ],
+      attempts: [success, retry],
+    };
+  },
+};
+
+export const callAfterClaim: Repair = {
+  id: "call-only-as-holder",
+  title: "let only the request that holds the key make the call",
+  code: "if (claimed) await sendMail(…);",
+  text: "A dependency without keys executes every call. Claim the key first, and let a duplicate that loses the claim or waits for it make no call.",
+  requires:
+    "a dependency without keys was called several times while duplicates were in flight together, without a fault",
+  evidence(incident) {
+    const finding = withoutKeys(incident);
+    const [one, other] = finding?.effects ?? [];
+    if (finding === undefined || one === undefined || other === undefined) return null;
+    if (!finding.isAwaited || incident.faults.length > 0 || (incident.effects?.length ?? 0) > 1) return null;
+    const first = during(incident, one);
+    const second = incident.attempts.find((each) => first && overlap(first, each) && isDuring(other, each));
+    if (first === undefined || second === undefined) return null;
+    return {
+      facts: [effectsFact(finding), `${name(first)} and ${name(second)} were in flight together.`],
+      attempts: inOrder([first, second]),
+      rival: noCallOnReplay,
+    };
+  },
+};
+
+export const recordBeforeCall: Repair = {
+  id: "record-before-call",
+  title: "record the call before you make it, and never repeat it",
+  code: "update outbox set state = 'sent' where id = $1 and state = 'new';   commit;   send",
+  text: "The target file demands at most one call. A call that fails or is cut off may have arrived, so it must count as made. Switch off the retries of your client too.",
+  requires: "a dependency with `atMostOnce` was called again, and only a fault explains the repeat",
+  evidence(incident) {
+    const finding = withoutKeys(incident);
+    if (finding === undefined || !finding.followsFault) return null;
+    return { facts: [effectsFact(finding)], attempts: possibleExecutions(incident) };
+  },
+};
+
+/** A call after the response belongs to no attempt. A background job that repeats by itself would not keep in step. */
+function afterEachRetry(
+  incident: Incident,
+  finding: CallFinding,
+  success: Recorded,
+  retries: readonly Recorded[],
+): Evidence | null {
+  const [retry] = retries;
+  const isInStep = retries.length > 1 && finding.effects.length - finding.allowed >= retries.length;
+  if (retry === undefined || !isInStep || incident.faults.length > 0 || incident.attempts.length > retries.length + 1)
+    return null;
+  const facts = [effectsFact(finding), `${retries.length} retries began after ${name(success)} had succeeded.`];
+  return { facts, attempts: [success, retry] };
+}
+
+function found({ history, violation }: Incident, kind: CallFinding["kind"]): CallFinding | undefined {
+  const finding = findingOf(history, violation);
+  return finding?.kind === kind ? finding : undefined;
+}
+
+function withoutKeys(incident: Incident): CallFinding | undefined {
+  const finding = found(incident, "twice");
+  return finding?.honoursKeys ? undefined : finding;
+}
+
+function isDuring({ at }: OutboundCall, { invokedAt, completedAt }: Recorded): boolean {
+  return invokedAt <= at && at <= completedAt;
+}
+
+function during({ witnesses }: Incident, call: OutboundCall): Recorded | undefined {
+  return witnesses.find((one) => isDuring(call, one));
+}
+
+function effectsFact({ calls: [call], effects, allowed }: CallFinding): string {
+  return `${siteOf(call)} has no keys. It got ${counted(effects.length, "call")} for the operation, and gets ${allowed} without retries.`;
+}

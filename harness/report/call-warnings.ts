@@ -1,0 +1,110 @@
+/** Which dependencies a run watched, and what their calls show too weakly for a verdict. */
+import { counted } from "../core/counted.ts";
+import { grouped } from "../core/grouped.ts";
+import { isServerError } from "../judge/evidence/answers.ts";
+import { callFindings, outboundCallsOf } from "../judge/evidence/call-findings.ts";
+import type { History, RunHistory } from "../model/run/history.ts";
+import {
+  dependencyLine,
+  hostLine,
+  mayBeSafe,
+  type Outbound,
+  type OutboundCall,
+  routeLine,
+  safeLine,
+  siteOf,
+} from "../model/run/outbound.ts";
+import type { Report } from "./report.ts";
+
+type Warning = NonNullable<Report["weakEvidence"]>[number];
+
+export interface WatchedCalls {
+  readonly dependencies: readonly string[];
+  readonly omitted: readonly string[];
+  readonly warnings: readonly Warning[];
+}
+
+export function watchedCalls({ run, scenarios }: RunHistory): WatchedCalls {
+  const processor = run?.books.downstream ? ["processor"] : [];
+  if (run?.dependencies === undefined) return { dependencies: processor, omitted: [], warnings: [] };
+  const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
+  const called = new Set(environments.flatMap((one) => one.called));
+  const calls = environments.flatMap((one) => one.calls);
+  const declared = Object.keys(run.dependencies);
+  const silent = environments.length === 0 ? [] : declared.filter((name) => !called.has(name));
+  return {
+    dependencies: [...processor, ...declared.filter((name) => called.has(name))],
+    omitted: silent.map(
+      (name) => `no call reached ${name}: check that the target uses \${dependency.${name}}, or HTTPS_PROXY for a host`,
+    ),
+    warnings: [
+      ...refused(environments, calls),
+      ...untied(calls, scenarios),
+      ...repeats(scenarios),
+      ...retriedDeclines(scenarios),
+    ],
+  };
+}
+
+function refused(environments: readonly Outbound[], calls: readonly OutboundCall[]): readonly Warning[] {
+  const hosts = new Set(environments.flatMap(({ refusedHosts }) => refusedHosts));
+  const routes = bySite(calls.filter(({ result }) => result === "undeclared"));
+  return [
+    ...[...hosts].map((host) => ({
+      message: `the proxy refused calls to the undeclared host ${host}`,
+      choices: [{ when: "to watch them", line: hostLine(host) }],
+    })),
+    ...routes.map((group) => ({
+      message: `the undeclared route ${siteOf(group[0])} refused ${counted(group.length, "call")}`,
+      choices: [{ when: "to watch them", line: routeLine(group[0]) }],
+    })),
+  ];
+}
+
+function untied(calls: readonly OutboundCall[], scenarios: readonly History[]): readonly Warning[] {
+  return bySite(calls.filter(({ result }) => result === "executed")).flatMap((group) => {
+    const count = group.filter(({ tie }) => tie === undefined).length;
+    if (count === 0) return [];
+    const operations = scenarios.reduce((sum, history) => sum + history.operations.length, 0);
+    return {
+      message: `${count} of ${counted(group.length, "call")} to ${siteOf(group[0])} could not be tied to one of the ${operations} operations, so a repeat among them would be missed. Put \${operation} into a field of the request that the service passes on`,
+      choices: !mayBeSafe(group[0]) ? [] : [{ when: "if this call is safe to repeat", line: safeLine(group[0]) }],
+    };
+  });
+}
+
+function repeats(scenarios: readonly History[]): readonly Warning[] {
+  const found = scenarios.flatMap((history) =>
+    callFindings(history).findings.flatMap(({ kind, calls }) =>
+      kind === "after-fault" ? [{ ...calls[0], history }] : [],
+    ),
+  );
+  return bySite(found).map((group) => ({
+    message: `after a fault, ${counted(group.length, "operation")} repeated ${siteOf(group[0])}, first in ${group[0].history.scenario.id}. Without keys, a call across a fault is either repeated or lost`,
+    choices: [
+      { when: "if a repeat is worse than a loss", line: dependencyLine(group[0].dependency, "atMostOnce: true") },
+      ...(mayBeSafe(group[0])
+        ? [{ when: "if it takes keys", line: dependencyLine(group[0].dependency, "key: { header: Idempotency-Key }") }]
+        : []),
+    ],
+  }));
+}
+
+function retriedDeclines(scenarios: readonly History[]): readonly Warning[] {
+  const declines = scenarios.flatMap((history) => {
+    const hasDecline = history.faults.some(({ fault }) => fault === "processor");
+    return (hasDecline ? history.operations : []).flatMap(({ reference, attempts }) =>
+      attempts.length > 1 && attempts.every(isServerError)
+        ? outboundCallsOf(history, reference).filter(({ result }) => result === "declined")
+        : [],
+    );
+  });
+  return bySite(declines).map(([call]) => ({
+    message: `after ${siteOf(call)} had declined a call, every attempt got a 5xx. Clients retry a 5xx without end, so respond with a 4xx such as 402`,
+    choices: [],
+  }));
+}
+
+function bySite<Call extends OutboundCall>(calls: readonly Call[]): readonly (readonly [Call, ...Call[]])[] {
+  return [...grouped(calls, siteOf).values()];
+}

@@ -1,0 +1,27 @@
+/** Words for what one operation did at one route of a dependency. */
+import type { StoryRoute } from "../../story.ts";
+import { counted } from "../counted.ts";
+import { timesOf } from "./nouns.ts";
+
+export function callHeadline({ finding, noun, dependency, effects }: StoryRoute, thing: string): string {
+  if (finding === "shared-key") return `Two operations used one key at ${dependency}`;
+  if (finding === "changed-key") return `A retry called ${dependency} with another key`;
+  if (finding === "changed-payload") return `A retry called ${dependency} with other parameters`;
+  if (noun === "charge") return `One ${thing === "charge" ? "payment" : thing} was charged ${timesOf(effects)}`;
+  if (noun === "call") return `One ${thing} called ${dependency} ${timesOf(effects)}`;
+  if (noun === thing) return `One ${thing} was made ${timesOf(effects)} at ${dependency}`;
+  return `One ${thing} ${noun === "mail" ? "sent" : "made"} ${counted(effects, noun)}`;
+}
+
+/** Null: the violation's own sentence says it best. */
+export function callEnding({ finding, dependency, route, effects, allowed }: StoryRoute): string | null {
+  return finding === "twice"
+    ? `${dependency} executed ${route} ${timesOf(effects)}, instead of ${allowed === 1 ? "once" : timesOf(allowed)}`
+    : null;
+}
+
+export function callReason({ finding, noun, effects }: StoryRoute): string {
+  if (finding === "shared-key") return "two operations, one provider key";
+  if (finding === "twice") return `one operation, ${counted(effects, noun)}`;
+  return `one operation, two ${finding === "changed-key" ? "provider keys" : "payloads"}`;
+}

@@ -1,0 +1,62 @@
+/** Rules for `dependencies`: each must have responses, and an address that the target gets. */
+import { namesIn, URL_PARTS, withoutParts } from "../core/placeholder.ts";
+import { isMap, type Json, mapIn } from "./file-value.ts";
+import type { Mistake } from "./mistake.ts";
+import { suggestion } from "./nearest-name.ts";
+import { startTexts } from "./start-texts.ts";
+
+const NAME = /^[A-Za-z]\w*$/;
+
+export function dependencyRules(file: Json): readonly Mistake[] {
+  const entries = Object.entries(mapIn(file, ["dependencies"]));
+  if (entries.length > 0 && file["start"] === undefined) {
+    const problem =
+      "found `dependencies` without `start`, expected both: only a target that Idemproof starts can call them";
+    return [{ path: ["dependencies"], isName: true, problem }];
+  }
+  const used = withoutParts(startTexts(file).flatMap(({ text }) => namesIn(text)));
+  return entries.flatMap(([name, one], index) => {
+    const earlier = entries.slice(0, index).map(([, other]) => (isMap(other) ? other["host"] : undefined));
+    const problem = isMap(one) ? (badName(name) ?? badKeys(one, earlier) ?? unused(name, one, used)) : null;
+    return problem === null ? [] : { path: ["dependencies", name], isName: true, problem };
+  });
+}
+
+/** Why `${name}` stands for nothing. Null: it has a value. Undefined: it is no name of a dependency or of the proxy. */
+export function dependencyNameProblem(name: string, file: Json): string | null | undefined {
+  const [kind, which = "", part] = name.split(".");
+  const all = mapIn(file, ["dependencies"]);
+  if (kind === "proxy" && ["", "ca", "host", "port"].includes(which))
+    return Object.values(all).some((one) => isMap(one) && "host" in one)
+      ? null
+      : "expected a dependency with `host` too";
+  if (kind !== "dependency") return undefined;
+  if (Object.hasOwn(all, which) && (part === undefined || part === "host" || part === "port")) return null;
+  if (Object.hasOwn(all, which)) return `expected \${dependency.${which}}, or its host or port`;
+  return `expected the name of an entry in \`dependencies\`${suggestion(which, Object.keys(all))}`;
+}
+
+function badName(name: string): string | null {
+  if (URL_PARTS.some((part) => part === name))
+    return `found the name ${name}, which means a part of a URL, expected another one`;
+  return NAME.test(name) ? null : `found the name ${JSON.stringify(name)}, expected letters, digits and underscores`;
+}
+
+function badKeys(one: Json, earlierHosts: readonly unknown[]): string | null {
+  const has = (key: string): boolean => one[key] !== undefined;
+  if (!["preset", "respond", "forward"].some(has))
+    return "found no responses, expected `preset`, `respond`, or `forward`";
+  if (has("preset") && has("forward"))
+    return "found `preset` and `forward`, expected one of them: to forward with keys, add `key: { header: Idempotency-Key }`";
+  const ofHttp = one["preset"] === "smtp" ? ["respond", "key", "host", "safe"].find(has) : undefined;
+  if (ofHttp !== undefined)
+    return `found \`${ofHttp}\` with the preset smtp, expected it only for a dependency that speaks HTTP`;
+  if (has("host") && earlierHosts.includes(one["host"]))
+    return `found the host ${one["host"]} again, expected one dependency for each host`;
+  return null;
+}
+
+function unused(name: string, one: Json, used: ReadonlySet<string>): string | null {
+  if (one["host"] !== undefined || used.has(`dependency.${name}`)) return null;
+  return `found no \${dependency.${name}} in \`start\`, expected it there, or \`host\` for an SDK with a fixed address`;
+}

@@ -1,0 +1,37 @@
+/**
+ * One operation at a time is sent, retried, and raced. So every call to a dependency can be tied to its operation, even
+ * one that carries no marker, key, or id.
+ */
+import type { Scenario, Step } from "../harness/model/run/scenario.ts";
+import { copies, times } from "../harness/plan/attempts.ts";
+import { gateOf } from "../harness/plan/bursts.ts";
+import { CALLS } from "../harness/plan/needs.ts";
+
+const scenario: Scenario = {
+  id: "calls-one-at-a-time",
+  title: "Calls of one operation at a time",
+  requirement: "A retry or a duplicate makes no second call to a dependency",
+  exercises: ["one-downstream-operation"],
+  // It injects no fault, but needs an environment without the requests of other scenarios.
+  faulty: true,
+  needs: [CALLS],
+
+  plan(context) {
+    const { endpoints, callers, samples, replicas, bursts } = context;
+    return endpoints
+      .filter(({ calls }) => calls !== undefined)
+      .flatMap(({ name: endpoint }) =>
+        times(samples, (sample): readonly Step[] => {
+          const retried = { operation: `${endpoint}-retried-${sample}`, endpoint, caller: callers[0] };
+          const raced = { ...retried, operation: `${endpoint}-raced-${sample}` };
+          return [
+            { do: "send", attempts: copies(1 + replicas, retried) },
+            { do: "burst", gate: gateOf(context, sample), attempts: copies(bursts[1] ?? bursts[0], raced) },
+            { do: "persist", attempts: [raced] },
+          ];
+        }).flat(),
+      );
+  },
+};
+
+export default scenario;

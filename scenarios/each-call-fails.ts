@@ -1,0 +1,73 @@
+/** Each call of an operation to a dependency fails in turn: before it takes effect, and after. */
+import { phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
+import { hasLongLease } from "../harness/model/run/patience.ts";
+import type { Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { copies } from "../harness/plan/attempts.ts";
+import { callCell, forCalls } from "../harness/plan/call-cells.ts";
+import { type Cell, failing, killed } from "../harness/plan/fault-cells.ts";
+import { underFaults } from "../harness/plan/fault-steps.ts";
+import { groupSteps, type Strike } from "../harness/plan/grid-steps.ts";
+import { CALLS } from "../harness/plan/needs.ts";
+import { wavesOf } from "../harness/plan/sizes.ts";
+
+const scenario: Scenario = {
+  id: "each-call-fails",
+  title: "Each call to a dependency fails",
+  requirement:
+    "After a fault at any call to a dependency, a retry gets a final response, and no call takes effect twice",
+  exercises: ["one-downstream-operation", "every-key-resolves"],
+  faulty: true,
+  isLong: true,
+  isCore: () => true,
+  needs: [CALLS],
+
+  plan: (context) =>
+    context.endpoints.flatMap((endpoint) => [
+      ...wavesOf(strikesOf(context, endpoint), forCalls(context).inFlightMax)
+        .filter((wave) => wave.length > 0)
+        .flatMap((wave) => groupSteps(context, wave)),
+      ...(context.isCoreOnly ? [] : declines(context, endpoint)),
+    ]),
+};
+
+/** The scenarios of the processor already inject most of these faults at the usual call. */
+function strikesOf(context: PlanContext, endpoint: Endpoint): readonly Strike[] {
+  const { isCoreOnly, contract, callers } = context;
+  return (endpoint.calls ?? []).flatMap((call, index) => {
+    const site = siteOf(call);
+    const isOther = site !== endpoint.usualCall;
+    const crash = hasLongLease(contract) ? [] : [killed];
+    const isHeld = isOther && call.isAwaited;
+    const after = [
+      callCell("its response is lost", { do: "close-after" }, site),
+      ...(isHeld ? [failing, ...crash] : []),
+      ...(isOther && !isCoreOnly ? [callCell("it times out", { do: "stall-after" }, site)] : []),
+    ];
+    const before = [
+      callCell("it gets a 500", { do: "fail-before" }, site),
+      callCell("it times out", { do: "stall-before" }, site),
+      ...(isHeld ? crash : []),
+    ];
+    const at = (position: "before" | "after", cells: readonly Cell[]): readonly Strike[] =>
+      cells.map((cell) => {
+        const phase = phaseOfCall(position, index);
+        const operation = `${endpoint.name} ${phase}: ${cell.name}`;
+        return { cell, phase, attempt: { operation, endpoint: endpoint.name, caller: callers[0] } };
+      });
+    return [...at("after", after), ...at("before", isOther && !isCoreOnly ? before : [])];
+  });
+}
+
+/** These clients do not wait for a final response: after a decline, no retry can succeed. */
+function declines({ callers }: PlanContext, { name, calls = [], usualCall }: Endpoint): readonly Step[] {
+  return calls.flatMap((call, index) => {
+    if (siteOf(call) === usualCall) return [];
+    const operation = `${name} call ${index + 1} is declined`;
+    return underFaults(
+      [{ fault: "processor", operation, behaviours: [{ do: "decline" }], call: siteOf(call) }],
+      [{ do: "send", attempts: copies(2, { operation, endpoint: name, caller: callers[0] }) }],
+    );
+  });
+}
+
+export default scenario;
