@@ -6,6 +6,7 @@
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered, onReplica, slowly, started } from "../harness/plan/attempts.ts";
+import { forCalls } from "../harness/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { need, needed } from "../harness/plan/need.ts";
@@ -122,7 +123,11 @@ function heldKeys(context: PlanContext): readonly AttemptPlan[] {
   const { endpoints, hasProcessor, callers } = context;
   const endpoint = endpoints.find(({ isDownstream }) => isDownstream);
   if (endpoint === undefined || !hasProcessor) return [];
-  return numbered(keysAtOnce(context, KEYS), { operation: "held", endpoint: endpoint.name, caller: callers[0] });
+  return numbered(keysAtOnce(forCalls(context), KEYS), {
+    operation: "held",
+    endpoint: endpoint.name,
+    caller: callers[0],
+  });
 }
 
 function frozenHolder(

@@ -7,6 +7,7 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
+import { forCalls, hasUnnamedCalls } from "../harness/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
 import { PROCESSOR, retentionUpTo } from "../harness/plan/needs.ts";
@@ -38,9 +39,9 @@ const scenario: Scenario = {
     const endpoint = needed(context.endpoints.find(({ isDownstream }) => isDownstream));
     const retentionMs = needed(context.contract.retentionMs);
     const many = (operation: string): readonly AttemptPlan[] =>
-      numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
+      numbered(keysAtOnce(forCalls(context), KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const askedAgain = many("asked-again");
-    const givenUp = isQuick(context) ? [] : many("given-up");
+    const givenUp = isQuick(context) || hasUnnamedCalls(context) ? [] : many("given-up");
     const all = [...askedAgain, ...givenUp];
     return [
       ...warmUp(context, endpoint.name),

@@ -7,6 +7,7 @@
 import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, otherReplica } from "../harness/plan/attempts.ts";
+import { forCalls } from "../harness/plan/call-cells.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { endpointNeed, needed } from "../harness/plan/need.ts";
 import { FAILURE, SHORT_LEASE, TAKEOVER } from "../harness/plan/needs.ts";
@@ -54,7 +55,7 @@ const scenario: Scenario = {
       ),
       { do: "persist", attempts },
       { do: "send", attempts },
-      ...duringCall(context, leaseMs),
+      ...duringCall(forCalls(context), leaseMs),
       { do: "observe" },
     ];
   },

@@ -7,6 +7,7 @@
 import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, onReplica } from "../harness/plan/attempts.ts";
+import { forCalls } from "../harness/plan/call-cells.ts";
 import { type Place, placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
@@ -38,7 +39,9 @@ const scenario: Scenario = {
   needs: [failpoint(PHASES), PAUSE, TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
-    return wavesOf(placesAt(context, PHASES), context.inFlightMax).flatMap((places) => onePause(context, places));
+    return wavesOf(placesAt(context, PHASES), forCalls(context).inFlightMax).flatMap((places) =>
+      onePause(context, places),
+    );
   },
 };
 

@@ -6,6 +6,7 @@
 import { assumedLeaseMs } from "../harness/model/run/patience.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
+import { forCalls, hasUnnamedCalls } from "../harness/plan/call-cells.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
@@ -36,12 +37,13 @@ const scenario: Scenario = {
   needs: [failpoint(BEFORE_CALL, AFTER_CALL), TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
-    const places = placesAt(context, BEFORE_CALL).filter(({ endpoint }) => endpoint.phases.includes(AFTER_CALL));
+    const all = placesAt(context, BEFORE_CALL).filter(({ endpoint }) => endpoint.phases.includes(AFTER_CALL));
+    const places = hasUnnamedCalls(context) ? all.slice(0, 1) : all;
     const first = needed(places[0]);
     const leaseMs = assumedLeaseMs(context.contract);
     const struck = places.map(({ endpoint: { name }, phase }) => ({
       phase,
-      attempts: numbered(keysAtOnce(context, context.samples, places.length), {
+      attempts: numbered(keysAtOnce(context, forCalls(context).samples, places.length), {
         operation: `${name} ${phase}`,
         endpoint: name,
         caller: context.callers[0],

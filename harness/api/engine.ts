@@ -21,6 +21,7 @@ import { type Labs, openLabs } from "../play/copies.ts";
 import { type End, endingOf, watchLosses } from "../play/ending.ts";
 import { keyFormOf, withContract } from "../play/key-quotes.ts";
 import { readBooks } from "../play/last-reading.ts";
+import { learnCalls } from "../play/learn-calls.ts";
 import { learnSetups } from "../play/learn-setups.ts";
 import { learnStatements } from "../play/learn-statements.ts";
 import { watchMachine } from "../play/machine-watch.ts";
@@ -101,6 +102,7 @@ async function record(path: string, { target, scenarios, labs, secrets }: Settin
   const looked = await checkPlainRequests(first);
   const found = { ...looked, notes: [...notes, ...looked.notes] };
   for (const { running } of opened) for (const gate of running.gates) gate.stopLearning();
+  await learnCalls(opened);
   await using _tables = await watchTables(opened, given.backends);
   const { stages, options } = await fitRun(opened, given);
   const learned = scenarios.some((scenario) => !scenario.usesGate)

@@ -2,7 +2,7 @@
 import { Failure } from "../core/fail.ts";
 import type { TargetFile } from "../model/target/target.ts";
 
-type Hosts = Pick<TargetFile, "name" | "urls" | "http2"> & Partial<Pick<TargetFile, "callers">>;
+type Hosts = Pick<TargetFile, "name" | "urls" | "http2"> & Partial<Pick<TargetFile, "callers" | "dependencies">>;
 
 export function checkHosts(file: Hosts, allowed: readonly string[]): void {
   const refuse = (urls: readonly string[], reason: (hosts: string) => string): void => {
@@ -22,6 +22,11 @@ export function checkHosts(file: Hosts, allowed: readonly string[]): void {
   refuse(
     Object.values(file.callers ?? {}).flatMap(({ login }) => login?.request.url ?? []),
     (hosts) => `the login server of ${file.name} is not on this machine (${hosts}). If it may receive the credentials`,
+  );
+  refuse(
+    Object.values(file.dependencies ?? {}).flatMap(({ forward }) => forward ?? []),
+    (hosts) =>
+      `a dependency of ${file.name} forwards to a server that is not on this machine (${hosts}). It would really execute every call. If it may`,
   );
 }
 

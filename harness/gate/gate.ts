@@ -57,6 +57,11 @@ export class Gate implements AsyncDisposable {
     return (door.address() as AddressInfo).port;
   }
 
+  /** The scheduler of an interleaving releases the steps, not an escort that only watches them. */
+  get isScheduled(): boolean {
+    return this.#isClosed && this.#escort === null;
+  }
+
   get storeCount(): number {
     return this.#doors.length;
   }

@@ -9,13 +9,14 @@ import { describe } from "../model/target/operation.ts";
 import { acceptanceByReference } from "./evidence/acceptance.ts";
 import { acknowledgementsByReference } from "./evidence/acknowledgement.ts";
 import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/answers.ts";
+import { callFindings } from "./evidence/call-findings.ts";
 import { falseRefusals } from "./evidence/false-refusals.ts";
 import { keyAsTaken } from "./evidence/key-group.ts";
 import { lastReading, sightOf, subjectsOf } from "./evidence/record-and-effect.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "./evidence/reference-use.ts";
 import { severalPayloads } from "./evidence/several-payloads.ts";
 import { isVariation } from "./evidence/told-apart.ts";
-import { chargesOf, heldOf } from "./evidence/took-effect.ts";
+import { areChargesCertain, chargesOf, heldOf } from "./evidence/took-effect.ts";
 import { totalsOf, wrongTotalOf } from "./evidence/totals.ts";
 import { type Exhaustion, isExhausted } from "./exhaustion.ts";
 
@@ -128,7 +129,8 @@ interface Evidence {
 
 function evidenceOf(history: History, exhaustion: Exhaustion): Evidence {
   const doubled = new Set(severalPayloads(history).flatMap(({ executed }) => (executed.length > 1 ? executed : [])));
-  const [acknowledged, lost] = [new Set<string>(), new Set<string>()];
+  for (const { kind, use } of callFindings(history).findings) if (kind === "twice") doubled.add(use.reference);
+  const [acknowledged, lost] = [new Set<string>(), new Set(callFindings(history).sharingKeys)];
   for (const [reference, { witnesses, references }] of acknowledgementsByReference(history)) {
     for (const one of references) acknowledged.add(one);
     if (heldOf(history, witnesses, references).some(({ count }) => count < witnesses.length)) lost.add(reference);
@@ -194,7 +196,7 @@ const IN_PROGRESS = /progress|process|pending|start|running|lock|claim|held|unkn
 function chargedOf(history: History, { reference, attempts }: ReferenceUse): number | null {
   const { downstream } = history;
   if (!downstream.known || !attempts.some((one) => endpointOf(history, one).isDownstream)) return null;
-  return chargesOf(downstream.value.get(reference));
+  return areChargesCertain(history, attempts, reference) ? chargesOf(downstream.value.get(reference)) : null;
 }
 
 function statesOf({ records, contract }: History, { operations }: ReferenceUse): readonly string[] | undefined {

@@ -1,6 +1,8 @@
 /** Why a run as a whole proves less than its scenarios. */
+
 import type { RunHistory } from "../model/run/history.ts";
 import type { Result } from "../model/run/invariant.ts";
+import { undeclaredCallReasons } from "./undeclared-calls.ts";
 
 interface Judged {
   readonly result: Result;
@@ -16,6 +18,7 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   if (scenarios.length > 0 && scenarios.every(({ result }) => result === "skip")) {
     reasons.push("every scenario was skipped");
   }
+  reasons.push(...undeclaredCallReasons(history));
   const telling = scenarios.map((scenario) => scenario.tellsReplays);
   if (telling.includes(false) && !telling.includes(true)) {
     reasons.push(

@@ -72,6 +72,7 @@ export class Lab implements AsyncDisposable {
     await this.target.broker?.[Symbol.asyncDispose]();
     await this.target.counted?.end();
     await this.#keeper?.[Symbol.asyncDispose]();
+    this.target.dependencies?.[Symbol.dispose]();
     await Promise.all(this.target.gates.map((gate) => gate[Symbol.asyncDispose]()));
     await this.#links?.[Symbol.asyncDispose]();
   }
@@ -115,6 +116,7 @@ async function startTarget(
   const { gates, routes } = options.usesGate
     ? await gatedRoutes(linked, servers.databases, start.replicas)
     : { gates: [], routes: linked };
+  if (servers.dependencies !== null) servers.dependencies.gates = gates;
   const shared = {
     directory: resolve(directory, start.directory ?? "."),
     logs: options.logs,
@@ -123,6 +125,7 @@ async function startTarget(
     names,
     namesOfReplica: (replica: number) => ({
       ...routes[replica],
+      ...servers.dependencies?.namesOf(replica),
       ...(servers.broker && { amqp: servers.broker.urlOf(replica) }),
     }),
     isConsuming: (replica: number) => servers.broker?.isConsuming(replica) ?? false,
@@ -148,6 +151,7 @@ async function startTarget(
     http2Urls: replicas.flatMap(({ http2Url }) => (http2Url === null ? [] : [http2Url])),
     gates,
     processor: servers.processor,
+    ...(servers.dependencies && { dependencies: servers.dependencies }),
     failpoints: servers.failpoints,
     broker: servers.broker,
     statements: gates.length === 0 ? null : new StatementFailpoints(gates, paused),

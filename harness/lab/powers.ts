@@ -1,6 +1,8 @@
 /** The powers over a target that the lab has started. */
+
 import { Failure } from "../core/fail.ts";
 import type { Powers, Variables } from "../model/run/powers.ts";
+import { instructAll } from "./dependencies/instruct.ts";
 import type { Replica } from "./replica.ts";
 import type { Servers } from "./servers.ts";
 import { isSkewed, skewedClock } from "./skewed-clock.ts";
@@ -9,7 +11,7 @@ import { powersOverStores } from "./store-powers.ts";
 /** Keeps the numbers of the paused replicas in `paused`. */
 export function powersOver(
   replicas: readonly Replica[],
-  { processor, databases }: Servers,
+  { processor, dependencies, databases }: Servers,
   redeployed: Variables | null,
   paused: Set<number>,
 ): Powers {
@@ -43,7 +45,7 @@ export function powersOver(
             },
           },
         }),
-    ...(processor === null ? {} : { instruct: (reference, behaviours) => processor.instruct(reference, behaviours) }),
+    ...((processor ?? dependencies) && { instruct: instructAll(processor, dependencies) }),
     ...powersOverStores(databases.map(({ server }) => server)),
   };
 }

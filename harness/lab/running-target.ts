@@ -7,6 +7,7 @@ import type { LinkState } from "../model/run/scenario.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { CountedReplicas } from "./bench-replicas.ts";
 import type { Broker } from "./broker/broker.ts";
+import type { Dependencies } from "./dependencies/dependencies.ts";
 import type { Failpoints } from "./failpoints.ts";
 import { LockWaits } from "./lock-waits.ts";
 import type { Supervision } from "./process/supervision.ts";
@@ -31,6 +32,8 @@ export interface RunningTarget {
   /** Connects to the lab's databases, to ask which session blocks which. */
   readonly lockWaits: (signal: AbortSignal) => Promise<LockWaits>;
   readonly processor: Processor | null;
+  /** The stand-ins. Left out if the target file names no dependencies. */
+  readonly dependencies?: Dependencies;
   /** Null: the target has no failpoints. */
   readonly failpoints: Failpoints | null;
   /** Null: the target takes no messages from a queue. */

@@ -4,6 +4,7 @@ import type { TargetFile } from "../model/target/target.ts";
 import { Broker } from "./broker/broker.ts";
 import { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
 import { type StartedDatabase, startDatabases, urlsOf } from "./databases.ts";
+import { Dependencies } from "./dependencies/dependencies.ts";
 import { Failpoints } from "./failpoints.ts";
 import type { LabOptions } from "./lab-options.ts";
 import { type Network, NO_NETWORK, startNetwork } from "./network.ts";
@@ -16,6 +17,7 @@ import { type LabStore, storeNamed } from "./store.ts";
 export interface Servers {
   readonly databases: readonly StartedDatabase[];
   readonly processor: Processor | null;
+  readonly dependencies: Dependencies | null;
   readonly failpoints: Failpoints | null;
   readonly broker: Broker | null;
   readonly network: Network;
@@ -42,6 +44,7 @@ export async function startServers(keeper: Keeper, file: TargetFile, options: La
   return {
     databases,
     processor,
+    dependencies: hasDependencies(file) ? await Dependencies.open(keeper, file, options) : null,
     failpoints: names.has("failpoints") ? await Failpoints.open() : null,
     broker: rabbitmq === null ? null : await Broker.open(rabbitmq.url, file.start?.replicas ?? 0),
     network,
@@ -55,14 +58,19 @@ function startRabbitmq(keeper: Keeper, options: LabOptions): Promise<RunningServ
 }
 
 /** What each `${name}` of a server stands for. */
-export function namesOf({ databases, processor, failpoints, broker }: Servers): Record<string, string> {
+export function namesOf({ databases, processor, dependencies, failpoints, broker }: Servers): Record<string, string> {
   const others = Object.entries({ processor, failpoints, amqp: broker }).flatMap(([name, server]) =>
     server === null ? [] : [[name, server.url]],
   );
   const passwords = databases.flatMap(({ name, server }) =>
     server.password ? [[`${name}.password`, server.password]] : [],
   );
-  return { ...Object.fromEntries(passwords), ...urlsOf(databases), ...Object.fromEntries(others) };
+  return {
+    ...Object.fromEntries(passwords),
+    ...urlsOf(databases),
+    ...Object.fromEntries(others),
+    ...dependencies?.namesOf(null),
+  };
 }
 
 /** The names of the databases that a target file needs. The books may be in one that no command names. */
@@ -77,6 +85,10 @@ export function databasesOf(file: TargetFile, stores: readonly LabStore[]): read
           : [],
   );
   return [...new Set([...namesInStart(file), ...books])].filter((name) => storeNamed(stores, name) !== undefined);
+}
+
+export function hasDependencies({ dependencies = {} }: TargetFile): boolean {
+  return Object.keys(dependencies).length > 0;
 }
 
 export function namesInStart({ start }: TargetFile): ReadonlySet<string> {

@@ -1,6 +1,8 @@
 /** A command of a target file as the lab runs it. */
+
 import { filledIn, isReplicaName, namesIn } from "../core/placeholder.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import { withProxy } from "./dependencies/proxy-settings.ts";
 import { ownEnvironment } from "./process/keeper.ts";
 import type { StartCommand } from "./process/keeper-messages.ts";
 
@@ -24,7 +26,7 @@ export function targetCommand(
   return {
     file: "/bin/sh",
     args: ["-c", filledIn(command, names)],
-    env: { ...ownEnvironment(), ...environmentOf(start, names) },
+    env: withProxy(ownEnvironment(), environmentOf(start, names), names),
     directory,
     log,
     secrets,

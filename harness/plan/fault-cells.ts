@@ -109,7 +109,8 @@ function linkCell(link: LinkName, fault: NetworkFault, name: string): Cell {
   return {
     name,
     kind: "alone",
-    isPossible: ({ links }, { isDownstream }) => links[link] === "there" && (link !== "processor" || isDownstream),
+    isPossible: ({ links }, { isDownstream, usualCall }) =>
+      links[link] === "there" && (link !== "processor" || (isDownstream && usualCall === undefined)),
     step: (at) => ({ fault, link, at }),
   };
 }
@@ -154,7 +155,12 @@ const LATE_MS = 900;
 
 /** What the processor itself can do with a call. */
 export const processorCells: readonly Cell[] = [
-  processorCell("the processor declines", { do: "decline" }),
+  {
+    ...processorCell("the processor declines", { do: "decline" }),
+    // These clients wait for a final response. `declined-charge` declines the call to a dependency without that.
+    isPossible: ({ hasProcessor }, { isDownstream, usualCall }) =>
+      hasProcessor && isDownstream && usualCall === undefined,
+  },
   processorCell("the processor fails before it charges", { do: "fail-before" }),
   processorCell("the processor fails after it has charged", { do: "fail-after" }),
   processorCell("the processor neither charges nor answers", { do: "stall-before" }),

@@ -5,12 +5,14 @@
 
 import type { LinkName } from "../model/run/fault.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
+import { CALL_PHASES } from "../model/run/outbound.ts";
 import { hasLongLease } from "../model/run/patience.ts";
 import type { Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { forCalls } from "./call-cells.ts";
 import { everyPlaceAt, type Place, placesAt } from "./failpoints.ts";
 import type { Cell } from "./fault-cells.ts";
 import { type Approach, groupSteps, type Strike } from "./grid-steps.ts";
-import { failpoint, link, PROCESSOR, SHORT_LEASE, TAKEOVER } from "./needs.ts";
+import { failpoint, link, PROCESSOR, PROCESSOR_LINK, SHORT_LEASE, TAKEOVER } from "./needs.ts";
 import { wavesOf } from "./sizes.ts";
 import { warmUp } from "./warm-up.ts";
 
@@ -62,7 +64,7 @@ function needsOf(faults: PhaseFaults): readonly Need[] {
   };
   return [
     phases === "anywhere" ? PROCESSOR : failpoint(phases),
-    ...(faults.link === undefined ? [] : [link(faults.link)]),
+    ...(faults.link === undefined ? [] : [faults.link === "processor" ? PROCESSOR_LINK : link(faults.link)]),
     ...(before === undefined ? [] : [TAKEOVER]),
     core === undefined ? SHORT_LEASE : leaseOutsideCore,
   ];
@@ -81,10 +83,11 @@ function planOf(context: PlanContext, faults: PhaseFaults): Plan {
   // their phase have less time left, and are grouped by endpoint.
   const isByEndpoint = together ?? before !== undefined;
   const groupOf = ({ attempt }: Strike): string => (isByEndpoint && !isCoreOnly ? attempt.endpoint : "all");
+  const isAtCalls = phases === "anywhere" || Object.values(CALL_PHASES).some((phase) => phases.includes(phase));
   const groups = [...new Set(strikes.map(groupOf))].flatMap((group) =>
     wavesOf(
       strikes.filter((one) => groupOf(one) === group),
-      context.inFlightMax,
+      (isAtCalls ? forCalls(context) : context).inFlightMax,
     ),
   );
   return [...warmUp(context, first.attempt.endpoint), ...groups.flatMap((group) => groupSteps(context, group, before))];

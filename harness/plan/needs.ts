@@ -50,7 +50,7 @@ export const REFUSABLE_WRITES = need(
 
 export const PROCESSOR = both(
   endpointNeed(
-    "`operations.*.downstream`",
+    "`dependencies`, or `operations.*.downstream`",
     ({ isDownstream }) => isDownstream,
     "no operation calls a processor (operations.<name>.downstream in the target file)",
   ),
@@ -60,6 +60,16 @@ export const PROCESSOR = both(
     "the target does not use the lab's processor (${processor})",
   ),
 );
+
+export const CALLS: Need = {
+  text: "`dependencies`",
+  unmet({ endpoints }) {
+    if (endpoints.some(({ calls }) => calls !== undefined)) return null;
+    return endpoints.some(({ isDownstream }) => isDownstream)
+      ? { skip: "the target calls only the lab's processor, which has scenarios of its own" }
+      : { skip: "no operation calls a dependency (dependencies in the target file)" };
+  },
+};
 
 export const SLOW = endpointNeed(
   "`operations.*.slow`",
@@ -137,3 +147,9 @@ export function link(name: LinkName): Need {
     },
   };
 }
+
+/** The stand-in of a dependency disturbs its own connections. */
+export const PROCESSOR_LINK: Need = {
+  text: `${link("processor").text}, or ${CALLS.text}`,
+  unmet: (context) => (context.endpoints.some(({ usualCall }) => usualCall) ? null : link("processor").unmet(context)),
+};

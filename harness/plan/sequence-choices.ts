@@ -29,7 +29,9 @@ export function variantsOf({ callers, contract }: PlanContext, endpoint: Endpoin
 export function ownFaults({ contract, hasProcessor }: PlanContext, endpoint: Endpoint): readonly Family[] {
   const hasPhases = endpoint.phases.length > 0;
   const hasClient = endpoint.delivery !== "queue";
-  const calls: Family = CALL_FAULTS.map((behaviour) => ({ kind: "call", behaviour }));
+  // A sequence waits for a final response, which many services never give after the decline of a dependency.
+  const behaviours = CALL_FAULTS.filter((one) => one !== "decline" || endpoint.usualCall === undefined);
+  const calls: Family = behaviours.map((behaviour) => ({ kind: "call", behaviour }));
   const families: Family[] = [
     ...atPhases(endpoint, "fail", "fail", "fail", "slow"),
     ...(hasLongLease(contract) ? [] : atPhases(endpoint, "die", "die", "die", "die-late", "stall", "stall")),

@@ -208,7 +208,8 @@ export class AttemptBuilder {
    */
   #referenceOf(plan: AttemptPlan): string {
     const keyOwner = plan.payload && /^\$\{uuid:([^}]+)\}$/.exec(plan.key ?? "")?.[1];
-    return this.namesOf((this.hasSetup(plan) ? keyOwner : plan.reference) ?? plan.operation).reference;
+    return this.namesOf((this.hasSetup(plan) ? (plan.resourceOf ?? keyOwner) : plan.reference) ?? plan.operation)
+      .reference;
   }
 
   #setupValues(plan: AttemptPlan, reference: string): Values {

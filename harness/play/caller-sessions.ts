@@ -21,7 +21,7 @@ export const RENEWALS_MAX = 4;
 interface SessionOptions extends AskOptions {
   readonly target: Target;
   /** For a target whose statements pass gates. */
-  readonly running?: Pick<RunningTarget, "gates" | "urls">;
+  readonly running?: Pick<RunningTarget, "gates" | "urls" | "dependencies">;
 }
 
 export class CallerSessions {
@@ -35,7 +35,13 @@ export class CallerSessions {
   constructor(options: SessionOptions) {
     this.#options = options;
     const { target, signal, running, url } = options;
-    this.setups = new OperationSetups({ target, signal, urls: running?.urls ?? [url], setUp: this.setUp.bind(this) });
+    this.setups = new OperationSetups({
+      target,
+      signal,
+      urls: running?.urls ?? [url],
+      setUp: this.setUp.bind(this),
+      owners: running?.dependencies?.log.owners,
+    });
   }
 
   /** Throws a `Failure` that says which request failed and what it got. */

@@ -2,13 +2,14 @@
 
 import { linkedDatabase } from "../lab/routes.ts";
 import { alreadyRunning } from "../lab/running-target.ts";
-import { databasesOf, namesInStart } from "../lab/servers.ts";
+import { databasesOf, hasDependencies, namesInStart } from "../lab/servers.ts";
 import { skewedClock } from "../lab/skewed-clock.ts";
 import { sqliteFileOf } from "../lab/sqlite-file.ts";
 import { type Database, databasesIn } from "../lab/store.ts";
 import type { Powers } from "../model/run/powers.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { STORES } from "../stores/list.ts";
+import { usualCallPlan } from "./call-facts.ts";
 import type { LabParts } from "./plan-context.ts";
 
 /** A run learns this from the statements of a request. Here it is what most services show. */
@@ -41,6 +42,7 @@ export function expectedParts(file: TargetFile): LabParts {
       database: linkedDatabase(stores) === null ? "absent" : "there",
       processor: names.has("processor") ? "there" : "absent",
     },
+    ...(hasDependencies(file) && { dependencies: { plans: { of: () => usualCallPlan(file) } } }),
     powers: expectedPowers(file, stores),
   };
 }
@@ -53,7 +55,7 @@ function expectedPowers(file: TargetFile, databases: readonly Database[]): Power
     ...{ pause: never, resume: never, kill: never, stop: never, restart: never },
     ...(skewed && { skewedClock: { env: skewed, isWrong: never } }),
     ...(file.start?.redeploy && { redeployed: file.start.redeploy.env }),
-    ...(namesInStart(file).has("processor") && { instruct: never }),
+    ...((namesInStart(file).has("processor") || hasDependencies(file)) && { instruct: never }),
     ...(database.length > 0 && { database: placeholders(database) }),
     ...(database.length === 0 && sqliteFileOf(file) && { sqlite: placeholders(["learnWrites", "failOnce"]) }),
     ...(store.length > 0 && { store: placeholders(store) }),

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
 import { jobsOf } from "./jobs.ts";
+import { recordCalls } from "./record-calls.ts";
 import type { Stage } from "./stage.ts";
 import { tableWatchOf } from "./watch-tables.ts";
 
@@ -16,6 +17,7 @@ export async function readBooks(stage: Stage): Promise<void> {
   if (signal.aborted) return;
   try {
     await jobsOf(stage).finish(stage);
+    await recordCalls(stage);
     const tables = tableWatchOf(stage);
     if (!books.exists && tables === undefined) return;
     // A handler whose client hung up may still be at work, for as long as the target can be asked to take.

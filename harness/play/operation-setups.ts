@@ -1,6 +1,8 @@
 /** Makes what each operation acts on, such as the payment that it captures. One instance serves one environment. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
+import type { Owners } from "../lab/dependencies/owners.ts";
 import type { Values } from "../model/target/payload-format.ts";
 import type { Setup } from "../model/target/setup.ts";
 import type { Target } from "../model/target/target.ts";
@@ -29,6 +31,8 @@ interface Options {
   readonly setUp: (caller: string, steps: Setup, how: SetupCall, given: Values) => Promise<Values>;
   readonly urls: readonly (URL | undefined)[];
   readonly signal: AbortSignal;
+  /** The calls of a setup to dependencies are no effects of its operation. */
+  readonly owners?: Owners | undefined;
 }
 
 type Listener = (finished: readonly FinishedSetup[]) => void | Promise<void>;
@@ -78,14 +82,18 @@ export class OperationSetups {
 
   /** A step that failed may have taken effect, such as a deposit. So each try starts at the first step. */
   async run({ reference, endpoint, caller }: WantedSetup, steps: Setup): Promise<Values> {
-    const { setUp, urls, signal } = this.#options;
+    const { setUp, urls, signal, owners } = this.#options;
     const end = performance.now() + RECOVERS_WITHIN_MS;
     for (let tries = 1; ; tries += 1) {
       this.#turn += 1;
       const how = { place: `operations.${endpoint}.setup`, url: urls[this.#turn % urls.length], tries: 1 };
+      const land = owners?.setup(reference, endpoint, this.#turn % urls.length);
       try {
-        return await setUp(caller, steps, how, { operation: reference });
+        const values = await setUp(caller, steps, how, { operation: reference });
+        land?.({ kind: "final", text: Object.values(values).join(" ") });
+        return values;
       } catch (error) {
+        land?.({ kind: "wait", text: "" });
         if (!(error instanceof TemporaryFailure) || (tries > urls.length && performance.now() > end)) throw error;
       }
       await sleep(BETWEEN_TRIES_MS, undefined, { signal });

@@ -160,8 +160,8 @@ export class Disturbance {
   }
 
   #arm({ operation, keyOwner = operation, phase, pass }: NonNullable<FaultStep["at"]>): void {
-    const { failpoints, statements } = this.#options.stage.running;
-    const sources = [failpoints, statements].filter((source) => source !== null);
+    const { failpoints, statements, dependencies } = this.#options.stage.running;
+    const sources = [failpoints, statements, dependencies?.faults ?? null].filter((source) => source !== null);
     if (sources.length === 0) throw new Failure("usage", "the target has no failpoints");
     if (!this.#options.mayMiss) this.#record("armed");
     const placed = { key: this.#options.namesOf(keyOwner).uuid, phase, pass };

@@ -3,6 +3,7 @@
  */
 
 import { randomOf } from "../core/random.ts";
+import type { CallPlans } from "../lab/dependencies/call-plans.ts";
 import type { RunningTarget } from "../lab/running-target.ts";
 import type { StatementFailpoints } from "../lab/statement-failpoints.ts";
 import type { Gate } from "../model/run/event.ts";
@@ -12,6 +13,7 @@ import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { otherSubscribers } from "../model/target/fan-out.ts";
 import { changeableFields, freeTexts, invalidListText, spellingsOf, variedFields } from "../model/target/payload.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
+import { withCalls } from "./call-facts.ts";
 
 export interface RunSize extends LoadLimits {
   readonly seed: number;
@@ -35,6 +37,7 @@ export interface RunSize extends LoadLimits {
 export interface LabParts extends Pick<RunningTarget, "urls" | "http2Urls" | "powers" | "links" | "databases"> {
   readonly gates: { readonly length: number };
   readonly failpoints: object | null;
+  readonly dependencies?: { readonly plans: Pick<CallPlans, "of"> };
   readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail" | "habits"> | null;
 }
 
@@ -88,7 +91,9 @@ export function planContextOf(target: Target, running: LabParts, size: RunSize, 
       }),
     ),
     endpoints: nonEmpty(
-      Object.entries(file.operations).map(([name, operation]) => endpointOf(name, operation, target, running)),
+      Object.entries(file.operations).map(([name, operation]) =>
+        withCalls(endpointOf(name, operation, target, running), running.dependencies?.plans.of(name)),
+      ),
     ),
     contract,
   };

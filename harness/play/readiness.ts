@@ -18,6 +18,7 @@ import { AttemptBuilder } from "./attempt-builder.ts";
 import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
 import { failureOfJob } from "./plain-job.ts";
 import { plainTotals } from "./plain-totals.ts";
+import { refusedCallAdvice } from "./refused-calls.ts";
 import { placeOf, sendAttempt } from "./send-attempt.ts";
 import { learnSecret } from "./signing-secret.ts";
 import type { Stage } from "./stage.ts";
@@ -257,6 +258,8 @@ async function checkAnswer(stage: Stage, { what, endpoint, place, attempt }: Ask
 }
 
 async function advice(stage: Stage, outcome: Outcome): Promise<string> {
+  const ofCall = refusedCallAdvice(stage);
+  if (ofCall !== null) return ofCall;
   if (outcome.kind === "responded") {
     if (stage.target.file.deliveries === undefined) return "check request, success and callers in the target file";
     if (![400, 401, 403].includes(outcome.status)) return "check `deliveries` in the target file";

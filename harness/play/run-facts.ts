@@ -4,6 +4,7 @@ import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
 import type { Recipe } from "../model/run/recipe.ts";
 import type { Contract } from "../model/target/contract.ts";
 import { redacted } from "../model/target/secrets.ts";
+import { callFactsOf } from "./call-facts.ts";
 import type { Found } from "./readiness.ts";
 import type { Stage } from "./stage.ts";
 
@@ -45,7 +46,7 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
           ...write,
           text: redacted(write.text, secrets),
         })),
-        isDownstream: operation.downstream,
+        ...callFactsOf(operation, running.dependencies?.plans.of(name)),
         ...(found?.totals[name] && { totals: found.totals[name] }),
         ...(found?.foreignColumns[name]?.length && { foreignColumns: found.foreignColumns[name] }),
       }),
@@ -57,6 +58,7 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
       downstream: running.processor !== null,
       ...(file.totals && { totals: true }),
     },
+    ...(running.dependencies?.plans.lesson && { dependencies: running.dependencies.facts }),
     ...(notes.length > 0 && { notes: notes.map((note) => redacted(note, secrets)) }),
     ...(file.deliveries && { isReceiver: true as const }),
     ...(file.limits && { limits: file.limits }),

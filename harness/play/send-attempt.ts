@@ -1,13 +1,22 @@
 /** Sends one attempt that belongs to no scenario: as a request to its replica, or as a message through the broker. */
+
 import { outcomeOf } from "../burst/send-once.ts";
 import { Failure } from "../core/fail.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
+import { expectCalls } from "./call-owners.ts";
 import type { Stage } from "./stage.ts";
 
-type Sender = Pick<Stage, "running" | "signal" | "timeoutMs" | "sessions">;
+type Sender = Pick<Stage, "running" | "target" | "signal" | "timeoutMs" | "sessions">;
 
-export function sendAttempt(
+export async function sendAttempt(sender: Sender, built: BuiltAttempt): Promise<Outcome> {
+  const land = expectCalls(sender, built);
+  const outcome = await send(sender, built);
+  land?.(outcome);
+  return outcome;
+}
+
+function send(
   { running, signal, timeoutMs, sessions }: Sender,
   { attempt, request, isMessage }: BuiltAttempt,
 ): Promise<Outcome> {

@@ -6,6 +6,7 @@ import { isFinal } from "../model/run/patience.ts";
 import type { Attempt, Micros, Outcome } from "../model/target/operation.ts";
 import { redactedOutcome } from "../model/target/secrets.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
+import { expectCalls } from "./call-owners.ts";
 import { refusesToken } from "./caller-sessions.ts";
 import type { Disturbances } from "./disturbances.ts";
 import { jobsOf } from "./jobs.ts";
@@ -75,6 +76,7 @@ export class Sender {
         endStriking();
       };
     });
+    const landings = built.map((one) => expectCalls(this.#stage, one));
     const completions = await renewingBurst(
       sessions,
       built.map(({ attempt, request, abortAfterMs, isPatientUntilStruck, isThroughLink, token }, index) => ({
@@ -89,6 +91,7 @@ export class Sender {
       { gate, timeoutMs, urls: running.urls, http2Urls: running.http2Urls, now, signal },
       (index, { completedAt, outcome }, renewals) => {
         over[index]?.();
+        landings[index]?.(outcome);
         const attempt = built[index]?.attempt;
         if (!messages[index]) {
           journal.record({

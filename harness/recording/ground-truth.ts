@@ -1,19 +1,27 @@
 /** What the last reading of a stage's books showed, by reference and by key, or why it showed nothing. */
+
 import type { Account, Call, Charge } from "../model/run/account.ts";
 import type { Books, Effect, KeyRecord, RunFacts } from "../model/run/event.ts";
 import type { Downstream, GroundTruth, History } from "../model/run/history.ts";
+import type { Outbound } from "../model/run/outbound.ts";
 import type { Micros } from "../model/target/operation.ts";
+import { withOutbound } from "./outbound-truth.ts";
 
 export interface LastReading {
   readonly at: Micros;
   readonly books: Books;
 }
 
-export type Truths = Pick<History, "effects" | "totals" | "records" | "endlessKeys" | "downstream" | "lastReadAt">;
+export type Truths = Pick<
+  History,
+  "effects" | "totals" | "records" | "endlessKeys" | "downstream" | "outbound" | "lastReadAt"
+>;
 
-export function truthsIn(run: RunFacts, last: LastReading | null): Truths {
+export function truthsIn(run: RunFacts, last: LastReading | null, outbound: Outbound | null): Truths {
   const { books } = run;
   const final = last?.books ?? null;
+  const account = final?.account && downstreamByReference(final.account);
+  const processor = groundTruth(books.downstream ?? false, final, "the processor's account", account);
   return {
     lastReadAt: last?.at ?? null,
     effects: groundTruth(books.effects, final, "effects", final?.effects && effectsByReference(final.effects)),
@@ -29,12 +37,8 @@ export function truthsIn(run: RunFacts, last: LastReading | null): Truths {
         isEndless && !run.completedStates.includes(state) ? [key] : [],
       ),
     ),
-    downstream: groundTruth(
-      books.downstream ?? false,
-      final,
-      "the processor's account",
-      final?.account && downstreamByReference(final.account),
-    ),
+    downstream: withOutbound(run, processor, outbound),
+    outbound,
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { Event, RunFacts, StageName } from "../model/run/event.ts";
 import type { History, OrderStep, RunHistory } from "../model/run/history.ts";
+import type { Outbound } from "../model/run/outbound.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -22,6 +23,7 @@ export class HistoryBuilder {
   readonly #drafts = new Map<string, ScenarioDraft>();
   readonly #attempts = new AttemptStore();
   readonly #lastReadings = new Map<StageName, LastReading>();
+  readonly #outbound = new Map<StageName, Outbound>();
   readonly #tables = new Map<StageName, TableReading>();
   /** Statements whose order is not over. */
   #steps: OrderStep[] = [];
@@ -97,6 +99,9 @@ export class HistoryBuilder {
         if (event.scenario === null) this.#lastReadings.set(event.stage ?? "calm", event);
         else this.#draft(event.scenario).addObservation(event);
         return;
+      case "calls":
+        this.#outbound.set(event.stage, event.outbound);
+        return;
       case "written":
         this.#tables.set(event.stage, event.reading);
         return;
@@ -137,7 +142,9 @@ export class HistoryBuilder {
     const truths = new Map<StageName, Truths>();
     const environments = new Map<StageName, History[]>();
     return drafts.map((draft) => {
-      const known = truths.get(draft.stage) ?? truthsIn(run, this.#lastReadings.get(draft.stage) ?? null);
+      const known =
+        truths.get(draft.stage) ??
+        truthsIn(run, this.#lastReadings.get(draft.stage) ?? null, this.#outbound.get(draft.stage) ?? null);
       truths.set(draft.stage, known);
       const neighbours = drafts.filter((other) => other !== draft && other.stage === draft.stage);
       const otherFaults = neighbours.flatMap(({ faults }) => faults.windows);

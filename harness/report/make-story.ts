@@ -11,6 +11,7 @@ import { keysAlike } from "./keys-alike.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import { orderOf } from "./reported-order.ts";
 import type { Story, StoryFault, StoryRequest } from "./story.ts";
+import { callStoryOf } from "./story-calls.ts";
 import { callsOf, chargesOf, effectsOf } from "./story-effects.ts";
 import { thingOf } from "./thing.ts";
 
@@ -61,6 +62,7 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
     ),
     charges: chargesOf(history.downstream, reference, requests),
     calls: callsOf(history.downstream, reference),
+    ...callStoryOf(history, violation, requests),
     records: key === null ? null : (known(history.records)?.get(key) ?? null),
     faults: faultsAround(history, shown).map(faultOf),
     steps: (order?.steps ?? []).map(({ attemptId, at, text, result, hasWaited = false }) => ({

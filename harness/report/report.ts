@@ -77,6 +77,8 @@ const violation = z.strictObject({
   harm: z.enum(HARM_IDS).optional(),
   /** The line of the target file that permits this behaviour. */
   permit: z.string().optional(),
+  /** The route of a dependency that it is about. */
+  call: z.strictObject({ dependency: z.string(), route: z.string() }).optional(),
   /** For a client: what to change in the program. */
   repair: z.string().optional(),
   /** For the violation that leads a cause: what set it off, and the injected faults in words. */

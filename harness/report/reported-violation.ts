@@ -34,6 +34,7 @@ export function reportedViolation(
     key: found.key,
     ...(found.harm !== undefined && { harm: found.harm }),
     ...(found.permit !== undefined && { permit: found.permit }),
+    ...(found.call !== undefined && { call: found.call }),
     ...(isLead && adviceOf(finding)),
     attempts: [...found.attempts],
     witnesses: history === undefined ? [] : witnesses.map((recorded) => witnessOf(recorded, history)),

@@ -4,7 +4,7 @@ import type { Downstream, GroundTruth } from "../model/run/history.ts";
 import type { StoryCall, StoryEffect, StoryRequest } from "./story.ts";
 
 /** Further effects are only counted by the page. */
-const EFFECTS_MAX = 60;
+export const EFFECTS_MAX = 60;
 
 export function effectsOf(
   truth: GroundTruth<ReadonlyMap<string, readonly Effect[]>>,
@@ -54,7 +54,7 @@ function columnThatDiffers(rows: readonly Readonly<Record<string, string>>[]): s
 }
 
 /** The first request whose answer has the value as a whole JSON value. */
-function namedBy(value: string | null, requests: readonly StoryRequest[]): string | null {
+export function namedBy(value: string | null, requests: readonly StoryRequest[]): string | null {
   if (value === null || value === "") return null;
   const named = requests.find(({ answer }) => valuesIn(answer.body).has(value));
   return named?.id ?? null;

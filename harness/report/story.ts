@@ -27,12 +27,24 @@ export interface Story {
   readonly charges: readonly StoryEffect[] | null;
   /** Calls of the lab's processor, in the order of their arrival. Null: there were none, or they are not known. */
   readonly calls: readonly StoryCall[] | null;
+  /** For a violation about a dependency. Then `charges` and `calls` are those of this route. */
+  readonly route?: StoryRoute;
   /** States of the key's record at the end of the run. Null: not known. */
   readonly records: readonly string[] | null;
   /** The faults that struck these requests. */
   readonly faults: readonly StoryFault[];
   /** What these requests asked the store, in the order in which it got them. Empty if that was not recorded. */
   readonly steps: readonly StoryStep[];
+}
+
+export interface StoryRoute {
+  readonly finding: string;
+  readonly dependency: string;
+  readonly route: string;
+  /** What a call makes, such as `charge` or `mail`. */
+  readonly noun: string;
+  readonly effects: number;
+  readonly allowed: number;
 }
 
 export interface StoryCall {

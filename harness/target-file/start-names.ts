@@ -1,6 +1,8 @@
 /** Rules for `${name}` in `start`. The target would receive a name that nothing replaces as it stands. */
+
 import { isReplicaName, kindOf, namesIn, REPLICA_NAMES, URL_PARTS } from "../core/placeholder.ts";
 import { STORES } from "../stores/list.ts";
+import { dependencyNameProblem } from "./dependency-rules.ts";
 import { type Json, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";
@@ -17,7 +19,11 @@ export function startNameRules(file: Json): readonly Mistake[] {
   const all = texts.flatMap(({ text }) => namesIn(text));
   return texts.flatMap((text) =>
     namesIn(text.text).flatMap((name) => {
-      const problem = unknown(name, text) ?? misnamedPart(name, all) ?? misplaced(name, text, file);
+      const ofDependency = dependencyNameProblem(name, file);
+      const problem =
+        (ofDependency === undefined ? unknown(name, text) : ofDependency) ??
+        misnamedPart(name, all) ??
+        misplaced(name, text, file);
       return problem === null ? [] : { path: text.path, problem: `found \${${name}}, ${problem}` };
     }),
   );

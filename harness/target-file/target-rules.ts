@@ -6,6 +6,7 @@
 import { booksRules } from "./books-rules.ts";
 import { contractRules } from "./contract-rules.ts";
 import { deliveryRules } from "./deliveries.ts";
+import { dependencyRules } from "./dependency-rules.ts";
 import { isMap, type Json, mapIn, type Path } from "./file-value.ts";
 import { copiedSpaces } from "./foreign-text.ts";
 import { callerFormRules } from "./forms.ts";
@@ -20,6 +21,7 @@ export function brokenRules(file: unknown): readonly Mistake[] {
   const operations = Object.entries(mapIn(file, ["operations"]));
   return [
     ...startRules(file),
+    ...dependencyRules(file),
     ...deliveryRules(file),
     ...callerFormRules(file),
     ...setupRules(file),

@@ -140,7 +140,20 @@ test.each(zooFiles.filter(({ id }) => id in OF_STORES))(
   },
 );
 
-test.each(zooFiles.filter((one) => !isReceiver(one) && !(one.id in OF_STORES) && !FOR_FUZZ.includes(one.id)))(
+const hasDependencies = ({ file }: (typeof zooFiles)[number]): boolean => file.dependencies !== undefined;
+
+test.each(zooFiles.filter(hasDependencies))(
+  "the file of $id differs from the example only in its name",
+  async ({ id, file }) => {
+    expect(file).toEqual({ ...(await readTarget(join(TARGETS, "examples", "payments"))).file, name: id });
+  },
+);
+
+test.each(
+  zooFiles.filter(
+    (one) => !isReceiver(one) && !hasDependencies(one) && !(one.id in OF_STORES) && !FOR_FUZZ.includes(one.id),
+  ),
+)(
   "the file of $id differs from the reference only in its name, its commands, and what its defect needs",
   ({ id, file }) => {
     const { [id]: own = (same: TargetFile) => same } = OWN_DIFFERENCES;

@@ -171,6 +171,8 @@ function withEndpoints(change: Partial<Endpoint>): TargetFacts {
   return { ...richTarget, endpoints: [{ ...first, ...change }, ...others.map((one) => ({ ...one, ...change }))] };
 }
 
+const UNNAMED_CALL = { dependency: "api", noun: "call", count: 1, isAwaited: true, isNamed: false };
+
 /** The rich target, each time without one thing that plans ask for. */
 export const poorerTargets = {
   quickRun: { ...richTarget, isCoreOnly: true, samples: 2 },
@@ -185,6 +187,12 @@ export const poorerTargets = {
   noDatabase: { ...richTarget, hasDatabase: false, canCrashDatabase: false },
   noDatabaseCrash: { ...richTarget, canCrashDatabase: false },
   noProcessor: { ...richTarget, hasProcessor: false },
+  unnamedCalls: withEndpoints({
+    isDownstream: true,
+    usualCall: "POST /0 at api",
+    calls: [0, 1].map((number) => ({ ...UNNAMED_CALL, route: `POST /${number}` })),
+    secondOperation: { kind: "original" },
+  }),
   noLinks: { ...richTarget, links: { client: "absent", database: "absent", processor: "absent" } },
   noFailpoints: withEndpoints({ phases: [] }),
   noSlowHandler: withEndpoints({ slowMs: null }),

@@ -1,5 +1,7 @@
 /** What is wrong with a plan, whatever its scenario is about: rules that the player relies on and does not check. */
+
 import type { FaultStep } from "../../model/run/fault.ts";
+import { phaseOfCall } from "../../model/run/outbound.ts";
 import type { AttemptPlan, Endpoint, Step } from "../../model/run/scenario.ts";
 import type { VariationName } from "../../model/target/payload-variation.ts";
 import type { TargetFacts } from "./plan-contexts.ts";
@@ -137,13 +139,19 @@ function mistakesOf({ fault, steps }: During, facts: TargetFacts, around: readon
   return [
     ...(steps.length === 0 && !RESTARTS.includes(fault.fault) ? [`${place}: has no steps`] : []),
     ...(struck !== null && attempt === undefined ? [`${place}: no attempt of ${struck} in its steps`] : []),
-    ...(at && endpoint && !endpoint.phases.includes(at.phase) ? [`${place}: ${endpoint.name} has no such phase`] : []),
+    ...(at && endpoint && !phasesOf(endpoint).includes(at.phase)
+      ? [`${place}: ${endpoint.name} has no such phase`]
+      : []),
     // At one pass of a phase the target is told one thing.
     ...(at && around.some((other) => JSON.stringify(other.at) === JSON.stringify(at))
       ? [`${place}: another fault waits at the same place of ${struck}`]
       : []),
     ...(canStrike(fault, facts) ? [] : [`${place}: cannot strike this target`]),
   ];
+}
+
+function phasesOf({ phases, calls = [] }: Endpoint): readonly string[] {
+  return [...phases, ...calls.flatMap((_, index) => [phaseOfCall("before", index), phaseOfCall("after", index)])];
 }
 
 function canStrike(step: FaultStep, facts: TargetFacts): boolean {

@@ -7,7 +7,8 @@ import { endpointOf, isMarkedReplay, isSuccess } from "./answers.ts";
 
 /** Do answers tell a replay from another execution? Null: there was nothing to compare, or there are books that do. */
 export function tellsReplays(history: History): boolean | null {
-  const { effects, downstream } = history.run.books;
+  const { effects } = history.run.books;
+  const downstream = history.run.books.downstream || history.run.dependencies !== undefined;
   if (effects || history.footprints?.areEffects || history.footprints?.compared.size) return null;
   const firstBodies = new Map<string, string>();
   let isCompared = false;

@@ -22,6 +22,7 @@ import {
   name,
   withinRetention,
 } from "../evidence/answers.ts";
+import { outboundCallsOf } from "../evidence/call-findings.ts";
 import { isRefusedAsInvalid } from "../evidence/conflict.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
 import { ownGroups, requestOf } from "../evidence/key-scope.ts";
@@ -56,6 +57,7 @@ export const errorPolicyIsKept = {
     }
     if (checked === 0 && isLeftOpen(history, policies)) return LEFT_OPEN;
     if (checked === 0 && hasOvercomeFailures(history)) return OVERCOME;
+    if (checked === 0 && hasMinorDeclines(history)) return MINOR_DECLINES;
     return verdictOf(checked, violations, "no key was used again after an error");
   },
 } as const satisfies Invariant;
@@ -95,6 +97,18 @@ const OVERCOME: Verdict = {
   reason: "every request that was to fail succeeded: the service retries internally, or `fails` has no effect",
   excused: true,
 };
+
+const MINOR_DECLINES: Verdict = {
+  result: "skip",
+  reason: "a dependency declined a call, and no client got a refusal for it",
+  excused: true,
+};
+
+function hasMinorDeclines(history: History): boolean {
+  return history.operations.some(({ reference }) =>
+    outboundCallsOf(history, reference).some(({ result }) => result === "declined"),
+  );
+}
 
 function hasOvercomeFailures(history: History): boolean {
   const failing = history.attempts.filter(wasToFail);

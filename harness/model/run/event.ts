@@ -9,6 +9,7 @@ import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { Account } from "./account.ts";
 import type { Block } from "./lock-wait.ts";
 import type { OrderStart, Side } from "./order.ts";
+import type { DependencyFacts, MainCall, Outbound } from "./outbound.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { Recipe } from "./recipe.ts";
 import type { RecoveryCheck } from "./recovery.ts";
@@ -39,6 +40,8 @@ export interface RunFacts {
     readonly downstream?: boolean;
     readonly totals?: boolean;
   };
+  /** Left out if the target file names none. */
+  readonly dependencies?: Readonly<Record<string, DependencyFacts>>;
   /** What the plain requests before the first scenario showed. Left out if there is nothing to say. */
   readonly notes?: readonly string[];
   /** The operations are deliveries of messages. Left out for requests of clients. */
@@ -72,6 +75,8 @@ export interface EndpointFacts {
   readonly hasSetup?: true;
   /** The operation calls the processor. */
   readonly isDownstream?: boolean;
+  /** Its call to a dependency that counts as the call to the processor. */
+  readonly mainCall?: MainCall;
   /** The operation without its key layer, for comparison in a bench. */
   readonly isBaseline?: boolean;
 }
@@ -231,6 +236,7 @@ export type Event =
       readonly faultId: string;
       readonly block: Block;
     }
+  | { readonly type: "calls"; readonly at: Micros; readonly stage: StageName; readonly outbound: Outbound }
   | { readonly type: "recovery"; readonly at: Micros; readonly scenario: string; readonly check: RecoveryCheck }
   | {
       /** The times in which the machine lacked CPU, in order. */

@@ -12,6 +12,8 @@ export type ProcessorBehaviour =
   | { readonly do: "stall-before" }
   /** Charges and never answers. */
   | { readonly do: "stall-after" }
+  /** Only for dependencies: closes the connection before or after the effect, or in the middle of the response. */
+  | { readonly do: "close-before" | "close-after" | "truncate" }
   /** Charges and answers this much later. */
   | { readonly do: "late"; readonly ms: number };
 
@@ -81,8 +83,14 @@ export type FaultStep = (
   | { readonly fault: "delay"; readonly ms: number }
   | { readonly fault: "throw" }
   | { readonly fault: "hang" }
-  /** The processor misbehaves in the next calls for an operation. */
-  | { readonly fault: "processor"; readonly operation: string; readonly behaviours: readonly ProcessorBehaviour[] }
+  /** The processor or a dependency misbehaves in the next calls for an operation. */
+  | {
+      readonly fault: "processor";
+      readonly operation: string;
+      readonly behaviours: readonly ProcessorBehaviour[];
+      /** The route of a dependency. Default: the usual call of the operation. */
+      readonly call?: string;
+    }
   /** One write or commit of the target fails. `moment` says which of those from now on, from 1. */
   | { readonly fault: "write-refused"; readonly moment: number; readonly isLastTried: boolean }
   | { readonly fault: DatabaseFault }

@@ -10,6 +10,7 @@ import type { Call, Charge } from "./account.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
 import type { Footprints, WatchedTables } from "./footprint.ts";
 import type { Block } from "./lock-wait.ts";
+import type { Outbound, OutboundCall } from "./outbound.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { Batch } from "./sequence.ts";
 import type { TableReading } from "./writes.ts";
@@ -77,6 +78,10 @@ export interface FaultWindow {
 export interface Downstream {
   readonly calls: readonly Call[];
   readonly charges: readonly Charge[];
+  /** All of its calls to dependencies. The lists above have only its main call. */
+  readonly outbound?: readonly OutboundCall[];
+  /** It may have more or fewer charges than these. */
+  readonly isUncertain?: boolean;
 }
 
 /** A reading of the books during a scenario. */
@@ -170,6 +175,8 @@ export interface History {
   readonly endlessKeys: ReadonlySet<string>;
   /** What the processor did, by reference, from the same reading. */
   readonly downstream: GroundTruth<ReadonlyMap<string, Downstream>>;
+  /** The calls of this environment to dependencies. Null: none were recorded. */
+  readonly outbound: Outbound | null;
   /** When that reading was made. Null: never. */
   readonly lastReadAt: Micros | null;
   /**

@@ -2,9 +2,11 @@
  * An invariant is one sentence that every history must satisfy, and the pure function that checks it. The
  * rules by which verdicts combine are here too, since they are what keeps a pass from being vacuous.
  */
+
 import type { LEVELS } from "../target/contract.ts";
 import type { Harm } from "../target/harm.ts";
 import type { GroundTruth, History, Recorded } from "./history.ts";
+import type { Route } from "./outbound.ts";
 
 export type Level = (typeof LEVELS)[number];
 
@@ -70,6 +72,8 @@ export interface Violation {
   readonly harm?: Harm;
   /** The line of the target file that permits this behaviour, if it is what the API means. */
   readonly permit?: string;
+  /** The route of a dependency that it is about. */
+  readonly call?: Route;
   /** For a client: what to change in the program. */
   readonly repair?: string;
 }

@@ -17,9 +17,13 @@ export interface Powers {
   /** Null: the link does not lead through Toxiproxy. */
   readonly link?: (name: LinkName, replica: number) => FaultyLink | null;
   /**
-   * Tells the processor what to do with the next calls for a reference. The cure says whether there was such a call.
+   * Tells the processor or a dependency what to do with the next calls for a reference. The cure says whether there was such a call.
    */
-  readonly instruct?: (reference: string, behaviours: readonly ProcessorBehaviour[]) => Promise<() => Promise<Strike>>;
+  readonly instruct?: (
+    reference: string,
+    behaviours: readonly ProcessorBehaviour[],
+    call?: string,
+  ) => Promise<() => Promise<Strike>>;
   readonly database?: DatabasePowers;
   /** For a SQLite file of the lab, if the target has no `database`. */
   readonly sqlite?: SqlitePowers;

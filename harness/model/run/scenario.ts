@@ -13,6 +13,7 @@ import type { FaultStep, LinkName } from "./fault.ts";
 import type { InvariantId } from "./invariant.ts";
 import type { LoadLimits } from "./load.ts";
 import type { OrderLimits, OrderStart } from "./order.ts";
+import type { CallSite } from "./outbound.ts";
 import type { Batch } from "./sequence.ts";
 
 /** The only scenario of a bench. The bench plays it itself; `--only` does not know it. */
@@ -154,8 +155,14 @@ export interface Endpoint {
   readonly hasLarge: boolean;
   /** Phases at which faults can be placed, in order. */
   readonly phases: readonly string[];
-  /** It calls the processor. */
+  /** It calls the processor or a dependency. */
   readonly isDownstream: boolean;
+  /** Its calls to dependencies at which faults can be placed. Left out if there are none. */
+  readonly calls?: readonly CallSite[];
+  /** The one that stands for the call to the processor. */
+  readonly usualCall?: string;
+  /** With this payload, a second operation on one resource makes a call of its own. */
+  readonly secondOperation?: Payload;
 }
 
 /** The fault is healed after the steps, even if one of them throws. */
@@ -243,6 +250,8 @@ export interface AttemptPlan {
   readonly key?: string | null;
   /** The operation whose reference is sent. Default: its own. */
   readonly reference?: string;
+  /** The operation whose `setup` it acts on, with the same marker. Default: its own. */
+  readonly resourceOf?: string;
   readonly payload?: Payload;
   readonly withQuery?: boolean;
   /** Its key belongs to an operation on another resource. */

@@ -63,7 +63,7 @@ export const start = z.strictObject({
   env: variables
     .default({})
     .describe(
-      "Environment variables. The lab replaces ${port}, ${port.NAME}, ${sharedPort.NAME}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, its parts such as ${postgres.host}, ${mysql}, ${redis}, ${amqp}, ${processor}, and ${failpoints}",
+      "Environment variables. The lab replaces ${port}, ${port.NAME}, ${sharedPort.NAME}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, its parts such as ${postgres.host}, ${mysql}, ${redis}, ${amqp}, ${dependency.NAME}, ${processor}, and ${failpoints}",
     ),
   beside: z
     .record(text(/^[a-z0-9-]+$/, "a name of lower-case letters, digits and dashes"), z.string().min(1))

@@ -3,6 +3,7 @@
  * zoo too. A `title` completes the message "found …, expected …". Editors and `docs/target-file.md` show the
  * descriptions.
  */
+
 import { z } from "zod";
 import { caller } from "./caller.ts";
 import { type Contract, contractOverridesSchema } from "./contract.ts";
@@ -10,6 +11,7 @@ import { HARM_IDS, SITUATIONS } from "./harm.ts";
 import { field, text } from "./schema-text.ts";
 import { books } from "./target-books.ts";
 import { delivery } from "./target-delivery.ts";
+import { dependencies } from "./target-dependencies.ts";
 import { operation, operationName, type variation } from "./target-operation.ts";
 import { start, variables } from "./target-start.ts";
 
@@ -43,6 +45,11 @@ export const targetSchema = z
       })
       .optional()
       .describe("How the lab's payment processor treats the target's calls"),
+    dependencies: dependencies
+      .optional()
+      .describe(
+        "Services that the target calls, each under a name that you choose. Idemproof stands in for them at ${dependency.NAME}, and their calls are effects",
+      ),
     urls: z
       .array(url)
       .min(1)

@@ -1,10 +1,13 @@
 /** A violation with everything that the history recorded about its key. Repairs are chosen from this alone. */
+
 import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/answers.ts";
+import { findingOf } from "../../judge/evidence/call-findings.ts";
 import type { Call } from "../../model/run/account.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
+import { asCall } from "../../model/run/outbound.ts";
 import type { Controls } from "./controls.ts";
 import { faultsAround } from "./faults.ts";
 
@@ -56,9 +59,15 @@ export function incidentReader(history: History, controls: Controls): IncidentRe
       successes: attempts.filter((one) => isSuccess(history, one)),
       faults: faultsAround(history, attempts),
       effects: effects.known ? references.flatMap((one) => effects.value.get(one) ?? []) : null,
-      calls: calls.filter(({ kind }) => kind === "charge"),
+      calls: violation.call ? keyedCallsOf(history, violation) : calls.filter(({ kind }) => kind === "charge"),
     };
   };
+}
+
+/** The repairs for provider keys apply to a dependency only where the keys of one operation differ. */
+function keyedCallsOf(history: History, violation: Violation): readonly Call[] {
+  const finding = findingOf(history, violation);
+  return finding?.honoursKeys && ["twice", "changed-key"].includes(finding.kind) ? finding.calls.map(asCall) : [];
 }
 
 export function subjectOf({ attempt: { key, operation } }: Recorded): string {

@@ -54,6 +54,8 @@ const RULES: readonly (readonly [pattern: RegExp, topic: string, fix?: string])[
   [/\(effects\.sql\)/, "that responses match the stored values", "effects: { sql: …, on: postgres }"],
   [/no libfaketime/, "clock skew", "apt-get install faketime"],
   [/\(deliveries\)|names no deliveries/, "webhooks and queues"],
+  [/^the target calls only/, "other dependencies"],
+  [/^no resource takes a second operation/, "two provider calls for one resource"],
   [/\(sign\)/, "signatures"],
   [/uses no \$\{redis\} or/, "Redis or MySQL restarts"],
   [/uses no \$\{redis\} that/, "Redis faults"],

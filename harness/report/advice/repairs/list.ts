@@ -10,6 +10,7 @@ import {
   resumeAfterFailure,
   retryAfterThrottling,
 } from "./blocked-keys.ts";
+import { callAfterClaim, keyPerOperation, noCallOnReplay, recordBeforeCall, sameProviderPayload } from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { commitWritesTogether } from "./footprints.ts";
 import {
@@ -83,6 +84,7 @@ const LOST = [
   finishFailedWork,
   confirmAfterCommit,
 ];
+const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, callAfterClaim, recordBeforeCall];
 const PROVIDER = [storeTheDecline, stableProviderKey, surviveDisconnect, askTheProvider];
 const REFUSED = [refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
 const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];
@@ -97,7 +99,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "no-effect-without-acceptance": [refusalLeavesNothing, compareBeforeTakeover],
   "refusal-is-true": [...REFUSED, resumeAfterFailure],
   "effect-matches-answer": [],
-  "one-downstream-operation": PROVIDER,
+  "one-downstream-operation": [...CALLS, ...PROVIDER],
   "no-blind-reexecution": PROVIDER,
   "atomic-record-and-effect": [storeWholeKeys, commitKeyWithEffect],
   "replay-is-identical": [replayHeaders, replayWholeBody, replayFirstResponse],

@@ -23,7 +23,13 @@ export function Books({ violation: { key }, story }: { violation: ReportedViolat
         {more > 0 && `${more} more requests had this key.`}
       </p>
       {effects !== null && <Rows title="The service’s own books" rows={effects} story={story} />}
-      {charges !== null && <Rows title="The processor’s books" rows={charges} story={story} />}
+      {charges !== null && (
+        <Rows
+          title={story.route ? `The effects at ${story.route.dependency}` : "The processor’s books"}
+          rows={charges}
+          story={story}
+        />
+      )}
     </>
   );
 }

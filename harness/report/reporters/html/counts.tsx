@@ -1,7 +1,9 @@
 /** What was promised, beside what the books say. */
+
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
+import { counted } from "../counted.ts";
 import { MarkShape } from "./marks.tsx";
 import { pluralOf } from "./nouns.ts";
 import { countedIn } from "./picture-parts.ts";
@@ -15,20 +17,22 @@ export function Counts({ violation, story }: { violation: ReportedViolation; sto
   const effects = story === null ? [] : countedIn(violation, story);
   if (story === null || violation.harm !== "twice" || effects.length < 2)
     return <Words violation={violation} story={story} />;
-  const thing = effects[0]?.name.startsWith("charge ") ? "charge" : story.thing;
+  const { route } = story;
+  const thing = route?.noun ?? (effects[0]?.name.startsWith("charge ") ? "charge" : story.thing);
+  const place = thing === "charge" && story.charges !== null ? "At the processor" : "In the database";
   return (
     <dl class="count">
       <dt>Promised</dt>
       <dd>
-        <Diamonds count={1} />
+        <Diamonds count={route?.allowed ?? 1} />
       </dd>
-      <dd>{`at most 1 ${thing}`}</dd>
-      <dt>{thing === "charge" && story.charges !== null ? "At the processor" : "In the database"}</dt>
+      <dd>{`at most ${counted(route?.allowed ?? 1, thing)}`}</dd>
+      <dt>{route === undefined ? place : `At ${route.dependency}`}</dt>
       <dd>
         <Diamonds count={effects.length} />
       </dd>
       <dd>
-        <strong>{`${effects === story.effects ? story.effectCount : effects.length} ${pluralOf(thing)}`}</strong>
+        <strong>{`${effects === story.effects ? story.effectCount : (route?.effects ?? effects.length)} ${pluralOf(thing)}`}</strong>
         {namesOf(effects.map(({ name }) => name.slice(thing.length + 1)))}
       </dd>
     </dl>

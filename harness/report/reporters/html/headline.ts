@@ -1,7 +1,9 @@
 /** The first thing that a reader sees. A headline says what was observed, and never why it happened. */
+
 import type { ReportedViolation } from "../../report.ts";
 import { changedFields } from "../../request-difference.ts";
 import type { InvariantId, Story } from "../../story.ts";
+import { callHeadline } from "./call-words.ts";
 import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
 
 type Headline = string | ((violation: ReportedViolation, story: Story) => string);
@@ -84,7 +86,8 @@ function lost({ actual }: ReportedViolation, { thing }: Story): string {
   return `A confirmed ${thing} ${/processor|provider/.test(actual) ? "was never charged" : thing === "operation" ? "has no effect" : "does not exist"}`;
 }
 
-function ofProvider(_: ReportedViolation, { thing, charges, calls }: Story): string {
+function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Story): string {
+  if (route !== undefined) return callHeadline(route, thing);
   const paid = charges?.filter(({ columns }) => columns["status"] !== "declined").length ?? 0;
   if (paid > 1) return `One ${thing} was ${chargedOf(thing)} ${timesOf(paid)}`;
   const made = calls?.filter(({ kind }) => kind === "charge") ?? [];

@@ -25,7 +25,7 @@ export function laneOf(violation: ReportedViolation, story: Story): Lane | null 
   const { invariant, harm } = violation;
   if (/downstream|reexecution/.test(invariant)) {
     if (harm === "twice" || story.calls === null) return null;
-    return { label: "Processor", marks: story.calls.slice(0, MARKS_MAX).map(markOfCall) };
+    return { label: story.route?.dependency ?? "Processor", marks: story.calls.slice(0, MARKS_MAX).map(markOfCall) };
   }
   const effects = countedIn(violation, story);
   const isNamed = effects.some(({ request }) => request !== null);

@@ -1,9 +1,11 @@
 /** Tells what the clients sent, what they got, and what the ground truth shows. It never says why. */
+
 import type { ComponentChildren } from "preact";
 import type { ReportedViolation } from "../../report.ts";
 import { changedFields } from "../../request-difference.ts";
 import type { InvariantId, Story, StoryRequest } from "../../story.ts";
 import { counted } from "../counted.ts";
+import { callEnding } from "./call-words.ts";
 import { pluralOf } from "./nouns.ts";
 import { nameOf, senderOf } from "./sender.tsx";
 import { answerText, capitalized, durationText, letterOf } from "./words.ts";
@@ -89,7 +91,8 @@ function lost({ actual }: ReportedViolation, { thing, effectCount }: Story): str
   return `The database has ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
 }
 
-function called(_: ReportedViolation, { calls, charges }: Story): string {
+function called(_: ReportedViolation, { calls, charges, route }: Story): string | null {
+  if (route !== undefined) return callEnding(route);
   const made = calls?.filter(({ kind }) => kind === "charge").length ?? 0;
   const paid = charges?.filter(({ columns }) => columns["status"] !== "declined").length ?? 0;
   return `The provider got ${counted(made, "call")} and made ${counted(paid, "charge")}`;

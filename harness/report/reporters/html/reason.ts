@@ -1,6 +1,8 @@
 /** The words on the red line of a picture: why the two things that it joins must not both be there. */
+
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
+import { callReason } from "./call-words.ts";
 import { pluralOf } from "./nouns.ts";
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -21,7 +23,8 @@ const HARMS: Readonly<Record<string, string>> = {
   "fails-for-good": "the retry fails too",
 };
 
-export function reasonOf({ invariant, harm }: ReportedViolation, { thing, effectCount }: Story): string {
+export function reasonOf({ invariant, harm }: ReportedViolation, { thing, effectCount, route }: Story): string {
+  if (route !== undefined) return callReason(route);
   if (invariant === "at-most-one-effect") return `one key, ${effectCount} ${pluralOf(thing)}`;
   const known = harm === undefined ? undefined : HARMS[harm];
   return REASONS[invariant] ?? known ?? (harm === "twice" ? "one key, more than one effect" : "the same key");
