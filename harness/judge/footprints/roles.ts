@@ -49,6 +49,7 @@ export function footprintOf(measures: readonly Measure[], evidence: Evidence): F
     .filter((one) => isCounted(one) || isQueried(one) || canBeMain(one, steady))
     .toSorted((one, other) => rankOf(other, isQueried(other)) - rankOf(one, isQueried(one)));
   const roleOf = (one: Facts): Role => {
+    if (excluded.get(one) === "log" && mayBeAggregate(one, main)) return "unclear";
     if (!steady.includes(one)) return excluded.get(one) ?? "varies";
     if (isCounted(one)) return "effect";
     if (isQueried(one)) return "query";
@@ -56,6 +57,11 @@ export function footprintOf(measures: readonly Measure[], evidence: Evidence): F
   };
   const parts = facts.map((one) => ({ ...one, role: roleOf(one) }));
   return { parts, main: main && parts[facts.indexOf(main)] };
+}
+
+/** Only its name says that it is a log. A log counts requests, and this sum adds an amount together with the main write. */
+function mayBeAggregate(measure: Measure, main: Measure | undefined): boolean {
+  return measure.kind === "sum" && Math.abs(measure.unit) !== 1 && main !== undefined && areTogether(measure, main);
 }
 
 /** A sum or a state in a table to which the operation adds rows. It says nothing about how many of them there are. */

@@ -94,6 +94,16 @@ test.each<[string, readonly Trait[], number, object]>([
   expect(judged(retried(), footprint, [rows("orders"), rows(table, 2)])).toMatchObject(expected);
 });
 
+test("statistics that add an amount again give a warning, and those that count requests do not", () => {
+  const withSum = (column: string, net: number) => {
+    const sum = { kind: "sum", column, net, commits: 1, states: {} } as const;
+    const footprint = [ORDERS, learned("daily_stats", [], sum)];
+    return judged(retried(), footprint, [rows("orders"), rows("daily_stats", 2, { ...sum, net: 2 * net, commits: 2 })]);
+  };
+  expect(withSum("total_ms", 120)).toMatchObject({ failed: [], warnings: ["tables.count: [daily_stats.total_ms]"] });
+  expect(withSum("calls", 1)).toMatchObject(CLEAN);
+});
+
 test("a key table with any name is no effect when it expires", () => {
   const footprint = [ORDERS, learned("seen", ["key"], { transactions: [1] })];
   expect(judged(crashed(), footprint, [rows("orders")])).toMatchObject({ ...CLEAN, tables: ["orders"] });

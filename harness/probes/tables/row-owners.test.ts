@@ -78,3 +78,18 @@ test("a key or an id names an operation only if no other operation has it", () =
   );
   expect(found).toEqual({ [A]: ["table0 1"], [B]: ["table1 1"] });
 });
+
+test("a balance that the first operation inserted does not take the transactions of later ones", () => {
+  const names = new OperationNames("ip0");
+  names.noteSetup(A, "checkout_1111111111");
+  names.noteSetup(B, "checkout_2222222222");
+  const paid = (id: string) => change("checkouts", { id, note: "open" }, { id, note: "paid" });
+  const found = written(
+    [
+      [insert("accounts", { id: "1", balance: "5" }), paid("checkout_1111111111")],
+      [change("accounts", { id: "1", balance: "5" }, { id: "1", balance: "10" }), paid("checkout_2222222222")],
+    ],
+    names,
+  );
+  expect(found).toEqual({ [A]: ["accounts 1", "balance 5"], [B]: ["balance 5"] });
+});

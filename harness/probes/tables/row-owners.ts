@@ -1,6 +1,6 @@
 /**
- * Ties row changes to operations. A change names an operation by its marker, by its key or an id, or by a row that the
- * operation inserted, in this order of strength. If a transaction names one operation, all its changes belong to that one.
+ * Ties row changes to operations. A change names an operation by its marker, by its key or an id, by a row of its setup, or by
+ * a row that it inserted, in this order of strength. If a transaction names one operation, all its changes belong to that one.
  * Time decides nothing, because background jobs write between the requests.
  */
 import { type Commit, identityOf, idIn, type RowChange, type Values } from "./change-log.ts";
@@ -43,12 +43,14 @@ export function changesByOperation(
 class Pass {
   readonly #names: OperationNames;
   readonly #shared: Set<string>;
+  readonly #given: ReadonlyMap<string, string | null>;
   readonly #owners: Map<string, string>;
   readonly #owned = new Map<string, OwnedChange[]>();
 
   constructor(names: OperationNames, given: ReadonlyMap<string, string | null>, shared: Set<string>) {
     this.#names = names;
     this.#shared = shared;
+    this.#given = given;
     this.#owners = new Map([...given].flatMap(([row, owner]) => (owner === null ? [] : [[row, owner]])));
   }
 
@@ -74,7 +76,12 @@ class Pass {
     const { markers, ids, rows, kept } = mentionsOf(change, this.#names);
     const named = (list: readonly string[]): string[] => list.flatMap((id) => this.#names.ownerOf(id) ?? []);
     const ofRows = rows.flatMap((row) => (this.#shared.has(row) ? [] : (this.#owners.get(row) ?? [])));
-    return [markers, named(ids), ofRows, kept.flatMap((id) => this.#names.markersIn(id)), named(kept)];
+    // The first operation may insert a balance that all later ones update. Their own resource outweighs that row.
+    const ofResources = [
+      ...named(ownIdsOf(change, change.after ?? {})),
+      ...rows.flatMap((row) => (this.#shared.has(row) ? [] : (this.#given.get(row) ?? []))),
+    ];
+    return [markers, named(ids), ofResources, ofRows, kept.flatMap((id) => this.#names.markersIn(id)), named(kept)];
   }
 
   #add(owner: string, change: RowChange, commit: Commit): void {
