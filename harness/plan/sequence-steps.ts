@@ -36,14 +36,14 @@ interface Lane {
   readonly index: number;
 }
 
-/** At the end each client retries until it has a final response. */
+/** At the end each client retries until it has a final response, also while a stalled request is still in flight. */
 export function sequenceSteps(lane: Lane): readonly Step[] {
   const { steps, sendsAgain } = lane.sequence;
   const valid = steps.flatMap(requestsOf).filter(({ variant }) => variant !== "invalid");
   const clients = [...new Map(valid.map((one) => [operationName(lane.index, one), clientOf(lane, one)])).values()];
+  const retries = clients.map((client): Step => ({ do: "persist", attempts: [client], only: "unanswered" }));
   return [
-    ...steps.reduceRight<readonly Step[]>((rest, step) => stepsOf(lane, step, rest), []),
-    ...clients.map((client): Step => ({ do: "persist", attempts: [client], only: "unanswered" })),
+    ...steps.reduceRight<readonly Step[]>((rest, step) => stepsOf(lane, step, rest), retries),
     ...(sendsAgain ? clients : []).map((client): Step => ({ do: "persist", attempts: [client] })),
   ];
 }
