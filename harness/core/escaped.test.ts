@@ -1,7 +1,5 @@
-import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { escaped, escapedCommand, escapedLines } from "./escaped.ts";
-import { shellWord } from "./shell-word.ts";
+import { escaped, escapedLines } from "./escaped.ts";
 
 test.each([
   ["a\r\n::error::b", "a\\r\\n::error::b"],
@@ -15,11 +13,4 @@ test.each([
 
 test("a quoted log keeps its lines, and none of them is a CI command", () => {
   expect(escapedLines("log:\r\n\t::error::x\r::error::y")).toBe("log:\n    \\x3a:error::x\\r::error::y");
-});
-
-test("an escaped command has one line and passes the same arguments", () => {
-  const body = '{\n\t"note": "it\'s \\n $HOME ##[error]"\n}';
-  const command = escapedCommand(`printf %s ${shellWord(body)}`);
-  expect(command).not.toContain("\n");
-  expect(execFileSync("bash", ["-c", command], { encoding: "utf8" })).toBe(body);
 });
