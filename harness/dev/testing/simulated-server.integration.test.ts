@@ -248,7 +248,7 @@ const allowed: readonly (readonly [Defect, ContractOverrides])[] = [
   ["scope-without-endpoint", { scope: { endpoint: ["shared"] } }],
   ["scope-without-query", { scope: { query: ["shared"] } }],
   ["scope-without-query", { scope: { query: "undocumented" } }],
-  ["fingerprint-without-item", { fingerprint: "undocumented" }],
+  ["fingerprint-without-item", { fingerprint: "undocumented", mismatch: "undocumented" }],
   ["no-fingerprint", { fingerprint: "none", mismatch: "undocumented", mismatchInFlight: "undocumented" }],
   ["fingerprint-of-bytes", { fingerprint: "raw" }],
   ["fingerprint-of-bytes", { fingerprint: "undocumented" }],
@@ -287,6 +287,7 @@ describe("a server is not accused of what its contract allows", () => {
 const harmful: readonly (readonly [Defect, ContractOverrides, invariant: string])[] = [
   ["scope-without-caller", { scope: { caller: "undocumented" } }, "scopes-are-isolated"],
   ["scope-without-endpoint", { scope: { endpoint: "undocumented" } }, "scopes-are-isolated"],
+  ["fingerprint-without-item", { fingerprint: "undocumented" }, "every-outcome-field-is-fingerprinted"],
   [
     "no-fingerprint",
     { fingerprint: "undocumented", mismatch: "undocumented", mismatchInFlight: "undocumented" },

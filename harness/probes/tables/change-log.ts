@@ -46,3 +46,11 @@ export function identityOf({ name, primaryKey }: TableShape, values: Values): st
 export function idIn(table: string, id: string): string {
   return `${table}\0${id}`;
 }
+
+/** A change that was tied to an operation. */
+export interface OwnedChange {
+  readonly change: RowChange;
+  readonly commit: Commit;
+  /** It refers to another row of its operation. */
+  readonly isLinked: boolean;
+}

@@ -1,6 +1,7 @@
 /** The texts by which a row can name an operation: its marker, its key, and the ids of its setup and its responses. */
 import { hash } from "node:crypto";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
+import { LoneRetries } from "./lone-retries.ts";
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 /** Shorter words are also equal by chance. */
@@ -32,6 +33,7 @@ interface Claim {
 }
 
 export class OperationNames {
+  readonly loneRetries = new LoneRetries();
   readonly #marker: RegExp;
   /** Null: several operations have this name, so it names none. */
   readonly #claims = new Map<string, Claim | null>();
@@ -44,6 +46,7 @@ export class OperationNames {
 
   /** Call it when an attempt begins, and again with its outcome. */
   note(attempt: Attempt, outcome: Outcome | null): void {
+    this.loneRetries.note(attempt, Date.now());
     this.#waiting.push([attempt, outcome]);
   }
 

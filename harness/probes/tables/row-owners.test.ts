@@ -93,3 +93,23 @@ test("a balance that the first operation inserted does not take the transactions
   );
   expect(found).toEqual({ [A]: ["accounts 1", "balance 5"], [B]: ["balance 5"] });
 });
+
+test.each([
+  ["adds the same amount during a retry", "15", [A, A], "balance 10"],
+  ["adds another amount", "11", [A, A], "balance 5"],
+  ["comes without a retry", "15", [A], "balance 5"],
+  ["comes while another operation is in flight", "15", [B, A, A], "balance 5"],
+])(
+  "a transaction without a name belongs to an operation only if it repeats its addition: it %s",
+  (_, balance, sent, sum) => {
+    const names = new OperationNames("ip0");
+    for (const [index, reference] of sent.entries()) names.loneRetries.note({ id: String(index), reference }, 0);
+    const credit = (from: string, to: string) =>
+      change("accounts", { id: "1", balance: from }, { id: "1", balance: to });
+    const found = written(
+      [[insert("orders", { id: "1", note: A }), credit("5", "10")], [credit("10", balance)]],
+      names,
+    );
+    expect(found).toEqual({ [A]: ["orders 1", sum] });
+  },
+);

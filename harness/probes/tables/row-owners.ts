@@ -1,17 +1,11 @@
 /**
  * Ties row changes to operations. A change names an operation by its marker, by its key or an id, by a row of its setup, or by
  * a row that it inserted, in this order of strength. If a transaction names one operation, all its changes belong to that one.
- * Time decides nothing, because background jobs write between the requests.
+ * Time alone decides nothing, because background jobs write between the requests.
  */
-import { type Commit, identityOf, idIn, type RowChange, type Values } from "./change-log.ts";
+import { type Commit, identityOf, idIn, type OwnedChange, type RowChange, type Values } from "./change-log.ts";
 import { idsIn, type OperationNames } from "./operation-names.ts";
-
-export interface OwnedChange {
-  readonly change: RowChange;
-  readonly commit: Commit;
-  /** It refers to another row of its operation. */
-  readonly isLinked: boolean;
-}
+import { additionsOf } from "./summed-writes.ts";
 
 /** What the values of a row can name. */
 interface Mentions {
@@ -45,6 +39,8 @@ class Pass {
   readonly #shared: Set<string>;
   readonly #given: ReadonlyMap<string, string | null>;
   readonly #owners: Map<string, string>;
+  /** The operations that have made each addition. */
+  readonly #adders = new Map<string, Set<string>>();
   readonly #owned = new Map<string, OwnedChange[]>();
 
   constructor(names: OperationNames, given: ReadonlyMap<string, string | null>, shared: Set<string>) {
@@ -58,13 +54,25 @@ class Pass {
     for (const commit of commits) {
       // A cleanup deletes the rows of any operation, so a delete does not say whose transaction it is.
       const votes = commit.changes.flatMap((change) => (change.kind === "delete" ? [] : [this.#votesOf(change)]));
-      const ofAll = winnerOf(votes);
+      const isAnonymous = votes.every((strengths) => strengths.every((named) => named.length === 0));
+      const ofAll = isAnonymous ? this.#repeaterOf(commit) : winnerOf(votes);
       for (const change of commit.changes) {
         const owner = this.#ownerOf(change, ofAll);
         if (owner !== undefined) this.#add(owner, change, commit);
       }
     }
     return this.#owned;
+  }
+
+  /**
+   * A retry whose insert does nothing, and which adds to a balance again, leaves no name in its transaction. It shows by adding
+   * to the same row what the operation has added before, while no other operation is in flight.
+   */
+  #repeaterOf({ changes, atMs }: Commit): string | undefined {
+    if (changes.some(({ kind }) => kind !== "update")) return undefined;
+    const adders = changes.flatMap(additionsOf).flatMap((addition) => this.#adders.get(addition) ?? []);
+    const retried = adders.length === 0 ? undefined : this.#names.loneRetries.at(atMs);
+    return retried !== undefined && adders.some((some) => some.has(retried)) ? retried : undefined;
   }
 
   #ownerOf(change: RowChange, ofAll: string | undefined): string | undefined {
@@ -97,6 +105,8 @@ class Pass {
       // An update gives a row without a primary key another identity.
       if (change.kind === "insert" || table.primaryKey.length === 0) for (const id of own) this.#owners.set(id, owner);
     }
+    for (const addition of additionsOf(change))
+      this.#adders.set(addition, (this.#adders.get(addition) ?? new Set<string>()).add(owner));
     const changes = this.#owned.get(owner) ?? [];
     this.#owned.set(owner, changes);
     changes.push({ change, commit, isLinked });

@@ -1,8 +1,14 @@
 /** Sums the row changes of one operation, table by table. */
 import { grouped } from "../../core/grouped.ts";
 import { nameOfWrite, type Write } from "../../model/run/writes.ts";
-import { type Commit, identityOf, type RowChange, type TableShape, type Values } from "./change-log.ts";
-import type { OwnedChange } from "./row-owners.ts";
+import {
+  type Commit,
+  identityOf,
+  type OwnedChange,
+  type RowChange,
+  type TableShape,
+  type Values,
+} from "./change-log.ts";
 import { stateColumnsOf, stateIn, statesOf } from "./row-state.ts";
 
 export interface SummedWrite {
@@ -18,6 +24,22 @@ const ID = /(^|_)id$|[a-z]I[dD]$/;
 /** Is it a number that is no id? */
 export function isAmount({ columns, primaryKey, references }: TableShape, column: string): boolean {
   return columns[column] === "number" && !primaryKey.includes(column) && !references[column] && !ID.test(column);
+}
+
+/** Each amount that the change adds to a column of its row, as text. */
+export function additionsOf(change: RowChange): readonly string[] {
+  const { table, after } = change;
+  if (after === null) return [];
+  return Object.keys(after).flatMap((column) => {
+    const step = isAmount(table, column) ? stepOf(change, column) : 0;
+    return step === 0 || Number.isNaN(step) ? [] : `${identityOf(table, after)} ${column} ${step.toPrecision(DIGITS)}`;
+  });
+}
+
+function stepOf({ kind, before, after }: RowChange, column: string): number {
+  return kind === "update" && before === null
+    ? Number.NaN
+    : Number(after?.[column] ?? 0) - Number(before?.[column] ?? 0);
 }
 
 /** Adds the names of the numeric columns that an update changed. The sum of any other column follows from its rows. */
@@ -82,10 +104,8 @@ function rowsOf(table: TableShape, all: readonly OwnedChange[], lives: readonly 
 }
 
 function sumOf(table: TableShape, column: string, all: readonly OwnedChange[]): SummedWrite[] {
-  const stepOf = ({ change: { kind, before, after } }: OwnedChange): number =>
-    kind === "update" && before === null ? Number.NaN : Number(after?.[column] ?? 0) - Number(before?.[column] ?? 0);
-  const changes = all.filter((one) => stepOf(one) !== 0);
-  const net = Number(changes.reduce((sum, one) => sum + stepOf(one), 0).toPrecision(DIGITS));
+  const changes = all.filter(({ change }) => stepOf(change, column) !== 0);
+  const net = Number(changes.reduce((sum, one) => sum + stepOf(one.change, column), 0).toPrecision(DIGITS));
   if (changes.length === 0 || !Number.isFinite(net)) return [];
   return [{ write: { table: table.name, column, kind: "sum", net, commits: commitsOf(changes) }, changes }];
 }

@@ -2,9 +2,9 @@
 import { grouped } from "../../core/grouped.ts";
 import { requestShape } from "../../model/run/footprint.ts";
 import { baseNameOf, type Sample, type TableReading, type Write } from "../../model/run/writes.ts";
-import { type ChangeLog, type Commit, idIn } from "./change-log.ts";
+import { type ChangeLog, type Commit, idIn, type OwnedChange } from "./change-log.ts";
 import type { OperationNames } from "./operation-names.ts";
-import { changesByOperation, type OwnedChange } from "./row-owners.ts";
+import { changesByOperation } from "./row-owners.ts";
 import { addChangedColumns, summedWrites } from "./summed-writes.ts";
 import { type SentSample, traitsOf } from "./traits.ts";
 

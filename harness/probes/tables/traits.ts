@@ -1,8 +1,8 @@
 /** Reads from the rows of a sample what helps to tell an effect from a key record or a log. */
 import type { Trait } from "../../model/run/writes.ts";
 import type { Attempt, Responded } from "../../model/target/operation.ts";
+import type { OwnedChange } from "./change-log.ts";
 import { hashOfKey, idsIn, type OperationNames } from "./operation-names.ts";
-import type { OwnedChange } from "./row-owners.ts";
 import { isAmount } from "./summed-writes.ts";
 
 export interface SentSample {
