@@ -9,6 +9,8 @@ import { gateOf } from "../harness/plan/bursts.ts";
  * rounds, but no fewer than this, except in a quick run of all scenarios.
  */
 const LARGEST_ROUNDS_MIN = 10;
+/** Operations usually share their key layer, so those after the first get fewer bursts. Each may still have its own race. */
+const OTHERS = { size: 10, share: 0.2, roundsMin: 2 };
 
 const scenario: Scenario = {
   id: "duplicates-at-once",
@@ -29,20 +31,25 @@ const scenario: Scenario = {
       context.isCoreOnly ? 1 : Math.min(rounds, LARGEST_ROUNDS_MIN),
       Math.ceil(rounds / 2),
     );
-    const steps = bursts.flatMap((size) =>
-      times(size === largest ? roundsOfLargest : rounds, (round): readonly Step[] => {
-        const attempt: AttemptPlan = {
-          operation: `of-${size}-r${round}`,
-          endpoint: endpoints[0].name,
-          caller: callers[0],
-        };
-        return [
-          { do: "burst", gate: gateOf(context, round), attempts: copies(size, attempt) },
-          { do: "send", attempts: [attempt, attempt] },
-        ];
-      }),
+    const race = (operation: string, endpoint: string, size: number, round: number): readonly Step[] => {
+      const attempt: AttemptPlan = { operation, endpoint, caller: callers[0] };
+      return [
+        { do: "burst", gate: gateOf(context, round), attempts: copies(size, attempt) },
+        { do: "send", attempts: [attempt, attempt] },
+      ];
+    };
+    const [first, ...others] = endpoints;
+    const ofFirst = bursts.flatMap((size) =>
+      times(size === largest ? roundsOfLargest : rounds, (round) =>
+        race(`of-${size}-r${round}`, first.name, size, round),
+      ),
     );
-    return [...steps.flat(), { do: "observe" }];
+    const ofOthers = others.flatMap(({ name }) =>
+      times(Math.max(OTHERS.roundsMin, Math.ceil(rounds * OTHERS.share)), (round) =>
+        race(`${name}-r${round}`, name, Math.min(OTHERS.size, largest), round),
+      ),
+    );
+    return [...ofFirst.flat(), ...ofOthers.flat(), { do: "observe" }];
   },
 };
 

@@ -59,7 +59,10 @@ export class Output {
   /** Leaves a draft. Resolves to the failure, which then also says how to go on. */
   async failure(error: Failure, given: Given, source: InitSource): Promise<Failure> {
     const [cause = ""] = error.message.split("\n");
-    await this.leaveDraft(given, source, [`FIX: ${cause}`, ...source.notes]);
+    await this.leaveDraft(given, source, [
+      `FIX: ${cause.replace(/; its last lines:$/, ". The terminal shows its last lines")}`,
+      ...source.notes,
+    ]);
     const next = `wrote a draft to ${this.path}. Fix this one thing there, then: ${ownCommand("init")} ${shellWord(this.path)}`;
     return new Failure(error.code, [error.message, ...source.notes, next].join("\n  "), { cause: error });
   }

@@ -40,7 +40,7 @@ export const replayFirstResponse: Repair = {
   id: "replay-first-response",
   title: "send every retry the first response, unchanged",
   code: "status, headers, body",
-  text: "Keep the bytes that the first request got, and replay those. Store a body before compression, or together with its Content-Encoding.",
+  text: "Keep the bytes that the first request got, never overwrite them, and replay those. Store a body before compression, or together with its Content-Encoding.",
   requires: "one effect, no fault, and two successes of one request that differ",
   evidence(incident) {
     const pair = replayed(incident);
