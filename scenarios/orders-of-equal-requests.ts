@@ -6,7 +6,7 @@ export default interleavingsOf({
   title: "Every interleaving of two equal requests",
   requirement: "However the statements of two equal requests are interleaved, the operation takes effect once",
   exercises: ["at-most-one-effect", "replay-is-identical"],
-  share: (context) => (context.callers.length > 1 || hasPayloads(context) ? 0.8 : 1),
+  share: (context) => (context.callers.length > 1 || hasPayloads(context) ? 0.9 : 1),
   isSymmetric: true,
   pair: ({ name }, operation, { callers: [caller] }) => {
     const request = { operation, endpoint: name, caller };

@@ -73,7 +73,9 @@ export class InterleavingCase {
     const { lost, wanted } = this;
     if (lost === null || wanted === 0) return false;
     const least = this.coverage.runs === 0 && this.#limits.only === undefined ? LOST.least : 0;
-    return lost.count < Math.min(Math.max(wanted, least), LOST.most);
+    // Each interleaving reveals further ones, whose requests would otherwise begin their leases only then.
+    const expected = this.#limits.isWhole && this.#limits.only === undefined ? 2 * wanted : wanted;
+    return lost.count < Math.min(Math.max(expected, least), LOST.most);
   }
 
   get isFresh(): boolean {
