@@ -69,8 +69,10 @@ export async function installedServer(
   const directory = await keeper.makeDirectory("idemproof-mysql-");
   const data = join(directory, "data");
   const asRoot = process.getuid?.() === 0 ? ["--user=root"] : [];
+  // A server that starts deletes the temporary tables in its folder, also those of another server.
+  const env = { ...ownEnvironment(), TMPDIR: directory };
   const run = (file: string, args: readonly string[]): Promise<KeptProcess> =>
-    keeper.start({ file, args, env: ownEnvironment(), directory, log, secrets, stopSignal: "SIGKILL" });
+    keeper.start({ file, args, env, directory, log, secrets, stopSignal: "SIGKILL" });
   const initialise = async (): Promise<void> => {
     const { file, args } = flavour.initialise(data);
     const { exited } = await run(file === flavour.file ? `${folder}${file}` : file, [...args, ...asRoot]);
