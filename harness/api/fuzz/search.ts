@@ -28,25 +28,28 @@ interface Search {
 
 export async function search({ context, runBatch, until, progress }: Search): Promise<void> {
   const batchSize = laneCountOf(context);
-  const durations: number[] = [];
+  // The first batch has one sequence in each lane, so its time is the measure for deeper ones.
+  let firstBatchMs = Infinity;
+  let batches = 0;
   const waits: number[] = [];
   let count = 0;
   do {
     const from = performance.now();
     progress.step(`${counted(count, "sequence")} so far, ${Math.max(0, Math.round((until - from) / 1000))} s left`);
     const leaseMs = Math.min(Math.max(assumedLeaseMs(context.contract), median(waits)), LEASE_MS_MAX);
-    const depth = Math.min(DEPTH_MAX, Math.max(1, Math.floor((until - from) / (durations[0] ?? Infinity))));
-    const sequences = nextBatch(context, durations.length, depth, Math.round(leaseMs));
+    const depth = Math.min(DEPTH_MAX, Math.max(1, Math.floor((until - from) / firstBatchMs)));
+    const sequences = nextBatch(context, batches, depth, Math.round(leaseMs));
     const leftOut = count === 0 ? { leftOut: leftOutOf(context) } : {};
     const { history, failures } = await runBatch({ purpose: "search", sequences, ...leftOut });
     // The environment has lost a part, and every further batch would be skipped too.
     if (history.scenario.skipped !== null) return;
     count += sequences.length;
-    durations.push(performance.now() - from);
+    if (batches === 0) firstBatchMs = performance.now() - from;
+    batches += 1;
     if (context.contract.leaseMs === "undocumented") waits.push(...leasesSeenIn(history));
     const shrinkUntil = Math.max(until, performance.now() + SHRINK_MS);
     if (await shrinkAndConfirm(failures, { runBatch, batchSize, until: shrinkUntil, progress })) return;
-  } while (performance.now() + (durations[0] ?? 0) < until);
+  } while (performance.now() + firstBatchMs < until);
 }
 
 /** Every second batch is one sequence that must run alone. The clock decides only how many sequences run. */
