@@ -118,7 +118,7 @@ export IDEMPROOF_TOXIPROXY_IMAGE=idemproof-ci/toxiproxy:2.12.0
 # Inside a container, testcontainers expects published ports at the gateway. This engine publishes them on loopback.
 [ ! -e /.dockerenv ] || export TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1
 
-part "container backends" npx vitest run --mode integration --retry=1 dist/harness/lab/containers
+part "container backends" npx vitest run --mode integration --retry=1 dist/harness/environment/containers
 part "run --database container" retry_inconclusive container_run
 part "docker-compose.yml" retry_inconclusive composed_run
 compose down --volumes >/dev/null 2>&1

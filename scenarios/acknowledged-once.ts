@@ -42,13 +42,13 @@ const scenario: Scenario = {
       });
     };
     return [
-      ...clients(local, "once").flatMap((client) => struckAndRead([client])),
+      ...clients(local, "once").flatMap((client) => firedAndRead([client])),
       ...[local, charging].flatMap((endpoint) => {
         const again = clients(endpoint, "again");
         if (again.length === 0) return [];
-        return [...struckAndRead(again), { do: "persist", attempts: again }, { do: "send", attempts: again }] as const;
+        return [...firedAndRead(again), { do: "persist", attempts: again }, { do: "send", attempts: again }] as const;
       }),
-      ...struckAndRead(clients(charging, "once")),
+      ...firedAndRead(clients(charging, "once")),
       ...(REFUSED_WRITES.unmet(context) === null ? refusedSteps(context, others) : []),
     ];
   },
@@ -57,7 +57,7 @@ const scenario: Scenario = {
 /** Clients that have a success do not ask again, except some clients of the first endpoint. */
 function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): readonly Step[] {
   return [
-    ...endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, (plans) => untilAnswered(plans, []), "once")),
+    ...endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, (plans) => untilResponse(plans, []), "once")),
     // They ask again at once. Where errors are stored, the other operations take a whole retention to get their
     // answers.
     ...endpoints
@@ -66,19 +66,19 @@ function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): rea
         refusedInTurn(
           context,
           endpoint,
-          (attempts) => untilAnswered(attempts, [{ do: "send", attempts, only: "begun" }]),
+          (attempts) => untilResponse(attempts, [{ do: "send", attempts, only: "begun" }]),
           "again",
         ),
       ),
   ];
 }
 
-function untilAnswered(attempts: readonly AttemptPlan[], meanwhile: readonly Step[]): readonly Step[] {
+function untilResponse(attempts: readonly AttemptPlan[], meanwhile: readonly Step[]): readonly Step[] {
   return [{ do: "observe" }, ...meanwhile, { do: "persist", attempts, only: "unanswered" }, { do: "observe" }];
 }
 
 /** The books are read at once: after a lease, somebody could have taken the key over and repaired the damage. */
-function struckAndRead(attempts: readonly AttemptPlan[]): readonly Step[] {
+function firedAndRead(attempts: readonly AttemptPlan[]): readonly Step[] {
   if (attempts.length === 0) return [];
   return [
     ...underFaults(placedAt(PHASE, { fault: "throw" }, attempts), [{ do: "persist", attempts }]),

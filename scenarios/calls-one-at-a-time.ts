@@ -4,7 +4,7 @@
  */
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { CALLS } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
@@ -26,7 +26,7 @@ const scenario: Scenario = {
           const raced = { ...retried, operation: `${endpoint}-raced-${sample}` };
           return [
             { do: "send", attempts: copies(1 + replicas, retried) },
-            { do: "burst", gate: gateOf(context, sample), attempts: copies(bursts[1] ?? bursts[0], raced) },
+            { do: "burst", gate: storeProxyOf(context, sample), attempts: copies(bursts[1] ?? bursts[0], raced) },
             { do: "persist", attempts: [raced] },
           ];
         }).flat(),

@@ -53,8 +53,8 @@ const scenario: Scenario = {
       endpoint.fields.length === 0 ? [] : attempts.map(withOtherPayload);
     // Each group lives through one restart only, so that its answers are still within their retention.
     const before = many("before");
-    const answeredByNew = many("answered-by-new");
-    const answeredByOld = many("answered-by-old");
+    const respondedByNew = many("answered-by-new");
+    const respondedByOld = many("answered-by-old");
     const rolledBack = many("rolled-back");
     return [
       { do: "send", attempts: onReplica(LATER, before) },
@@ -69,17 +69,17 @@ const scenario: Scenario = {
           {
             do: "send",
             attempts: [
-              ...onReplica(FIRST, answeredByNew),
-              ...onReplica(LATER, [...answeredByNew, ...otherPayloads(answeredByNew)]),
+              ...onReplica(FIRST, respondedByNew),
+              ...onReplica(LATER, [...respondedByNew, ...otherPayloads(respondedByNew)]),
             ],
           },
           ...unfinished(context, many("in-flight"), many("frozen"), endpoint.slowMs),
-          { do: "send", attempts: onReplica(LATER, answeredByOld) },
+          { do: "send", attempts: onReplica(LATER, respondedByOld) },
           {
             do: "during",
             fault: { fault: "redeploy", replica: LATER },
             steps: [
-              { do: "send", attempts: [...onReplica(LATER, answeredByOld), ...onReplica(FIRST, answeredByOld)] },
+              { do: "send", attempts: [...onReplica(LATER, respondedByOld), ...onReplica(FIRST, respondedByOld)] },
               { do: "send", attempts: onReplica(LATER, rolledBack) },
             ],
           },

@@ -21,7 +21,7 @@ const KEYS = 3;
 /** The processor stays silent this long after retention, so that the cleanup runs meanwhile. */
 const SILENT_MS = 1_000;
 /** The processor has answered by then. */
-const ANSWERED_MS = 300;
+const RESPONDED_MS = 300;
 /** Enough for a reconciler that waits longer after each look. */
 const RECONCILED_MS = 4_000;
 const PATIENCE_MS = 3_000;
@@ -47,7 +47,7 @@ const scenario: Scenario = {
       ...warmUp(context, endpoint.name),
       ...underFaults(processorWill({ do: "late", ms: retentionMs + SILENT_MS }, all), [
         { do: "start", attempts: abortedAfter(PATIENCE_MS, all) },
-        { do: "wait", ms: retentionMs + SILENT_MS + ANSWERED_MS },
+        { do: "wait", ms: retentionMs + SILENT_MS + RESPONDED_MS },
         { do: "persist", attempts: askedAgain },
         { do: "send", attempts: askedAgain },
         ...(givenUp.length > 0 ? [{ do: "wait", ms: RECONCILED_MS } as const] : []),

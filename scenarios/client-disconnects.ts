@@ -2,7 +2,7 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { SLOW } from "../harness/plan/needs.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
@@ -31,7 +31,7 @@ const scenario: Scenario = {
       }),
     );
     return [
-      { do: "burst", gate: gateOf(context, 0), attempts: aborted },
+      { do: "burst", gate: storeProxyOf(context, 0), attempts: aborted },
       { do: "persist", attempts },
       { do: "wait", ms: endpoint.slowMs },
       { do: "send", attempts },

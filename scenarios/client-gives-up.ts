@@ -5,7 +5,7 @@
  * declined.
  */
 
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, times } from "../harness/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";

@@ -10,7 +10,7 @@ import { warmUp } from "../harness/plan/warm-up.ts";
 
 /** A client does not wait longer for an answer that may never come. */
 const PATIENCE_MS = 500;
-const STRUCK_REPLICA = 0;
+const FAULTY_REPLICA = 0;
 
 const scenario: Scenario = {
   id: "client-network",
@@ -39,10 +39,10 @@ function underFault({ endpoints, callers }: PlanContext, fault: NetworkFault): r
   const attempts = endpoints.map(
     ({ name }): AttemptPlan => ({ operation: `${name}: ${fault}`, endpoint: name, caller: callers[0] }),
   );
-  const struck = attempts.map(
+  const fired = attempts.map(
     (attempt): AttemptPlan => ({
       ...attempt,
-      replica: STRUCK_REPLICA,
+      replica: FAULTY_REPLICA,
       throughLink: true,
       abortAfterMs: PATIENCE_MS,
     }),
@@ -50,8 +50,8 @@ function underFault({ endpoints, callers }: PlanContext, fault: NetworkFault): r
   return [
     {
       do: "during",
-      fault: { fault, link: "client", replica: STRUCK_REPLICA },
-      steps: [{ do: "start", attempts: struck }, { do: "join" }],
+      fault: { fault, link: "client", replica: FAULTY_REPLICA },
+      steps: [{ do: "start", attempts: fired }, { do: "join" }],
     },
     { do: "persist", attempts },
     { do: "send", attempts },

@@ -10,7 +10,7 @@ import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 const PHASE = "claimed";
 /** Longer than a recovery takes, so that the operation at this phase goes on with a database that is back. */
 const LATE_MS = 400;
-const LAST_ANSWERED = 5;
+const LAST_RESPONDED = 5;
 
 const scenario: Scenario = {
   id: "database-crash",
@@ -33,8 +33,8 @@ const scenario: Scenario = {
     const caller = callers[0];
     const answered = endpoints.flatMap(({ name }) => numbered(samples, { operation: name, endpoint: name, caller }));
     // Sent right before the crash: a commit that was acknowledged before it reached the disk is lost.
-    const lastAnswered = numbered(LAST_ANSWERED, { operation: "last-answered", endpoint: endpoints[0].name, caller });
-    const before = [...answered, ...lastAnswered];
+    const lastResponded = numbered(LAST_RESPONDED, { operation: "last-answered", endpoint: endpoints[0].name, caller });
+    const before = [...answered, ...lastResponded];
     const slow = slowEndpoint(context);
     const atWork: readonly AttemptPlan[] = slow === null ? [] : [{ operation: "at-work", endpoint: slow.name, caller }];
     const held = slow?.phases.includes(PHASE) ? placedAt(PHASE, { fault: "delay", ms: LATE_MS }, atWork) : [];
@@ -44,7 +44,7 @@ const scenario: Scenario = {
         ...started(slowly(atWork)),
         ...(held.length > 0 ? [{ do: "until-struck" } as const] : []),
         ...(held.length === 0 && slow !== null ? [{ do: "wait", ms: Math.ceil(slow.slowMs / 2) } as const] : []),
-        { do: "send", attempts: lastAnswered },
+        { do: "send", attempts: lastResponded },
         { do: "during", fault: { fault: "database-crash" }, steps: [] },
         { do: "join" },
       ]),

@@ -43,13 +43,13 @@ const scenario: Scenario = {
 /** One endpoint at a time: with slow handlers, the first keys would outlive their retention before the last error. */
 function firstStatements({ endpoints, callers }: PlanContext): readonly Step[] {
   return endpoints.flatMap(({ name: endpoint }): readonly Step[] => {
-    const struck = ERRORS.map((fault) => ({
+    const fired = ERRORS.map((fault) => ({
       fault,
       attempt: { operation: `${endpoint}: ${fault}`, endpoint, caller: callers[0] },
     }));
-    const attempts = struck.map(({ attempt }) => attempt);
+    const attempts = fired.map(({ attempt }) => attempt);
     return [
-      ...struck.map(
+      ...fired.map(
         ({ fault, attempt }): Step => ({
           do: "during",
           fault: { fault },

@@ -2,7 +2,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 
 /** The target executes every operation of such a burst, so there are fewer of these bursts. */
 const ROUNDS_PER_BURST = 10;
@@ -18,7 +18,7 @@ const scenario: Scenario = {
     const size = bursts.at(-1) ?? 2;
     const many = (round: number, kind: string, shared: Partial<AttemptPlan>): Step => ({
       do: "burst",
-      gate: gateOf(context, round),
+      gate: storeProxyOf(context, round),
       attempts: times(size, (number) => ({
         operation: `${kind}-r${round}-k${number}`,
         endpoint: endpoints[0].name,

@@ -2,7 +2,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 
 /**
  * A round of the largest burst takes as long as one of all others together, and finds more. So it gets half of the
@@ -34,7 +34,7 @@ const scenario: Scenario = {
     const race = (operation: string, endpoint: string, size: number, round: number): readonly Step[] => {
       const attempt: AttemptPlan = { operation, endpoint, caller: callers[0] };
       return [
-        { do: "burst", gate: gateOf(context, round), attempts: copies(size, attempt) },
+        { do: "burst", gate: storeProxyOf(context, round), attempts: copies(size, attempt) },
         { do: "send", attempts: [attempt, attempt] },
       ];
     };

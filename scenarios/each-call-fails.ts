@@ -1,12 +1,12 @@
 /** Each call of an operation to a dependency fails in turn: before it takes effect, and after. */
 import { phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
-import { hasLongLease } from "../harness/model/run/patience.ts";
+import { hasLongLease } from "../harness/model/run/retry-policy.ts";
 import type { Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies } from "../harness/plan/attempts.ts";
 import { callCell, forCalls } from "../harness/plan/call-cells.ts";
 import { type Cell, failing, killed } from "../harness/plan/fault-cells.ts";
 import { underFaults } from "../harness/plan/fault-steps.ts";
-import { groupSteps, type Strike } from "../harness/plan/grid-steps.ts";
+import { groupSteps, type Injection } from "../harness/plan/grid-steps.ts";
 import { CALLS } from "../harness/plan/needs.ts";
 import { wavesOf } from "../harness/plan/sizes.ts";
 
@@ -23,7 +23,7 @@ const scenario: Scenario = {
 
   plan: (context) =>
     context.endpoints.flatMap((endpoint) => [
-      ...wavesOf(strikesOf(context, endpoint), forCalls(context).inFlightMax)
+      ...wavesOf(injectionsOf(context, endpoint), forCalls(context).inFlightMax)
         .filter((wave) => wave.length > 0)
         .flatMap((wave) => groupSteps(context, wave)),
       ...(context.isCoreOnly ? [] : declines(context, endpoint)),
@@ -31,7 +31,7 @@ const scenario: Scenario = {
 };
 
 /** The scenarios of the processor already inject most of these faults at the usual call. */
-function strikesOf(context: PlanContext, endpoint: Endpoint): readonly Strike[] {
+function injectionsOf(context: PlanContext, endpoint: Endpoint): readonly Injection[] {
   const { isCoreOnly, contract, callers } = context;
   return (endpoint.calls ?? []).flatMap((call, index) => {
     const site = siteOf(call);
@@ -48,7 +48,7 @@ function strikesOf(context: PlanContext, endpoint: Endpoint): readonly Strike[] 
       callCell("it times out", { do: "stall-before" }, site),
       ...(isHeld ? crash : []),
     ];
-    const at = (position: "before" | "after", cells: readonly Cell[]): readonly Strike[] =>
+    const at = (position: "before" | "after", cells: readonly Cell[]): readonly Injection[] =>
       cells.map((cell) => {
         const phase = phaseOfCall(position, index);
         const operation = `${endpoint.name} ${phase}: ${cell.name}`;

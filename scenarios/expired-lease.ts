@@ -4,7 +4,7 @@
  * key.
  */
 
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { LAST_STATEMENTS_MS } from "../harness/model/run/tolerances.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";

@@ -5,11 +5,11 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { either } from "../harness/plan/need.ts";
 import { FAILURE, INVALID } from "../harness/plan/needs.ts";
 
-const COPIES = 10;
+const ENVIRONMENTS = 10;
 /** A round is short, because nothing is executed. */
 const ROUNDS_MIN = 2;
 
@@ -26,9 +26,9 @@ const scenario: Scenario = {
     const invalid = endpoints.find(({ hasInvalid }) => hasInvalid);
     const failing = endpoints.find(({ canFail }) => canFail);
     const burst = (round: number, attempt: AttemptPlan): readonly Step[] => [
-      { do: "burst", gate: gateOf(context, round), attempts: copies(COPIES, attempt) },
+      { do: "burst", gate: storeProxyOf(context, round), attempts: copies(ENVIRONMENTS, attempt) },
       // Now all of them find the failure at the same moment.
-      { do: "burst", gate: gateOf(context, round), attempts: copies(COPIES, attempt), mayMiss: true },
+      { do: "burst", gate: storeProxyOf(context, round), attempts: copies(ENVIRONMENTS, attempt), mayMiss: true },
       // The request as it should have been, with a new key.
       {
         do: "send",

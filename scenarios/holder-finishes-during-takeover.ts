@@ -3,7 +3,7 @@
  * holder finishes after all. So the key that is about to be taken over has changed since the attempt looked at it.
  */
 
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, otherReplica } from "../harness/plan/attempts.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";

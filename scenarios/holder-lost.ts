@@ -14,7 +14,7 @@ import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const PHASE = "claimed";
-const STRUCK_REPLICA = 0;
+const FAULTY_REPLICA = 0;
 const OTHER_REPLICA = 1;
 /** Keys of their own, which must not feel that another one is held. */
 const UNRELATED = 3;
@@ -43,8 +43,8 @@ const scenario: Scenario = {
       replica: OTHER_REPLICA,
     });
     return [
-      ...(context.canKill ? struck("kill-replica", killed, [{ do: "join" }]) : []),
-      ...struck("pause-replica", frozen, [
+      ...(context.canKill ? fired("kill-replica", killed, [{ do: "join" }]) : []),
+      ...fired("pause-replica", frozen, [
         { do: "start", attempts: unrelated },
         { do: "persist", attempts: onReplica(OTHER_REPLICA, context.canKill ? [frozen, killed] : [frozen]) },
         { do: "join" },
@@ -56,12 +56,12 @@ const scenario: Scenario = {
 };
 
 /** The fault strikes the replica when this attempt has claimed its key. */
-function struck(
+function fired(
   fault: "kill-replica" | "pause-replica",
   attempt: AttemptPlan,
   meanwhile: readonly Step[],
 ): readonly Step[] {
-  const holder = { ...attempt, replica: STRUCK_REPLICA, abortAfterMs: PATIENCE_MS, patientUntilStruck: true };
+  const holder = { ...attempt, replica: FAULTY_REPLICA, abortAfterMs: PATIENCE_MS, patientUntilStruck: true };
   return underFaults(placedAt(PHASE, { fault }, [attempt]), [
     { do: "start", attempts: [holder] },
     { do: "until-struck" },

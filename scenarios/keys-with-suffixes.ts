@@ -4,7 +4,7 @@
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { UNIQUE } from "../harness/plan/keys.ts";
 import { need } from "../harness/plan/need.ts";
 import { scaled } from "../harness/plan/sizes.ts";
@@ -56,7 +56,7 @@ const scenario: Scenario = {
       { do: "persist", attempts: first },
       { do: "persist", attempts: second },
       { do: "persist", attempts: [...first, ...second] },
-      { do: "burst", gate: gateOf(context, 0), mayMiss: true, attempts: atOnce },
+      { do: "burst", gate: storeProxyOf(context, 0), mayMiss: true, attempts: atOnce },
       { do: "persist", attempts: atOnce },
     ];
   },

@@ -4,7 +4,7 @@
  * that moment lets the next attempt call again without asking.
  */
 
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, otherReplica } from "../harness/plan/attempts.ts";
 import { forCalls } from "../harness/plan/call-cells.ts";

@@ -17,13 +17,13 @@ const scenario: Scenario = {
   needs: [
     need(
       "`operations.*.large`, or a free text in a body",
-      (context) => withLongAnswers(context).length > 0,
+      (context) => withLongResponses(context).length > 0,
       "the target file names no request with a large answer (operations.<name>.large), and no text in a body that could be long",
     ),
   ],
 
   plan(context) {
-    const attempts = withLongAnswers(context);
+    const attempts = withLongResponses(context);
     return attempts.map((attempt) => ({ do: "send", attempts: copies(1 + RETRIES, attempt) }));
   },
 };
@@ -32,7 +32,7 @@ const scenario: Scenario = {
  * Many targets repeat the texts of a request in their answer. Each text is tried in two lengths, since nobody knows which
  * of them the target accepts.
  */
-function withLongAnswers({ endpoints, callers }: PlanContext): readonly AttemptPlan[] {
+function withLongResponses({ endpoints, callers }: PlanContext): readonly AttemptPlan[] {
   return endpoints.flatMap(({ name: endpoint, hasLarge, texts }): readonly AttemptPlan[] => {
     const caller = callers[0];
     if (hasLarge) return [{ operation: endpoint, endpoint, caller, large: true }];

@@ -5,7 +5,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { need, needed } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
@@ -33,7 +33,7 @@ const scenario: Scenario = {
       return [
         { do: "send", attempts: [...attemptsOf(`s${sample}`), ...attemptsOf(`s${sample}`)] },
         // Where a new token ends the old one, the two cannot race.
-        { do: "burst", gate: gateOf(context, sample), mayMiss: true, attempts: racing },
+        { do: "burst", gate: storeProxyOf(context, sample), mayMiss: true, attempts: racing },
         { do: "send", attempts: racing },
       ];
     }).flat();

@@ -8,7 +8,7 @@
  */
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, copies, numbered, times } from "../harness/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";

@@ -4,7 +4,7 @@
  */
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { SETUP } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
@@ -25,7 +25,7 @@ const scenario: Scenario = {
           const racing = { ...alone, operation: `${alone.operation}-race` };
           return [
             { do: "send", attempts: copies(1 + replicas, alone) },
-            { do: "burst", gate: gateOf(context, sample), attempts: copies(size, racing) },
+            { do: "burst", gate: storeProxyOf(context, sample), attempts: copies(size, racing) },
             { do: "persist", attempts: [racing] },
             ...(slowMs !== null && sample === 1 ? inFlight({ ...alone, operation: `${endpoint}-slow` }) : []),
           ];

@@ -3,7 +3,7 @@
  * target with a reconciler has it busy with another key for that time.
  */
 
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { hasUnnamedCalls } from "../harness/plan/call-cells.ts";

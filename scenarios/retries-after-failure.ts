@@ -6,7 +6,7 @@
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { either } from "../harness/plan/need.ts";
 import { FAILURE, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
@@ -59,7 +59,7 @@ function retriedAtOnce(context: PlanContext, round: number, attempts: readonly A
   return [
     {
       do: "burst",
-      gate: gateOf(context, round),
+      gate: storeProxyOf(context, round),
       mayMiss: true,
       only: "begun",
       attempts: attempts.flatMap((attempt) => copies(retries, attempt)),

@@ -5,7 +5,7 @@
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { repeatsOf } from "../harness/plan/quick-run.ts";
 
 const RETRIES = 4;
@@ -31,7 +31,12 @@ const scenario: Scenario = {
     // To read a stored answer needs no lock, so these retries must not block each other.
     const atOnce = endpoints.map(({ name: endpoint }, index): Step => {
       const attempt = { operation: `${endpoint}-${caller}-1`, endpoint, caller, afterJob: true };
-      return { do: "burst", gate: gateOf(context, index), mayMiss: true, attempts: copies(RETRIES_AT_ONCE, attempt) };
+      return {
+        do: "burst",
+        gate: storeProxyOf(context, index),
+        mayMiss: true,
+        attempts: copies(RETRIES_AT_ONCE, attempt),
+      };
     });
     return [...inTurn, ...atOnce, { do: "observe" }];
   },

@@ -2,7 +2,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
 import { needed } from "../harness/plan/need.ts";
 import { TWO_CALLERS } from "../harness/plan/needs.ts";
@@ -41,7 +41,11 @@ const scenario: Scenario = {
       return [
         { do: "send", attempts: [first, twin, first, twin, own, other, own, other] },
         // In every other race each rival is sent once, so that it can only meet the other one.
-        { do: "burst", gate: gateOf(context, sample), attempts: sample % 2 === 0 ? [...rivals, ...rivals] : rivals },
+        {
+          do: "burst",
+          gate: storeProxyOf(context, sample),
+          attempts: sample % 2 === 0 ? [...rivals, ...rivals] : rivals,
+        },
         { do: "send", attempts: rivals },
       ];
     }).flat();

@@ -6,7 +6,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
-import { gateOf } from "../harness/plan/bursts.ts";
+import { storeProxyOf } from "../harness/plan/bursts.ts";
 import { need, needed } from "../harness/plan/need.ts";
 import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
@@ -67,7 +67,7 @@ const scenario: Scenario = {
         isQuick(context) ? 1 : BURSTS,
         (round): Step => ({
           do: "burst",
-          gate: gateOf(context, round),
+          gate: storeProxyOf(context, round),
           attempts: many(`raced-${round}`).flatMap((attempt) => copies(RACERS_PER_KEY, attempt)),
         }),
       ),

@@ -3,7 +3,7 @@
  * same moment. For each key, one of them may take over.
  */
 
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { abortedAfter, copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
 import { placesAt } from "../harness/plan/failpoints.ts";

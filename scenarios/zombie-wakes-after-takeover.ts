@@ -4,7 +4,7 @@
  * none of them may do anything now. `expired-lease` does the same for targets without failpoints.
  */
 
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, onReplica } from "../harness/plan/attempts.ts";
 import { forCalls } from "../harness/plan/call-cells.ts";
@@ -47,16 +47,16 @@ const scenario: Scenario = {
 
 function onePause(context: PlanContext, places: readonly Place[]): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
-  const struck = places.map(({ endpoint: { name }, phase }) => ({
+  const fired = places.map(({ endpoint: { name }, phase }) => ({
     phase,
     attempt: { operation: `${name} ${phase}`, endpoint: name, caller: context.callers[0] },
   }));
-  const attempts = struck.map(({ attempt }) => attempt);
+  const attempts = fired.map(({ attempt }) => attempt);
   const elsewhere = onReplica(OTHER_REPLICA, attempts);
   const delay = { fault: "delay", ms: Math.ceil(DELAY_LEASES * leaseMs) } as const;
   return [
     ...underFaults(
-      struck.flatMap(({ phase, attempt }) => placedAt(phase, delay, [attempt])),
+      fired.flatMap(({ phase, attempt }) => placedAt(phase, delay, [attempt])),
       [
         { do: "start", attempts: onReplica(FROZEN_REPLICA, attempts) },
         { do: "until-struck" },

@@ -3,7 +3,7 @@
  * call and is still at work. The key is in progress, as the old holder left it. Only its holder has changed.
  */
 
-import { assumedLeaseMs } from "../harness/model/run/patience.ts";
+import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { forCalls, hasUnnamedCalls } from "../harness/plan/call-cells.ts";
@@ -41,7 +41,7 @@ const scenario: Scenario = {
     const places = hasUnnamedCalls(context) ? all.slice(0, 1) : all;
     const first = needed(places[0]);
     const leaseMs = assumedLeaseMs(context.contract);
-    const struck = places.map(({ endpoint: { name }, phase }) => ({
+    const fired = places.map(({ endpoint: { name }, phase }) => ({
       phase,
       attempts: numbered(keysAtOnce(context, forCalls(context).samples, places.length), {
         operation: `${name} ${phase}`,
@@ -49,10 +49,10 @@ const scenario: Scenario = {
         caller: context.callers[0],
       }),
     }));
-    const attempts = struck.flatMap((one) => one.attempts);
+    const attempts = fired.flatMap((one) => one.attempts);
     const delay = (leases: number) => ({ fault: "delay", ms: Math.ceil(leases * leaseMs) }) as const;
     const resumed = underFaults(
-      struck.flatMap((one) => placedAt(one.phase, delay(OLD_DELAY_LEASES), one.attempts)),
+      fired.flatMap((one) => placedAt(one.phase, delay(OLD_DELAY_LEASES), one.attempts)),
       [
         { do: "start", attempts: onReplica(OLD_REPLICA, attempts) },
         { do: "until-struck" },

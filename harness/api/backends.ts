@@ -1,7 +1,7 @@
 /** The options `database` and `toxiproxy`: where a run gets these servers. */
-import { type Backend, type Backends, EMBEDDED } from "../lab/backend.ts";
+import { type Backend, type Backends, EMBEDDED } from "../environment/backend.ts";
 
-export interface LabChoices {
+export interface EnvironmentChoices {
   readonly database?: Backend;
   readonly toxiproxy?: Backend;
 }
@@ -12,23 +12,23 @@ const URLS = {
 };
 
 /** Null: the text is not what `expectedBackend` says. */
-export function backendIn(text: string, server: keyof LabChoices): Backend | null {
+export function backendIn(text: string, server: keyof EnvironmentChoices): Backend | null {
   if (text === "embedded" || text === "container") return { kind: text };
   // libpq allows a URL without a host, whose socket stands behind `?host=`.
   const url = /[?&]host=/.test(text) ? text.replace("@/", "@localhost/") : text;
   return URL.canParse(url) && URLS[server].protocols.includes(new URL(url).protocol) ? { kind: "url", url } : null;
 }
 
-export function expectedBackend(server: keyof LabChoices): string {
+export function expectedBackend(server: keyof EnvironmentChoices): string {
   return `embedded, container, or a URL such as ${URLS[server].example}`;
 }
 
-export function backendsOf({ database = EMBEDDED, toxiproxy }: LabChoices): Backends {
+export function backendsOf({ database = EMBEDDED, toxiproxy }: EnvironmentChoices): Backends {
   return { database, ...(toxiproxy === undefined ? {} : { toxiproxy }) };
 }
 
 /** The options as arguments, for the command that repeats a run. Passwords are left out. */
-export function labArguments({ database, toxiproxy }: LabChoices): string[] {
+export function environmentArguments({ database, toxiproxy }: EnvironmentChoices): string[] {
   return [
     ...(database === undefined ? [] : ["--database", inWords(database)]),
     ...(toxiproxy === undefined ? [] : ["--toxiproxy", inWords(toxiproxy)]),

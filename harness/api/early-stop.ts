@@ -2,10 +2,10 @@
 import { invariants } from "../judge/invariants/list.ts";
 import { judgeScenarios, weight } from "../judge/judge.ts";
 import type { Event } from "../model/run/event.ts";
+import type { EarlyStop } from "../model/run/interleaving.ts";
 import type { Violation } from "../model/run/invariant.ts";
-import type { EarlyStop } from "../model/run/order.ts";
 import { historyOf } from "../recording/history-builder.ts";
-import { orderOf } from "../report/reported-order.ts";
+import { orderOf } from "../report/reported-interleaving.ts";
 
 /** Judging takes at most a twentieth of the time, however long the history gets. */
 const PAUSE = { ms: 5_000, factor: 20 };

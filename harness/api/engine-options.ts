@@ -3,9 +3,9 @@
 import { join, relative } from "node:path";
 import { shellWord } from "../core/shell-word.ts";
 import { TIMEOUT_MS } from "../model/run/load.ts";
-import { digestOf, type Recipe, type Source } from "../model/run/recipe.ts";
+import { digestOf, type ReplaySettings, type Source } from "../model/run/replay-settings.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
-import { backendsOf, type LabChoices, labArguments } from "./backends.ts";
+import { backendsOf, type EnvironmentChoices, environmentArguments } from "./backends.ts";
 import type { RunOptions } from "./engine.ts";
 import { checkHosts } from "./hosts.ts";
 import { ownCommand } from "./own-command.ts";
@@ -14,7 +14,7 @@ import { type SizeOptions, sizeArguments } from "./run-size.ts";
 import type { TargetPart } from "./target-parts.ts";
 import { headerArguments, sourceArguments } from "./target-source.ts";
 
-export interface EngineChoices extends SizeOptions, LabChoices {
+export interface EngineChoices extends SizeOptions, EnvironmentChoices {
   readonly timeoutMs?: number | undefined;
   readonly allowHost?: readonly string[];
 }
@@ -34,7 +34,7 @@ export function engineOptionsOf(
   const words = [
     ...(source === null ? [NO_FILE] : sourceArguments(source)),
     ...sizeArguments(choices),
-    ...labArguments(choices),
+    ...environmentArguments(choices),
   ];
   const options: RunOptions = {
     size,
@@ -46,10 +46,14 @@ export function engineOptionsOf(
     backends: backendsOf(choices),
     command: [ownCommand(), ...words.map(shellWord)].join(" "),
   };
-  return source === null ? options : { ...options, recipe: recipeOf(target, source, options) };
+  return source === null ? options : { ...options, recipe: replaySettingsOf(target, source, options) };
 }
 
-function recipeOf(target: DescribedTarget, source: Source, { size, timeoutMs, directory }: RunOptions): Recipe {
+function replaySettingsOf(
+  target: DescribedTarget,
+  source: Source,
+  { size, timeoutMs, directory }: RunOptions,
+): ReplaySettings {
   const report = relative(process.cwd(), join(directory, "report.json"));
   const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
   const { seed, rounds, samples, concurrency, takesTurns, inFlightMax, share, crowdMax } = size;

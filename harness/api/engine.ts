@@ -7,32 +7,32 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { counted } from "../core/counted.ts";
 import { Failure, messageOf } from "../core/fail.ts";
+import { urlOf } from "../environment/backend.ts";
+import type { Environment } from "../environment/environment.ts";
+import type { RunningTarget } from "../environment/running-target.ts";
+import { watchWallClock } from "../environment/wall-clock.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
-import { urlOf } from "../lab/backend.ts";
-import type { Lab } from "../lab/lab.ts";
-import type { RunningTarget } from "../lab/running-target.ts";
-import { watchWallClock } from "../lab/wall-clock.ts";
 import type { Event, StageName } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import { redacted, secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
-import { type Labs, openLabs } from "../play/copies.ts";
-import { type End, endingOf, watchLosses } from "../play/ending.ts";
-import { keyFormOf, withContract } from "../play/key-quotes.ts";
-import { readBooks } from "../play/last-reading.ts";
-import { learnCalls } from "../play/learn-calls.ts";
-import { learnSetups } from "../play/learn-setups.ts";
-import { learnStatements } from "../play/learn-statements.ts";
-import { watchMachine } from "../play/machine-watch.ts";
-import { checkPlainRequests } from "../play/readiness.ts";
-import { runFactsOf } from "../play/run-facts.ts";
-import { playAll, type Stages } from "../play/running-order.ts";
-import { newRunId, openStage, type Stage } from "../play/stage.ts";
-import { watchTables } from "../play/watch-tables.ts";
 import { Journal } from "../recording/journal.ts";
 import { readHistory } from "../recording/read-history.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
+import { type End, endingOf, watchLosses } from "../runner/ending.ts";
+import { type Environments, openEnvironments } from "../runner/environments.ts";
+import { keyFormOf, withContract } from "../runner/key-quotes.ts";
+import { readGroundTruth } from "../runner/last-reading.ts";
+import { learnCalls } from "../runner/learn-calls.ts";
+import { learnSetups } from "../runner/learn-setups.ts";
+import { learnStatements } from "../runner/learn-statements.ts";
+import { watchMachine } from "../runner/machine-watch.ts";
+import { checkPlainRequests } from "../runner/readiness.ts";
+import { runFactsOf } from "../runner/run-facts.ts";
+import { runAll, type Stages } from "../runner/running-order.ts";
+import { newRunId, openStage, type Stage } from "../runner/stage.ts";
+import { watchTables } from "../runner/watch-tables.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
 
 export interface RunOptions extends FitOptions {
@@ -40,14 +40,14 @@ export interface RunOptions extends FitOptions {
   /** The command line that repeats the run. */
   readonly command: string;
   /** Runs instead of the scenarios, which then only say what to start. */
-  readonly play?: typeof playAll;
+  readonly play?: typeof runAll;
   readonly onEvent?: (event: Event) => void;
   /** Called with the verdict while everything still runs. The lab is taken down when it has resolved. */
-  readonly whileUp?: (judgement: Judgement, copies: Copies) => Promise<void>;
+  readonly whileUp?: (judgement: Judgement, copies: RunningEnvironments) => Promise<void>;
 }
 
 /** The copies of the target that a run has. */
-export type Copies = ReadonlyMap<StageName, RunningTarget>;
+export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
 
 /** Statements on a timer are learned for so long. */
 const LEARN_MS = 600;
@@ -63,17 +63,20 @@ export async function run(
   await emptyOf(options.directory, RUN_FILES);
   await makeLogs(join(options.directory, "logs"));
   const secrets = secretsOf(target.file, Object.values(options.backends ?? {}).flatMap(urlOf));
-  await using labs = await openLabs(target, scenarios, secrets, options);
-  await record(path, { target, scenarios, labs, secrets }, options);
+  await using environments = await openEnvironments(target, scenarios, secrets, options);
+  await record(path, { target, scenarios, environments, secrets }, options);
   if (options.whileUp !== undefined) {
     options.progress.step("judging");
     const judgement = judge(await readHistory(path), invariants);
-    await options.whileUp(judgement, new Map([...labs.byStage].map(([name, lab]) => [name, lab.target])));
+    await options.whileUp(
+      judgement,
+      new Map([...environments.byStage].map(([name, environment]) => [name, environment.target])),
+    );
     return judgement;
   }
   options.progress.step("taking the lab down");
   // The judge needs no lab. An error is thrown at the end of this function, which waits for the same end.
-  labs[Symbol.asyncDispose]().catch(() => undefined);
+  environments[Symbol.asyncDispose]().catch(() => undefined);
   options.progress.step("judging");
   return judge(await readHistory(path), invariants);
 }
@@ -81,15 +84,19 @@ export async function run(
 interface Setting {
   readonly target: Target;
   readonly scenarios: readonly Scenario[];
-  readonly labs: Labs;
+  readonly environments: Environments;
   readonly secrets: readonly string[];
 }
 
 /** Plays the scenarios and writes the history, with the books at its end. */
-async function record(path: string, { target, scenarios, labs, secrets }: Setting, given: RunOptions): Promise<void> {
+async function record(
+  path: string,
+  { target, scenarios, environments, secrets }: Setting,
+  given: RunOptions,
+): Promise<void> {
   const clockSetMs = watchWallClock();
   await using journal = new Journal(path, given.onEvent);
-  const planned = setStages(target, labs, journal, secrets, given);
+  const planned = setStages(target, environments, journal, secrets, given);
   // Before the first request, a replica sends only what it sends by itself.
   const { gates } = planned[0].running;
   if (gates.length > 0) await sleep(LEARN_MS, undefined, { signal: given.signal });
@@ -117,10 +124,10 @@ async function record(path: string, { target, scenarios, labs, secrets }: Settin
   const size = { ...options.size, ...learned, repeatsReference };
   const lostSince = watchLosses(stages);
   const endMachineWatch = watchMachine(first);
-  const played = await playToTheEnd(stages, scenarios, { ...options, size });
+  const played = await runToTheEnd(stages, scenarios, { ...options, size });
   await endBackground(stages, options).finally(endMachineWatch);
   options.progress.step("waiting until the system is quiet");
-  await Promise.all(stages.map(readBooks));
+  await Promise.all(stages.map(readGroundTruth));
   const end = await endingOf(stages, played);
   const lostAt = lostSince();
   journal.record({
@@ -140,7 +147,7 @@ async function endBackground(stages: Stages, { signal, progress }: RunOptions): 
 
 function setStages(
   target: Target,
-  { byStage }: Labs,
+  { byStage }: Environments,
   journal: Journal,
   secrets: readonly string[],
   options: RunOptions,
@@ -149,19 +156,19 @@ function setStages(
   const { signal, timeoutMs } = options;
   const began = performance.now();
   const now = (): number => Math.round((performance.now() - began) * 1000);
-  const set = (name: StageName, { target: running }: Lab): Stage => {
+  const set = (name: StageName, { target: running }: Environment): Stage => {
     return openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs });
   };
-  const [first, ...others] = [...byStage].map(([name, lab]) => set(name, lab));
+  const [first, ...others] = [...byStage].map(([name, environment]) => set(name, environment));
   if (first === undefined) throw new Error("a run has at least one copy of the target");
   return [first, ...others];
 }
 
 /** However the playing ends, the run goes on to read the books and to judge what there is. */
-async function playToTheEnd(
+async function runToTheEnd(
   stages: Stages,
   scenarios: readonly Scenario[],
-  { size, progress, signal, play = playAll }: RunOptions,
+  { size, progress, signal, play = runAll }: RunOptions,
 ): Promise<End> {
   try {
     await play(stages, scenarios, size, progress);

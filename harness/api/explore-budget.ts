@@ -1,5 +1,5 @@
 /** Divides the time of `explore` between the target's start, the interleavings, the repeats of a failing one, and the end. */
-import { FLOOR_MS_MAX } from "../model/run/order.ts";
+import { FLOOR_MS_MAX } from "../model/run/interleaving.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { ViolationWatch } from "./early-stop.ts";
 

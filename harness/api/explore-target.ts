@@ -8,7 +8,7 @@ import { ReportDirectory } from "../recording/report-directory.ts";
 import { reportOf } from "../report/make-report.ts";
 import { countOf } from "../report/replay.ts";
 import type { Report } from "../report/report.ts";
-import type { LabChoices } from "./backends.ts";
+import type { EnvironmentChoices } from "./backends.ts";
 import { ViolationWatch } from "./early-stop.ts";
 import { type RunOptions, run } from "./engine.ts";
 import { engineOptionsOf } from "./engine-options.ts";
@@ -27,7 +27,7 @@ const REPEATS = 10;
 const DELIVERIES_LEFT_OUT =
   "the deliveries were not explored: add #deliveries to the path of the target file, or use run";
 
-export interface ExploreChoices extends LabChoices {
+export interface ExploreChoices extends EnvironmentChoices {
   /** Counts from the start of the process. Each command, and each call of the API, has its own. */
   readonly budgetMs?: number | undefined;
   readonly reportDir: string;

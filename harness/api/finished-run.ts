@@ -1,8 +1,8 @@
 /** The end of a run: its result for the caller, and the files that it leaves. */
 import type { Judgement } from "../judge/judge.ts";
 import type { Result } from "../model/run/invariant.ts";
-import type { Progress } from "../play/progress.ts";
 import type { Report } from "../report/report.ts";
+import type { Progress } from "../runner/progress.ts";
 import { keepFailures } from "./open-failures.ts";
 import { saveReports } from "./save-reports.ts";
 

@@ -1,17 +1,17 @@
 /** Measures the target, and gives the rest of the run the sizes and the timeout that suit it. */
 import { settleAll } from "../core/settle-all.ts";
-import type { Recipe } from "../model/run/recipe.ts";
-import type { CopiesOptions } from "../play/copies.ts";
-import { type FixedLoad, fittedLoad } from "../play/fitted-load.ts";
-import { measureSpeed, warmUpReplicas } from "../play/measure-speed.ts";
-import type { Stages } from "../play/running-order.ts";
-import type { Stage } from "../play/stage.ts";
+import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import { loadText } from "../report/load-remarks.ts";
+import type { EnvironmentsOptions } from "../runner/environments.ts";
+import { type FixedLoad, fittedLoad } from "../runner/fitted-load.ts";
+import { measureSpeed, warmUpReplicas } from "../runner/measure-speed.ts";
+import type { Stages } from "../runner/running-order.ts";
+import type { Stage } from "../runner/stage.ts";
 
-export interface FitOptions extends CopiesOptions {
+export interface FitOptions extends EnvironmentsOptions {
   readonly timeoutMs: number;
   /** How one violation of the run is replayed; without one, none can be. */
-  readonly recipe?: Recipe;
+  readonly recipe?: ReplaySettings;
   /** The run fits its load to the target, except for these values. Default: it keeps `size` and `timeoutMs`. */
   readonly fitsExcept?: FixedLoad;
 }

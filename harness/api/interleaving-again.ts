@@ -5,7 +5,7 @@ import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import type { Repeat } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
-import { orderOf } from "../report/reported-order.ts";
+import { orderOf } from "../report/reported-interleaving.ts";
 import { type RunOptions, run } from "./engine.ts";
 
 type ReportedInterleaving = NonNullable<ReportedViolation["order"]>;
@@ -61,10 +61,10 @@ function repeatsIn({ scenarios, reasons }: Judgement, { invariant }: ReportedVio
   const verdict = findings.find((finding) => finding.invariant.id === invariant)?.verdict;
   const violations = verdict?.result === "fail" ? verdict.violations : [];
   const failed = new Map(violations.map((one) => [orderOf(history, one), one.message]));
-  const doubt = reasons[0] ?? (verdict?.result === "inconclusive" ? verdict.reason : undefined);
+  const warning = reasons[0] ?? (verdict?.result === "inconclusive" ? verdict.reason : undefined);
   return history.orders.map((order): Repeat => {
     const because = failed.get(order);
     if (because !== undefined) return { result: "failed", because };
-    return doubt === undefined ? { result: "held" } : { result: "inconclusive", because: doubt };
+    return warning === undefined ? { result: "held" } : { result: "inconclusive", because: warning };
   });
 }

@@ -2,7 +2,7 @@
 
 import { Failure } from "../core/fail.ts";
 import { invariants } from "../judge/invariants/list.ts";
-import { isDescribedAsIn, type Recipe } from "../model/run/recipe.ts";
+import { isDescribedAsIn, type ReplaySettings } from "../model/run/replay-settings.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { batchScenario } from "../plan/sequence-batch.ts";
@@ -14,7 +14,7 @@ import { type GivenAgain, targetAgain } from "./target-source.ts";
 
 export interface RecordedViolation {
   readonly report: Report;
-  readonly recipe: Recipe;
+  readonly recipe: ReplaySettings;
   readonly violation: ReportedViolation;
   readonly scenario: Scenario;
   readonly target: DescribedTarget;
@@ -51,7 +51,11 @@ function versionNotes(report: Report): readonly string[] {
 }
 
 /** A changed target is refused, since the replay would seem to prove something about the run that was reported. */
-function changeNotes(recipe: Recipe, target: DescribedTarget, { repeat }: ReportedViolation): readonly string[] {
+function changeNotes(
+  recipe: ReplaySettings,
+  target: DescribedTarget,
+  { repeat }: ReportedViolation,
+): readonly string[] {
   if (isDescribedAsIn(recipe, target)) return [];
   const { source, digestCovers } = recipe;
   const file = source.kind === "file" ? `the target file ${source.path ?? "of the reference"}` : null;

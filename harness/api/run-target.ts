@@ -4,12 +4,12 @@ import { resolve } from "node:path";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Scenario } from "../model/run/scenario.ts";
-import { outlineOf } from "../play/outline.ts";
-import type { RunSize } from "../play/plan-context.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { reportOf } from "../report/make-report.ts";
 import type { Report } from "../report/report.ts";
-import { type Copies, run } from "./engine.ts";
+import { outlineOf } from "../runner/outline.ts";
+import type { RunSize } from "../runner/plan-context.ts";
+import { type RunningEnvironments, run } from "./engine.ts";
 import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
 import { type FinishedRun, finish, type Observer } from "./finished-run.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
@@ -32,7 +32,7 @@ export interface RunChoices extends EngineChoices {
 
 export interface RunObserver extends Observer {
   /** Called after a failure, while the databases and replicas still run. They stop when it has resolved. */
-  readonly inspect?: (finished: FinishedRun, copies: Copies) => Promise<void>;
+  readonly inspect?: (finished: FinishedRun, copies: RunningEnvironments) => Promise<void>;
 }
 
 interface Work {

@@ -1,6 +1,6 @@
 /** A target can have deliveries beside its operations. They keep another contract, so each part gets its own run. */
 import { Failure } from "../core/fail.ts";
-import type { Source } from "../model/run/recipe.ts";
+import type { Source } from "../model/run/replay-settings.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { parseTarget } from "../target-file/target-file.ts";
 import { chosenTarget, warnAbout } from "./chosen-target.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { digestOf, isDescribedAsIn, type Recipe } from "../model/run/recipe.ts";
+import { digestOf, isDescribedAsIn, type ReplaySettings } from "../model/run/replay-settings.ts";
 import { type DirectOptions, directTarget } from "./direct-target.ts";
 import { sourceArguments, sourceOf, targetAgain } from "./target-source.ts";
 
@@ -11,7 +11,7 @@ const PLAIN: DirectOptions = {
 };
 const size = { seed: 1, rounds: 1, samples: 1, concurrency: 2 };
 
-async function recipeOf(options: DirectOptions): Promise<Recipe> {
+async function replaySettingsOf(options: DirectOptions): Promise<ReplaySettings> {
   const target = await directTarget(options);
   const source = sourceOf(target, undefined, options);
   return { source, digest: digestOf(target), digestCovers: "written", size, timeoutMs: 1, command: "" };
@@ -19,11 +19,11 @@ async function recipeOf(options: DirectOptions): Promise<Recipe> {
 
 test("a target that options describe is the same again when it is read from its source", async () => {
   const options = { ...PLAIN, success: ["200"], contract: "stripe-v1" };
-  expect(await targetAgain((await recipeOf(options)).source, {})).toEqual(await directTarget(options));
+  expect(await targetAgain((await replaySettingsOf(options)).source, {})).toEqual(await directTarget(options));
 });
 
 test("the command that repeats a run includes statuses, fields, and contract", async () => {
-  const { source } = await recipeOf({ ...PLAIN, success: ["200", "201"], contract: "stripe-v1" });
+  const { source } = await replaySettingsOf({ ...PLAIN, success: ["200", "201"], contract: "stripe-v1" });
   expect(sourceArguments(source).join(" ")).toBe(
     '--url http://127.0.0.1:1 --request POST /orders --body {"amount":1} --success 200,201 --outcome /amount --contract stripe-v1',
   );
@@ -36,20 +36,22 @@ test("a URL or a body with a secret is left out of the recipe, and must be given
     body: '{"amount":1,"token":"other-word"}',
     header: ["authorization: Bearer other-word"],
   };
-  const recipe = await recipeOf(options);
-  expect(JSON.stringify(recipe)).not.toMatch(/hidden-word|other-word/);
-  expect(sourceArguments(recipe.source).join(" ")).not.toMatch(/hidden-word|other-word/);
-  await expect(targetAgain(recipe.source, {})).rejects.toThrow("--url '…' --body '…' --header 'authorization: …'");
+  const replaySettings = await replaySettingsOf(options);
+  expect(JSON.stringify(replaySettings)).not.toMatch(/hidden-word|other-word/);
+  expect(sourceArguments(replaySettings.source).join(" ")).not.toMatch(/hidden-word|other-word/);
+  await expect(targetAgain(replaySettings.source, {})).rejects.toThrow(
+    "--url '…' --body '…' --header 'authorization: …'",
+  );
   const { url, body, header } = options;
-  expect((await targetAgain(recipe.source, { url, body, header })).file.urls).toEqual(url);
+  expect((await targetAgain(replaySettings.source, { url, body, header })).file.urls).toEqual(url);
 });
 
 test("a target with a renewed secret or another address is still the target of the run", async () => {
-  const recipe = await recipeOf({ ...PLAIN, header: ["authorization: Bearer old-secret"] });
+  const replaySettings = await replaySettingsOf({ ...PLAIN, header: ["authorization: Bearer old-secret"] });
   const again = { url: ["http://127.0.0.1:2"], header: ["authorization: Bearer renewed-secret"] };
-  const target = await targetAgain(recipe.source, again);
+  const target = await targetAgain(replaySettings.source, again);
   expect(target.file.urls).toEqual(again.url);
-  expect(isDescribedAsIn(recipe, target)).toBe(true);
+  expect(isDescribedAsIn(replaySettings, target)).toBe(true);
 });
 
 test("for a run of a target file, a replay refuses options that describe a target", async () => {

@@ -1,6 +1,6 @@
 /** The source of a run's target, as the recipe stores it: how to record it, and how to get the target from it again. */
 import { Failure } from "../core/fail.ts";
-import type { DirectSource, Source } from "../model/run/recipe.ts";
+import type { DirectSource, Source } from "../model/run/replay-settings.ts";
 import { redacted, secretsOf } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { chosenTarget } from "./chosen-target.ts";

@@ -15,9 +15,9 @@ import type { Ending } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
-import { readBooks } from "../play/last-reading.ts";
 import { readHistory } from "../recording/read-history.ts";
 import type { BenchReport } from "../report/bench-report.ts";
+import { readGroundTruth } from "../runner/last-reading.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { finishedReport, type MeasuredTarget } from "./finished-report.ts";
 import { type Generated, generate } from "./generator.ts";
@@ -56,7 +56,7 @@ export async function bench(
     // One after another, because a cleanup slows down every database on this machine.
     if (loaded.lost === null) for (const one of benches) await one.measureCleanup(options);
     options.progress.step("waiting until the system is quiet");
-    for (const { stage } of benches) await readBooks(stage);
+    for (const { stage } of benches) await readGroundTruth(stage);
     const lost = loaded.lost ?? lossIn(benches);
     const ending: Ending = lost === null ? "done" : "target-lost";
     for (const one of benches) one.end(options.signal.aborted ? "interrupted" : ending, lost);
@@ -90,7 +90,7 @@ function checkNames(operations: readonly MeasuredOperation[]): void {
 /** Which process of a target or of the lab has ended, in words. */
 function lossIn(benches: readonly TargetBench[]): string | null {
   for (const { stage } of benches) {
-    const ended = stage.running.labEnded() ?? stage.running.ended();
+    const ended = stage.running.environmentEnded() ?? stage.running.ended();
     if (ended !== null) return ended;
   }
   return null;

@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { Failure, messageOf } from "../core/fail.ts";
 import { filledIn } from "../core/placeholder.ts";
 import type { Micros } from "../model/target/operation.ts";
-import type { Stage } from "../play/stage.ts";
+import type { Stage } from "../runner/stage.ts";
 import { DatabaseError } from "../stores/postgres/session.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { recordQueryOf } from "./record-query.ts";

@@ -6,7 +6,6 @@ import type { BenchReport, BenchTarget } from "../report/bench-report.ts";
 import type { Volume } from "../report/storage-report.ts";
 import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";
-import { generatorDoubts, type LoadLimits } from "./doubts.ts";
 import type { ExactCosts } from "./exact-costs.ts";
 import type { Generated } from "./generator.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
@@ -15,6 +14,7 @@ import { projectionOf } from "./projection.ts";
 import { resultOf } from "./result.ts";
 import type { MeasuredStorage } from "./storage.ts";
 import { judgeThreshold, type Threshold } from "./threshold.ts";
+import { generatorWarnings, type LoadLimits } from "./warnings.ts";
 
 export interface MeasuredTarget {
   readonly operation: MeasuredOperation;
@@ -47,14 +47,14 @@ export function finishedReport(
 ): BenchReport {
   const { load, volume, version, command, startedAt, durationMs, lateMicrosMax } = options;
   const targets = measured.map((one) => targetReportOf(one, blocks, options));
-  const loadDoubts = generatorDoubts(generated, options);
+  const loadWarnings = generatorWarnings(generated, options);
   const thresholds = options.thresholds.flatMap((threshold) =>
-    targets.map((target) => judgeThreshold(threshold, target, loadDoubts.length === 0)),
+    targets.map((target) => judgeThreshold(threshold, target, loadWarnings.length === 0)),
   );
   const { p50 = 0, p99 = 0, max = 0 } = generated?.lateness ?? {};
   return {
     format: 1,
-    ...resultOf(targets, thresholds, loadDoubts, options),
+    ...resultOf(targets, thresholds, loadWarnings, options),
     version,
     command,
     startedAt: startedAt.toISOString(),

@@ -1,7 +1,7 @@
 /** Sends many first uses, several at once, to fill the tables of the key records. */
 import type { Micros } from "../model/target/operation.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
-import type { AnswerSize } from "./record-sizes.ts";
+import type { ResponseSize } from "./record-sizes.ts";
 import type { Sender } from "./sender/sender.ts";
 import type { LoadPlan, Traffic } from "./traffic.ts";
 
@@ -9,7 +9,7 @@ import type { LoadPlan, Traffic } from "./traffic.ts";
 const AT_ONCE = 12;
 
 export interface FirstUses {
-  readonly answer: AnswerSize;
+  readonly answer: ResponseSize;
   readonly records: number;
   /** No request is sent later. */
   readonly end: Micros;
@@ -51,7 +51,7 @@ export async function sendFirstUses(
   return { keys, bodyBytes, refusal };
 }
 
-function planFor(traffic: Traffic, answer: AnswerSize): LoadPlan {
+function planFor(traffic: Traffic, answer: ResponseSize): LoadPlan {
   const plan = answer === "small" ? traffic.firstUse() : traffic.large();
   if (plan === null) throw new Error("the target file has no request with a large answer");
   return plan;

@@ -1,5 +1,5 @@
 /** The query that shows a target's key records, if the lab has access to their tables. */
-import type { Stage } from "../play/stage.ts";
+import type { Stage } from "../runner/stage.ts";
 
 export interface RecordQuery {
   readonly url: string;

@@ -2,11 +2,11 @@
 import type { RecordBytes } from "../report/storage-report.ts";
 import type { Bytes } from "./table-sizes.ts";
 
-export type AnswerSize = RecordBytes["answer"];
+export type ResponseSize = RecordBytes["answer"];
 
 /** What first uses with small or with large answers left in the tables. */
 export interface Growth {
-  readonly answer: AnswerSize;
+  readonly answer: ResponseSize;
   readonly keys: readonly string[];
   /** Average bytes of an answer's body. */
   readonly body: number;

@@ -1,5 +1,5 @@
 /** Where a bench sends its requests. The history names a replica by its place in one list of all URLs. */
-import type { RunningTarget } from "../lab/running-target.ts";
+import type { RunningTarget } from "../environment/running-target.ts";
 
 /** Places in that list. */
 export interface ReplicaNumbers {

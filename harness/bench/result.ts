@@ -1,6 +1,6 @@
 /** One result for the whole bench, with its reasons. */
 import type { BenchReport, BenchTarget, ThresholdResult } from "../report/bench-report.ts";
-import { cleanupDoubts, type LoadLimits, targetDoubts } from "./doubts.ts";
+import { cleanupWarnings, type LoadLimits, targetWarnings } from "./warnings.ts";
 
 /**
  * A violation decides first, whatever the latencies are. Then come doubts, which make the figures worthless, and last
@@ -9,7 +9,7 @@ import { cleanupDoubts, type LoadLimits, targetDoubts } from "./doubts.ts";
 export function resultOf(
   targets: readonly BenchTarget[],
   thresholds: readonly ThresholdResult[],
-  loadDoubts: readonly string[],
+  loadWarnings: readonly string[],
   limits: LoadLimits,
 ): Pick<BenchReport, "result" | "reasons"> {
   const violated = targets.filter((target) => target.verdict === "fail");
@@ -19,17 +19,17 @@ export function resultOf(
     );
     return { result: "fail", reasons };
   }
-  const doubts = [
-    ...loadDoubts,
-    ...targets.flatMap((target) => [...targetDoubts(target), ...cleanupDoubts(target, limits)]),
+  const warnings = [
+    ...loadWarnings,
+    ...targets.flatMap((target) => [...targetWarnings(target), ...cleanupWarnings(target, limits)]),
   ];
   const reasonsOf = (result: ThresholdResult["result"]): string[] =>
     thresholds
       .filter((one) => one.result === result)
       .map(({ text, target, reason }) => `${text} (${target}): ${reason}`);
   const [missed, unknown] = [reasonsOf("missed"), reasonsOf("unknown")];
-  const reasons = [...doubts, ...missed, ...unknown];
-  if (doubts.length > 0) return { result: "inconclusive", reasons };
+  const reasons = [...warnings, ...missed, ...unknown];
+  if (warnings.length > 0) return { result: "inconclusive", reasons };
   if (missed.length > 0) return { result: "missed", reasons };
   return { result: unknown.length > 0 ? "inconclusive" : "pass", reasons };
 }

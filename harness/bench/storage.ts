@@ -15,7 +15,7 @@ import { sendFirstUses } from "./first-uses.ts";
 import type { LoadTarget } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import { recordQueryOf } from "./record-query.ts";
-import { type AnswerSize, type Growth, recordSizesOf } from "./record-sizes.ts";
+import { type Growth, type ResponseSize, recordSizesOf } from "./record-sizes.ts";
 import { RecordTables } from "./record-tables.ts";
 import type { Sender } from "./sender/sender.ts";
 import { deadShare, fileBytes, indexGrowth, sumOf, tableSizes } from "./table-sizes.ts";
@@ -25,11 +25,11 @@ export type StorageFigures = Omit<StorageReport, "projections">;
 export type MeasuredStorage = { readonly figures: StorageFigures } | { readonly reason: string };
 
 /** Enough for indexes of several pages. Fewer would do for the rows. */
-const RECORDS: Readonly<Record<AnswerSize, number>> = { small: 600, large: 150 };
+const RECORDS: Readonly<Record<ResponseSize, number>> = { small: 600, large: 150 };
 /** With fewer records, half-filled pages would decide the result. */
 const RECORDS_MIN = 30;
 /** Share of the retention for sending them. Later, records could expire and make room for new ones. */
-const SENDING_SHARE: Readonly<Record<AnswerSize, number>> = { small: 0.35, large: 0.25 };
+const SENDING_SHARE: Readonly<Record<ResponseSize, number>> = { small: 0.35, large: 0.25 };
 /** The same for the second time, when both sizes are sent in one go. */
 const REFILL_SHARE = 0.9;
 /** The limit for sending if the contract has no retention, or a long one. */
@@ -131,7 +131,7 @@ class StorageBench {
     const bytesBefore = await fileBytes(this.#tables);
     const small = await this.#grow("small");
     if ("reason" in small) return small;
-    const large = await this.#growWithLargeAnswers(small.growth);
+    const large = await this.#growWithLargeResponses(small.growth);
     const grown: readonly [Growth, ...Growth[]] = "reason" in large ? [small.growth] : [small.growth, large.growth];
     const filled = (await fileBytes(this.#tables)) - bytesBefore;
     const measured = await this.#measureCycle(grown, bytesBefore, filled);
@@ -146,7 +146,7 @@ class StorageBench {
     return { figures };
   }
 
-  async #growWithLargeAnswers(small: Growth): Promise<{ readonly growth: Growth } | { readonly reason: string }> {
+  async #growWithLargeResponses(small: Growth): Promise<{ readonly growth: Growth } | { readonly reason: string }> {
     if (this.#operation.large === null) return { reason: "the target file has no request with a large answer (large)" };
     const large = await this.#grow("large");
     if ("reason" in large || large.growth.body >= small.body * LARGER_MIN) return large;
@@ -154,7 +154,7 @@ class StorageBench {
   }
 
   /** Sends first uses, and measures how much the tables grow. `reason`: why the result would be wrong. */
-  async #grow(answer: AnswerSize): Promise<{ readonly growth: Growth } | { readonly reason: string }> {
+  async #grow(answer: ResponseSize): Promise<{ readonly growth: Growth } | { readonly reason: string }> {
     const records = RECORDS[answer];
     const before = await tableSizes(this.#tables);
     const end = this.#endOf(SENDING_SHARE[answer]);

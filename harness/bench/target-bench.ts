@@ -2,18 +2,18 @@
 import { join } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { settleAll } from "../core/settle-all.ts";
-import { urlOf } from "../lab/backend.ts";
-import { Lab } from "../lab/lab.ts";
-import { watchWallClock } from "../lab/wall-clock.ts";
+import { urlOf } from "../environment/backend.ts";
+import { Environment } from "../environment/environment.ts";
+import { watchWallClock } from "../environment/wall-clock.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import { BENCH_SCENARIO } from "../model/run/scenario.ts";
 import { secretsOf } from "../model/target/secrets.ts";
-import { checkPlainRequest, checkSlowness } from "../play/readiness.ts";
-import { runFactsOf } from "../play/run-facts.ts";
-import { newRunId, openStage, type Stage } from "../play/stage.ts";
 import { Journal } from "../recording/journal.ts";
 import { emptyOf, makeLogs } from "../recording/report-directory.ts";
+import { checkPlainRequest, checkSlowness } from "../runner/readiness.ts";
+import { runFactsOf } from "../runner/run-facts.ts";
+import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { mainDatabases, STORES } from "../stores/list.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { type MeasuredCleanup, measureCleanup } from "./cleanup.ts";
@@ -48,14 +48,14 @@ export class TargetBench implements AsyncDisposable {
   storage: MeasuredStorage = { reason: "storage was not measured" };
   /** Null: not asked for. */
   cleanup: MeasuredCleanup | null = null;
-  readonly #lab: Lab;
+  readonly #environment: Environment;
   readonly #clockSetMs = watchWallClock();
 
-  private constructor(operation: MeasuredOperation, loadTarget: LoadTarget, history: string, lab: Lab) {
+  private constructor(operation: MeasuredOperation, loadTarget: LoadTarget, history: string, environment: Environment) {
     this.operation = operation;
     this.loadTarget = loadTarget;
     this.history = history;
-    this.#lab = lab;
+    this.#environment = environment;
   }
 
   static async open(
@@ -72,10 +72,16 @@ export class TargetBench implements AsyncDisposable {
     await makeLogs(join(directory, "logs"));
     const secrets = secretsOf(target.file, Object.values(backends).flatMap(urlOf));
     const shared = { ...backends, logs: join(directory, "logs"), secrets, signal, onStep: progress.step };
-    const lab = await Lab.open(target, { ...shared, stores: STORES, stage: "calm", usesLinks: false, isBench: true });
+    const environment = await Environment.open(target, {
+      ...shared,
+      stores: STORES,
+      stage: "calm",
+      usesLinks: false,
+      isBench: true,
+    });
     const journal = new Journal(join(directory, "history.ndjson"));
-    const replicas = replicasOf(lab.target);
-    const running = { ...lab.target, urls: replicas.urls };
+    const replicas = replicasOf(environment.target);
+    const running = { ...environment.target, urls: replicas.urls };
     const stage = openStage({
       name: "calm",
       runId: newRunId(),
@@ -92,7 +98,7 @@ export class TargetBench implements AsyncDisposable {
     stage.books.expectLate();
     const traffic = new Traffic(operation, stage, replicas.underLoad, options.load.seed);
     const measurements = new Map(operation.classes.map((one) => [one, newMeasurement()]));
-    return new TargetBench(operation, { stage, traffic, measurements }, join(folder, "history.ndjson"), lab);
+    return new TargetBench(operation, { stage, traffic, measurements }, join(folder, "history.ndjson"), environment);
   }
 
   get stage(): Stage {
@@ -116,7 +122,7 @@ export class TargetBench implements AsyncDisposable {
     using sender = new Sender(options.timeoutMs);
     await makeUsedKeys(loadTarget, sender);
     options.progress.step(`counting what one request of ${operation.target.file.name} costs`);
-    const replicas = replicasOf(this.#lab.target);
+    const replicas = replicasOf(this.#environment.target);
     loadTarget.traffic.turnTo(replicas.counted);
     this.exactCosts = await exactCostsOf(loadTarget, operation, sender);
     loadTarget.traffic.turnTo(replicas.underLoad);
@@ -181,7 +187,7 @@ export class TargetBench implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#lab[Symbol.asyncDispose]();
+    await this.#environment[Symbol.asyncDispose]();
     await this.stage.journal[Symbol.asyncDispose]();
   }
 }

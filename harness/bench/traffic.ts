@@ -7,10 +7,10 @@ import { type Random, randomOf } from "../core/random.ts";
 import { type AttemptPlan, BENCH_SCENARIO } from "../model/run/scenario.ts";
 import { matchesAny } from "../model/target/contract.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
-import { AttemptBuilder } from "../play/attempt-builder.ts";
-import type { OperationNames } from "../play/operation-names.ts";
-import type { Stage } from "../play/stage.ts";
 import type { BenchClass } from "../report/bench-class.ts";
+import { AttemptBuilder } from "../runner/attempt-builder.ts";
+import type { OperationNames } from "../runner/operation-names.ts";
+import type { Stage } from "../runner/stage.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { ReplicaNumbers } from "./replica-numbers.ts";
 import { type LoadAttempt, RequestTemplate } from "./request-template.ts";
@@ -136,9 +136,9 @@ export class Traffic {
   }
 
   /** Lets replays and mismatches use the key of this first use. */
-  remember({ number }: LoadPlan, answeredAt: Micros): void {
+  remember({ number }: LoadPlan, respondedAt: Micros): void {
     if (number === undefined) throw new Error("every first use of a load has a number");
-    this.#used.add(number, answeredAt);
+    this.#used.add(number, respondedAt);
   }
 
   /** Is this the answer that the class is about? The invariants judge all others, but they are not what is measured. */

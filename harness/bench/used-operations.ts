@@ -8,20 +8,20 @@ const OPERATIONS_MAX = 5_000;
 
 export class UsedOperations {
   readonly #numbers = new Float64Array(OPERATIONS_MAX);
-  readonly #answeredAt = new Float64Array(OPERATIONS_MAX);
+  readonly #respondedAt = new Float64Array(OPERATIONS_MAX);
   #first = 0;
   #end = 0;
 
-  add(number: number, answeredAt: Micros): void {
+  add(number: number, respondedAt: Micros): void {
     this.#numbers[this.#end % OPERATIONS_MAX] = number;
-    this.#answeredAt[this.#end % OPERATIONS_MAX] = answeredAt;
+    this.#respondedAt[this.#end % OPERATIONS_MAX] = respondedAt;
     this.#end += 1;
     this.#first = Math.max(this.#first, this.#end - OPERATIONS_MAX);
   }
 
   /** A random one that was answered at `since` or later. */
   pick(since: Micros, random: Random): number | null {
-    while (this.#first < this.#end && (this.#answeredAt[this.#first % OPERATIONS_MAX] ?? 0) < since) this.#first += 1;
+    while (this.#first < this.#end && (this.#respondedAt[this.#first % OPERATIONS_MAX] ?? 0) < since) this.#first += 1;
     if (this.#first === this.#end) return null;
     return this.#numbers[(this.#first + random.below(this.#end - this.#first)) % OPERATIONS_MAX] ?? null;
   }

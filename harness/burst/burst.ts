@@ -3,11 +3,11 @@
  * gate, all are released in one tick.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Gate } from "../model/run/event.ts";
+import type { StoreProxy } from "../model/run/event.ts";
 import type { HttpRequest, Micros, Outcome } from "../model/target/operation.ts";
+import { WAKE_BYTES } from "./barrier-socket.ts";
 import { type ClientAbort, ClientAborts } from "./client-aborts.ts";
 import { type Exchange, type ExchangeOptions, openExchange } from "./exchange.ts";
-import { WAKE_BYTES } from "./gated-socket.ts";
 import { Http2Connections } from "./http2-connections.ts";
 import { urlOf } from "./replica-url.ts";
 
@@ -27,7 +27,7 @@ const WAKE_PAUSE_MS = 1;
  */
 const YIELD_MS = 2;
 /** Limit for a target that does not accept the connections. */
-const GATE_MS = 6_000;
+const BARRIER_MS = 6_000;
 
 export interface BurstRequest extends ClientAbort {
   readonly replica: number;
@@ -39,7 +39,7 @@ export interface BurstRequest extends ClientAbort {
 }
 
 export interface BurstOptions {
-  readonly gate: Gate;
+  readonly gate: StoreProxy;
   readonly timeoutMs: number;
   readonly urls: readonly URL[];
   readonly http2Urls: readonly URL[];
@@ -118,7 +118,7 @@ function open(sent: BurstRequest, options: BurstOptions, connections: Http2Conne
 async function untilAllWait(exchanges: readonly Exchange[], connections: Http2Connections): Promise<void> {
   const limit = new AbortController();
   const waiting = Promise.all([...exchanges.map(({ atGate }) => atGate), connections.settle()]);
-  const late = sleep(GATE_MS, undefined, { signal: limit.signal }).catch(() => undefined);
+  const late = sleep(BARRIER_MS, undefined, { signal: limit.signal }).catch(() => undefined);
   await Promise.race([waiting, late]).finally(() => limit.abort());
 }
 

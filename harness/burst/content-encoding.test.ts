@@ -4,18 +4,18 @@ import type { AddressInfo } from "node:net";
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { HistorySketch } from "../dev/testing/history-builder.ts";
-import { REQUEST } from "../dev/testing/raw-answers.ts";
+import { REQUEST } from "../dev/testing/raw-responses.ts";
 import { replayIsIdentical } from "../judge/invariants/replay-is-identical.ts";
 import type { Outcome } from "../model/target/operation.ts";
-import { AnswerReader } from "./answer-reader.ts";
 import { Http2Connection } from "./http2-exchange.ts";
+import { ResponseReader } from "./response-reader.ts";
 import { outcomeOf } from "./send-once.ts";
 
 const TEXT = '{"id":1}';
 const PLAIN = Buffer.from(TEXT);
 
 function read(bytes: Buffer, encoding?: string): Outcome {
-  const reader = new AnswerReader();
+  const reader = new ResponseReader();
   reader.add(bytes);
   return reader.outcome(201, encoding === undefined ? {} : { "content-encoding": encoding });
 }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { selfSigned } from "../dev/testing/certificate.ts";
-import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../dev/testing/raw-answers.ts";
+import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../dev/testing/raw-responses.ts";
 import { countOf, isWhole, RawServer, untilNothingIsOpen } from "../dev/testing/raw-server.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import { type Exchange, openExchange } from "./exchange.ts";

@@ -4,12 +4,12 @@
  */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
-import type { Gate } from "../model/run/event.ts";
+import type { StoreProxy } from "../model/run/event.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
-import { AnswerReader, answerHeaders } from "./answer-reader.ts";
+import { BarrierSocket } from "./barrier-socket.ts";
 import { CONNECT_MS, connectTo, joinPath } from "./connection.ts";
-import { GatedSocket } from "./gated-socket.ts";
-import { outcomeOfError, truncatedBy } from "./lost-answer.ts";
+import { outcomeOfError, truncatedBy } from "./lost-response.ts";
+import { ResponseReader, responseHeaders } from "./response-reader.ts";
 import { Settlement } from "./settlement.ts";
 
 export interface Exchange {
@@ -29,7 +29,7 @@ export interface Exchange {
 }
 
 export interface ExchangeOptions {
-  readonly gate: Gate;
+  readonly gate: StoreProxy;
   /** From the release to the end of the answer. */
   readonly timeoutMs: number;
   /** Keeps the whole answer up to this limit. Default: what the history records. */
@@ -39,14 +39,15 @@ export interface ExchangeOptions {
 /** Opens a connection and sends the request up to its gate. Neither throws nor rejects. */
 export function openExchange(base: URL, request: HttpRequest, options: ExchangeOptions): Exchange {
   const connection = connectTo(base);
-  const socket = new GatedSocket(connection);
+  const socket = new BarrierSocket(connection);
   const settlement = new Settlement(() => connection.destroy());
   const sent = send(base, request, socket);
   const opening = open(base, connection, settlement);
   if ("error" in sent) settlement.settle({ kind: "refused", reason: sent.error.message });
   else receive(sent.client, opening, settlement, options.bytesMax);
   return exchangeOf(settlement, options, {
-    atGate: "error" in sent ? Promise.resolve() : untilAtGate(sent.client, opening, socket, options.gate, settlement),
+    atGate:
+      "error" in sent ? Promise.resolve() : untilAtBarrier(sent.client, opening, socket, options.gate, settlement),
     wake: () => socket.wake(),
     sendRest: () => socket.release(),
   });
@@ -97,7 +98,7 @@ function open(base: URL, connection: Socket, settlement: Settlement): Opening {
 function send(
   base: URL,
   request: HttpRequest,
-  socket: GatedSocket,
+  socket: BarrierSocket,
 ): { readonly client: ClientRequest } | { readonly error: Error } {
   const body = Buffer.from(request.body);
   try {
@@ -122,28 +123,28 @@ function send(
 }
 
 function receive(client: ClientRequest, opening: Opening, settlement: Settlement, bytesMax: number | undefined): void {
-  let isAnswered = false;
+  let hasResponse = false;
   let failure: NodeJS.ErrnoException | null = null;
   client.on("response", (response) => {
-    isAnswered = true;
-    void readAnswer(response, bytesMax, () => failure).then((outcome) => settlement.settle(outcome));
+    hasResponse = true;
+    void readResponse(response, bytesMax, () => failure).then((outcome) => settlement.settle(outcome));
   });
-  // After the first bytes of an answer, `readAnswer` decides how it ended.
+  // After the first bytes of an answer, `readResponse` decides how it ended.
   client.on("error", (error: NodeJS.ErrnoException) => {
     failure = error;
-    if (!isAnswered) settlement.settle(outcomeOfError(error, opening.isDone()));
+    if (!hasResponse) settlement.settle(outcomeOfError(error, opening.isDone()));
   });
   client.on("close", () => {
-    if (!isAnswered) settlement.settle(outcomeOfError(new Error("closed"), opening.isDone()));
+    if (!hasResponse) settlement.settle(outcomeOfError(new Error("closed"), opening.isDone()));
   });
 }
 
-async function readAnswer(
+async function readResponse(
   response: IncomingMessage,
   bytesMax: number | undefined,
   failure: () => NodeJS.ErrnoException | null,
 ): Promise<Outcome> {
-  const reader = new AnswerReader(bytesMax);
+  const reader = new ResponseReader(bytesMax);
   try {
     for await (const chunk of response) {
       if (!reader.add(chunk as Buffer)) return { kind: "indeterminate", reason: "oversized" };
@@ -152,18 +153,18 @@ async function readAnswer(
     return truncatedBy(failure());
   }
   if (!response.complete) return truncatedBy(failure());
-  return reader.outcome(response.statusCode ?? 0, answerHeaders(response.headers));
+  return reader.outcome(response.statusCode ?? 0, responseHeaders(response.headers));
 }
 
-async function untilAtGate(
+async function untilAtBarrier(
   client: ClientRequest,
   opening: Opening,
-  socket: GatedSocket,
-  gate: Gate,
+  socket: BarrierSocket,
+  gate: StoreProxy,
   settlement: Settlement,
 ): Promise<void> {
   const written = new Promise<void>((resolve) => client.once("finish", resolve));
-  const atGate = Promise.all([opening.done, written]).then(() => socket.sendUpTo(gate));
+  const atBarrier = Promise.all([opening.done, written]).then(() => socket.sendUpTo(gate));
   // An error here is also the outcome.
-  await Promise.race([atGate, settlement.outcome]).catch(() => undefined);
+  await Promise.race([atBarrier, settlement.outcome]).catch(() => undefined);
 }

@@ -11,10 +11,10 @@ import {
 } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
-import { AnswerReader, answerHeaders } from "./answer-reader.ts";
 import { CONNECT_MS, joinPath } from "./connection.ts";
 import { type Exchange, type ExchangeOptions, exchangeOf } from "./exchange.ts";
-import { lossOf, malformed } from "./lost-answer.ts";
+import { lossOf, malformed } from "./lost-response.ts";
+import { ResponseReader, responseHeaders } from "./response-reader.ts";
 import { Settlement } from "./settlement.ts";
 
 /** HTTP/2 forbids these headers (RFC 9113 section 8.2.2). */
@@ -131,15 +131,15 @@ export class Http2Connection implements Disposable {
   }
 
   #receive(stream: ClientHttp2Stream, settlement: Settlement, bytesMax: number | undefined): void {
-    let isAnswered = false;
+    let hasResponse = false;
     stream.on("response", (headers) => {
-      isAnswered = true;
-      void readAnswer(stream, headers, bytesMax).then((outcome) => settlement.settle(outcome));
+      hasResponse = true;
+      void readResponse(stream, headers, bytesMax).then((outcome) => settlement.settle(outcome));
     });
-    // After the first bytes of an answer, `readAnswer` decides how it ended. A stream hears of a lost connection before
+    // After the first bytes of an answer, `readResponse` decides how it ended. A stream hears of a lost connection before
     // its session does.
     const lose = (error: Error | null): void => {
-      if (!isAnswered) settlement.settle(this.#lost(stream, causeOf(error) ?? this.#failure));
+      if (!hasResponse) settlement.settle(this.#lost(stream, causeOf(error) ?? this.#failure));
     };
     stream.on("error", lose);
     stream.on("close", () => lose(null));
@@ -166,12 +166,12 @@ function causeOf(error: Error | null): NodeJS.ErrnoException | null {
   return error?.cause instanceof Error ? error.cause : error;
 }
 
-async function readAnswer(
+async function readResponse(
   stream: ClientHttp2Stream,
   headers: IncomingHttpHeaders,
   bytesMax: number | undefined,
 ): Promise<Outcome> {
-  const reader = new AnswerReader(bytesMax);
+  const reader = new ResponseReader(bytesMax);
   try {
     for await (const chunk of stream) {
       if (!reader.add(chunk as Buffer)) return { kind: "indeterminate", reason: "oversized" };
@@ -180,7 +180,7 @@ async function readAnswer(
     return { kind: "indeterminate", reason: "truncated" };
   }
   if (!isWhole(stream, headers, reader.bytes)) return { kind: "indeterminate", reason: "truncated" };
-  return reader.outcome(Number(headers[":status"]), answerHeaders(headers));
+  return reader.outcome(Number(headers[":status"]), responseHeaders(headers));
 }
 
 /**

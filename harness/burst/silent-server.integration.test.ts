@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Gate } from "../model/run/event.ts";
+import type { StoreProxy } from "../model/run/event.ts";
 import { burst } from "./burst.ts";
 
 let server: Server;
@@ -15,16 +15,16 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 
-const GATES: readonly Gate[] = ["none", "last-body-byte", "last-header-byte", "http2"];
+const STORE_PROXIES: readonly StoreProxy[] = ["none", "last-body-byte", "last-header-byte", "http2"];
 
-function burstAt(gate: Gate, timeoutMs: number, signal: AbortSignal) {
+function burstAt(gate: StoreProxy, timeoutMs: number, signal: AbortSignal) {
   const request = { method: "POST", path: "/", headers: {}, body: "{}" };
   const requests = [1, 2].map(() => ({ replica: 0, request, abortAfterMs: null }));
   const options = { gate, timeoutMs, urls: [base], http2Urls: [base], now: () => performance.now() * 1000, signal };
   return burst(requests, options, () => undefined);
 }
 
-test.concurrent.each(GATES)("a burst at a server that sends nothing ends with timeouts: %s", async (gate) => {
+test.concurrent.each(STORE_PROXIES)("a burst at a server that sends nothing ends with timeouts: %s", async (gate) => {
   const completions = await burstAt(gate, 300, new AbortController().signal);
   expect(completions.map(({ outcome }) => outcome)).toEqual([
     { kind: "indeterminate", reason: "timeout" },
@@ -32,7 +32,7 @@ test.concurrent.each(GATES)("a burst at a server that sends nothing ends with ti
   ]);
 });
 
-test.concurrent.each(GATES)("a burst ends when the run is to stop: %s", async (gate) => {
+test.concurrent.each(STORE_PROXIES)("a burst ends when the run is to stop: %s", async (gate) => {
   const stop = new AbortController();
   const began = performance.now();
   setTimeout(() => stop.abort(), 200);

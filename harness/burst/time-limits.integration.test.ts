@@ -2,17 +2,20 @@
 import { expect, test } from "vitest";
 import { startRawHttp2 } from "../dev/testing/raw-http2-server.ts";
 import { RawServer } from "../dev/testing/raw-server.ts";
-import type { Gate } from "../model/run/event.ts";
+import type { StoreProxy } from "../model/run/event.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import { burst } from "./burst.ts";
 
-const GATES: readonly Gate[] = ["last-body-byte", "http2"];
+const STORE_PROXIES: readonly StoreProxy[] = ["last-body-byte", "http2"];
 
-test.concurrent.each(GATES)("%s: a target that never starts its TLS handshake is refused in time", async (gate) => {
-  await using server = await RawServer.start();
-  const outcome = await fired(new URL(`https://127.0.0.1:${server.port}`), gate);
-  expect(outcome).toEqual({ kind: "refused", reason: "no connection within 5000 ms" });
-});
+test.concurrent.each(STORE_PROXIES)(
+  "%s: a target that never starts its TLS handshake is refused in time",
+  async (gate) => {
+    await using server = await RawServer.start();
+    const outcome = await fired(new URL(`https://127.0.0.1:${server.port}`), gate);
+    expect(outcome).toEqual({ kind: "refused", reason: "no connection within 5000 ms" });
+  },
+);
 
 test.concurrent("a target that never answers a ping does not block the burst", async () => {
   await using server = await startRawHttp2(() => undefined, { isMute: true });
@@ -25,7 +28,7 @@ test.concurrent("a target that stops reading does not block the burst", async ()
   expect(outcome).toEqual({ kind: "indeterminate", reason: "timeout" });
 });
 
-async function fired(url: URL, gate: Gate, body = "{}"): Promise<Outcome | undefined> {
+async function fired(url: URL, gate: StoreProxy, body = "{}"): Promise<Outcome | undefined> {
   const request = { method: "POST", path: "/", headers: {}, body };
   const [completion] = await burst(
     [{ replica: 0, request, abortAfterMs: null }],

@@ -1,7 +1,7 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
 import { join } from "node:path";
 import { Command } from "commander";
-import type { LabChoices } from "../api/backends.ts";
+import type { EnvironmentChoices } from "../api/backends.ts";
 import { closeFailure, type OpenFailure, openFailures } from "../api/open-failures.ts";
 import { recordedViolation } from "../api/recorded-violation.ts";
 import type { GivenAgain } from "../api/target-source.ts";
@@ -11,7 +11,7 @@ import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
-import { addLabOptions } from "./options/lab-options.ts";
+import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { collect, several, upTo } from "./options/options.ts";
 import { repeatsOf } from "./repeats.ts";
 
@@ -19,7 +19,7 @@ import { repeatsOf } from "./repeats.ts";
 const TIMES = 10;
 const TIMES_MAX = 1_000;
 
-interface Options extends LabChoices, Pick<GivenAgain, "header"> {
+interface Options extends EnvironmentChoices, Pick<GivenAgain, "header"> {
   readonly times: number;
   readonly allowHost?: readonly string[];
 }
@@ -37,7 +37,7 @@ const MARKS: Readonly<Record<Outcome["result"], string>> = {
 
 export function againCommand(): Command {
   const command = new Command("again").argument("[target]", "only the failures of this target, by its name");
-  return addLabOptions(command)
+  return addEnvironmentOptions(command)
     .option("--times <number>", "how many times to play each; the first failure ends it", upTo(TIMES_MAX), TIMES)
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--header <line>", "for runs with --url: their headers again, 'name: value' (repeatable)", collect)

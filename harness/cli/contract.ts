@@ -5,7 +5,7 @@ import { Command } from "commander";
 import { chosenTarget } from "../api/chosen-target.ts";
 import { readReport } from "../api/report-file.ts";
 import { Failure } from "../core/fail.ts";
-import { isDescribedAsIn } from "../model/run/recipe.ts";
+import { isDescribedAsIn } from "../model/run/replay-settings.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { clientGuide } from "../report/client-guide.ts";

@@ -1,6 +1,6 @@
 /** `idemproof detect`: prints how a service treats keys, beside the contract that its target file claims. */
 import { Command } from "commander";
-import { backendsOf, type LabChoices } from "../api/backends.ts";
+import { backendsOf, type EnvironmentChoices } from "../api/backends.ts";
 import { chosenTarget } from "../api/chosen-target.ts";
 import { checkHosts } from "../api/hosts.ts";
 import { contracts } from "../contracts/list.ts";
@@ -13,10 +13,10 @@ import { type Traffic, trafficTo } from "../detect/traffic.ts";
 import type { Target } from "../model/target/target.ts";
 import { exitCodes } from "./exit.ts";
 import { firstLook } from "./first-look.ts";
-import { addDatabaseOption } from "./options/lab-options.ts";
+import { addDatabaseOption } from "./options/environment-options.ts";
 import { several } from "./options/options.ts";
 
-interface Options extends LabChoices {
+interface Options extends EnvironmentChoices {
   readonly allowHost?: readonly string[];
   readonly json?: boolean;
 }

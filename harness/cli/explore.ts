@@ -3,7 +3,7 @@
  */
 
 import { Command } from "commander";
-import type { LabChoices } from "../api/backends.ts";
+import type { EnvironmentChoices } from "../api/backends.ts";
 import { exploreTarget } from "../api/explore-target.ts";
 import { partsAt } from "../api/target-parts.ts";
 import { exploredReport } from "../report/reporters/explored.ts";
@@ -11,12 +11,12 @@ import { jsonReport } from "../report/reporters/json.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { durationMs } from "./options/duration.ts";
-import { addLabOptions } from "./options/lab-options.ts";
+import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath } from "./options/options.ts";
 import { progressOn } from "./output/progress.ts";
 import { showOnGitHub, terminalOptions } from "./output/run-reports.ts";
 
-interface Options extends LabChoices {
+interface Options extends EnvironmentChoices {
   readonly budget?: number;
   readonly json?: boolean;
   readonly reportDir: string;
@@ -27,7 +27,7 @@ export function exploreCommand(): Command {
     "[target]",
     "a target file, or a folder with a target.yaml (default: the reference target)",
   );
-  return addLabOptions(command)
+  return addEnvironmentOptions(command)
     .option(
       "--budget <time>",
       "how long the whole command may take, such as 20s or 5m (default: 20s, and up to 3m more to run every interleaving with at most one switch)",

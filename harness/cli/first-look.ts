@@ -3,9 +3,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
-import { Lab } from "../lab/lab.ts";
-import type { LabOptions } from "../lab/lab-options.ts";
-import type { RunningTarget } from "../lab/running-target.ts";
+import { Environment } from "../environment/environment.ts";
+import type { EnvironmentOptions } from "../environment/environment-options.ts";
+import type { RunningTarget } from "../environment/running-target.ts";
 import { secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { STORES } from "../stores/list.ts";
@@ -14,14 +14,14 @@ import { progressOn } from "./output/progress.ts";
 
 export async function firstLook<Result>(
   target: Target,
-  options: Pick<LabOptions, "database" | "toxiproxy" | "takesAnyAnswer" | "showsChanges">,
+  options: Pick<EnvironmentOptions, "database" | "toxiproxy" | "takesAnyAnswer" | "showsChanges">,
   look: (running: RunningTarget, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const logs = await mkdtemp(join(tmpdir(), "idemproof-look-"));
   try {
-    await using lab = await Lab.open(target, {
+    await using environment = await Environment.open(target, {
       ...options,
       stores: STORES,
       stage: "calm",
@@ -32,9 +32,9 @@ export async function firstLook<Result>(
       onStep: progress.step,
     });
     progress.step("trying how the service treats keys");
-    return await look(lab.target, signal).catch((error: unknown) => {
+    return await look(environment.target, signal).catch((error: unknown) => {
       signal.throwIfAborted();
-      const ended = error instanceof Failure ? lab.target.ended() : null;
+      const ended = error instanceof Failure ? environment.target.ended() : null;
       throw ended === null ? error : new Failure("target-lost", `${messageOf(error)}\n  ${ended}`, { cause: error });
     });
   } finally {

@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { idemproof, type Ran } from "../dev/testing/command.ts";
-import { Keeper, ownEnvironment } from "../lab/process/keeper.ts";
-import { cachedServer } from "../lab/toxiproxy/server.ts";
-import { startToxiproxy } from "../lab/toxiproxy/toxiproxy.ts";
+import { ownEnvironment, Reaper } from "../environment/process/reaper.ts";
+import { cachedServer } from "../environment/toxiproxy/server.ts";
+import { startToxiproxy } from "../environment/toxiproxy/toxiproxy.ts";
 import type { Report } from "../report/report.ts";
 
 let folder = "";
@@ -59,9 +59,9 @@ test("scenarios without links are played before Toxiproxy is there, and the othe
   tags: "toxiproxy",
 }, async () => {
   // The "build" copies the server of this machine, which this start fetches if there is none.
-  await using keeper = new Keeper();
+  await using reaper = new Reaper();
   const { signal } = new AbortController();
-  await startToxiproxy(keeper, folder, { secrets: [], signal, choice: "embedded", onStep: () => undefined });
+  await startToxiproxy(reaper, folder, { secrets: [], signal, choice: "embedded", onStep: () => undefined });
   const server = `$(PATH=\${PATH#*:} command -v toxiproxy-server || echo '${cachedServer(ownEnvironment())}')`;
   await program("go", `cp "${server}" "$GOBIN/server"`);
   expect(await verdictsAfterWaiting()).toEqual({

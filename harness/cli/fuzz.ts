@@ -7,7 +7,7 @@ import { partsAt } from "../api/target-parts.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { durationMs } from "./options/duration.ts";
-import { addLabOptions } from "./options/lab-options.ts";
+import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath, several, upTo } from "./options/options.ts";
 import { progressOn } from "./output/progress.ts";
 import { printReport, showOnGitHub } from "./output/run-reports.ts";
@@ -23,7 +23,7 @@ export function fuzzCommand(): Command {
     "[target]",
     "a target file, or a folder with a target.yaml (default: the reference target)",
   );
-  return addLabOptions(command)
+  return addEnvironmentOptions(command)
     .option(
       "--budget <time>",
       "how long to search, such as 30s or 10m; shrinking can add a minute (default: 2m)",

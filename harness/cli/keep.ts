@@ -1,11 +1,11 @@
 /** `run --keep`: leaves a failed run's databases and replicas running, so that a person can look into them. */
 import { once } from "node:events";
 import { join, relative } from "node:path";
-import type { Copies } from "../api/engine.ts";
+import type { RunningEnvironments } from "../api/engine.ts";
 import { shellWord } from "../core/shell-word.ts";
+import type { RunningTarget } from "../environment/running-target.ts";
+import { type Database, databasesIn } from "../environment/store.ts";
 import type { Judgement } from "../judge/judge.ts";
-import type { RunningTarget } from "../lab/running-target.ts";
-import { type Database, databasesIn } from "../lab/store.ts";
 import type { StageName } from "../model/run/event.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import { STORES } from "../stores/list.ts";
@@ -14,7 +14,7 @@ import type { Store } from "../stores/store.ts";
 /** Prints how to connect, and resolves when the user stops the command. The run then ends everything as always. */
 export async function keepUntilStopped(
   judgement: Judgement,
-  copies: Copies,
+  copies: RunningEnvironments,
   directory: string,
   signal: AbortSignal,
 ): Promise<void> {

@@ -1,23 +1,23 @@
 /** Runs a recorded violation several times, for `replay` and `again`. */
 
 import { resolve } from "node:path";
-import type { LabChoices } from "../api/backends.ts";
+import type { EnvironmentChoices } from "../api/backends.ts";
 import { type RunOptions, run } from "../api/engine.ts";
 import { engineOptionsOf } from "../api/engine-options.ts";
 import { hasOtherStatements, runInterleavingAgain, whyNotRun } from "../api/interleaving-again.ts";
 import type { RecordedViolation } from "../api/recorded-violation.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
-import type { Progress } from "../play/progress.ts";
 import { reportOf } from "../report/make-report.ts";
 import { countOf, type Repeat, repeatIn } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
+import type { Progress } from "../runner/progress.ts";
 import { progressOn } from "./output/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
 
 const OTHER_STATEMENTS = "the target now sends other statements than in the report; `explore` plays all their orders";
 
-interface Repeating extends LabChoices {
+interface Repeating extends EnvironmentChoices {
   readonly times: number;
   readonly reportDir: string;
   readonly allowHost?: readonly string[];
@@ -38,7 +38,7 @@ export async function repeatsOf(
     said(repeat, repeats.length);
   };
   const { order } = replay.violation;
-  if (order !== undefined) for (const repeat of await ordersPlayed(replay, order, options, signal)) add(repeat);
+  if (order !== undefined) for (const repeat of await interleavingsRun(replay, order, options, signal)) add(repeat);
   while (order === undefined && repeats.length < options.times) {
     const judgement = await played(replay, repeats.length + 1, options, signal);
     if (judgement === null) break;
@@ -49,7 +49,7 @@ export async function repeatsOf(
 }
 
 /** One run plays the order several times, each time with another key. */
-async function ordersPlayed(
+async function interleavingsRun(
   replay: RecordedViolation,
   order: NonNullable<ReportedViolation["order"]>,
   options: Repeating,

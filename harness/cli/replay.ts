@@ -2,24 +2,24 @@
 
 import { resolve } from "node:path";
 import { Command } from "commander";
-import type { LabChoices } from "../api/backends.ts";
+import type { EnvironmentChoices } from "../api/backends.ts";
 import { type RecordedViolation, recordedViolation } from "../api/recorded-violation.ts";
 import { shownPath } from "../api/shown-path.ts";
 import type { GivenAgain } from "../api/target-source.ts";
 import { escaped } from "../core/escaped.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
-import { orderTitle } from "../report/reporters/order-text.ts";
+import { interleavingTitle } from "../report/reporters/interleaving-text.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
-import { addLabOptions } from "./options/lab-options.ts";
+import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { collect, folderPath, several, upTo } from "./options/options.ts";
 import { repeatsOf } from "./repeats.ts";
 
 /** Each repeat starts a database and a target. */
 const TIMES_MAX = 1_000;
 
-interface Options extends GivenAgain, LabChoices {
+interface Options extends GivenAgain, EnvironmentChoices {
   readonly times: number;
   readonly json?: boolean;
   readonly reportDir: string;
@@ -30,7 +30,7 @@ export function replayCommand(): Command {
   const command = new Command("replay")
     .argument("<report>", "a report.json of an earlier run")
     .argument("<violation>", "the id of a violation in it, such as at-most-one-effect.1");
-  return addLabOptions(command)
+  return addEnvironmentOptions(command)
     .option("--times <number>", "how many times to play it", upTo(TIMES_MAX), 10)
     .option("--report-dir <path>", "a folder for each run's history and reports", folderPath, "reports/latest/replay")
     .option("--json", "print JSON")
@@ -62,7 +62,7 @@ function headOf({ report, recipe, violation, scenario, notes }: RecordedViolatio
   const lines = [
     `replay of ${violation.id} in ${report.target}: ${violation.message}`,
     violation.order !== undefined
-      ? `each repeat plays the same order of statements with a new key: ${orderTitle(violation.order)}`
+      ? `each repeat plays the same order of statements with a new key: ${interleavingTitle(violation.order)}`
       : violation.sequence !== undefined
         ? "each repeat runs the same generated sequence with new keys"
         : `each repeat plays the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`,

@@ -12,7 +12,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../api/engine.ts";
 import { loadScenarios } from "../api/scenarios.ts";
 import { Failure } from "../core/fail.ts";
-import { type Answer, isSuccess, type Page, publishedServer } from "../dev/testing/published-server.ts";
+import { isSuccess, type Page, publishedServer, type Response } from "../dev/testing/published-server.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { parseTarget } from "../target-file/target-file.ts";
@@ -31,10 +31,10 @@ const SCENARIOS = [
   "validation-error",
 ];
 
-const error = (status: number, body: object = { error: "refused" }): Answer => ({ status, body });
-const settled = ({ status, body }: Answer): Answer => ({ status, body: { ...body, state: "settled" } });
+const error = (status: number, body: object = { error: "refused" }): Response => ({ status, body });
+const settled = ({ status, body }: Response): Response => ({ status, body: { ...body, state: "settled" } });
 const always = (): boolean => true;
-const replayed = (header: string) => (first: Answer) => ({ ...first, headers: { [header]: "true" } });
+const replayed = (header: string) => (first: Response) => ({ ...first, headers: { [header]: "true" } });
 
 interface Published {
   readonly page: Page;

@@ -5,16 +5,16 @@ import { burst } from "../burst/burst.ts";
 import { lossInWords } from "../burst/send-once.ts";
 import { Failure } from "../core/fail.ts";
 import { parseJson, valueAt } from "../core/json.ts";
-import { retryAfterMs } from "../model/run/patience.ts";
+import { retryAfterMs } from "../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
 import { meaningOf } from "../model/target/meaning.ts";
 import type { Outcome, Responded } from "../model/target/operation.ts";
 import type { Values } from "../model/target/payload-format.ts";
 import { redactedOutcome, secretsOf } from "../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
-import { AttemptBuilder, type BuiltAttempt } from "../play/attempt-builder.ts";
-import { CallerSessions } from "../play/caller-sessions.ts";
-import { SentNames } from "../play/sent-names.ts";
+import { AttemptBuilder, type BuiltAttempt } from "../runner/attempt-builder.ts";
+import { CallerSessions } from "../runner/caller-sessions.ts";
+import { SentNames } from "../runner/sent-names.ts";
 import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "./traffic.ts";
 
 /** How often a new operation is tried while it gets server errors. */
@@ -188,11 +188,11 @@ export class Client {
     const base = this.traffic.urls[0]?.pathname.replace(/\/$/, "") ?? "";
     const path = link.startsWith(`${base}/`) ? link.slice(base.length) : link;
     const headers = this.#sessions.headersOf(this.#defaults.caller);
-    return this.#answerOf(await sendCounted(this.traffic, { method: "GET", path, headers, body: "" }));
+    return this.#responseOf(await sendCounted(this.traffic, { method: "GET", path, headers, body: "" }));
   }
 
   #exchangeOf({ operation }: AttemptPlan, { attempt }: BuiltAttempt, outcome: Outcome): Exchange {
-    const answer = this.#answerOf(outcome);
+    const answer = this.#responseOf(outcome);
     const { status, body } = answer;
     const success = status >= 200 && status < 300 ? [status] : this.operation.success;
     const rules = { success, invalidStatus: [], refused: this.operation.refused ?? [] };
@@ -211,7 +211,7 @@ export class Client {
     };
   }
 
-  #answerOf(outcome: Outcome): Responded {
+  #responseOf(outcome: Outcome): Responded {
     const clean = redactedOutcome(outcome, this.#secrets, this.target.file.redact);
     if (clean.kind === "responded") return clean;
     return {

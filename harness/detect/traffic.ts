@@ -2,11 +2,11 @@
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
 import { Failure } from "../core/fail.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
-import { newRunId } from "../play/stage.ts";
+import { newRunId } from "../runner/stage.ts";
 
 /** The first request may have to load much of an application. Later ones get a multiple of the slowest response. */
 export const TIMEOUT_MS = { least: 10_000, most: 60_000, timesSlowest: 20 };
-const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** What all clients of one command share. */
 export interface Traffic {
@@ -37,7 +37,7 @@ export async function sendCounted(traffic: Traffic, request: HttpRequest, replic
   if (url === undefined) throw new Error("there is no URL");
   traffic.sent += 1;
   const [from, timeoutMs] = [performance.now(), timeoutOf(traffic)];
-  const outcome = await sendOnce(url, request, { timeoutMs, bytesMax: ANSWER_BYTES_MAX, signal: traffic.signal });
+  const outcome = await sendOnce(url, request, { timeoutMs, bytesMax: RESPONSE_BYTES_MAX, signal: traffic.signal });
   // A health check says nothing about how long a write takes.
   if (outcome.kind === "responded" && outcome.status < 300 && !/^(GET|OPTIONS)$/.test(request.method))
     traffic.slowestMs = Math.max(traffic.slowestMs, performance.now() - from);

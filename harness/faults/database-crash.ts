@@ -2,13 +2,13 @@
 import { Failure } from "../core/fail.ts";
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";
-import { databasePowers } from "./database-powers.ts";
+import { databaseControls } from "./database-controls.ts";
 
 export const databaseCrash: Fault<StepOf<"database-crash">> = {
   id: "database-crash",
 
   async inject(_step, surroundings) {
-    const { crash } = databasePowers(surroundings);
+    const { crash } = databaseControls(surroundings);
     if (crash === undefined) throw new Failure("usage", "only a database that the lab starts can crash");
     return { heal: healedBy(await crash()) };
   },

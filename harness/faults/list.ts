@@ -1,8 +1,8 @@
 /** Every fault, by its name in a plan. */
 
+import type { Cure } from "../model/run/controls.ts";
 import type { FaultStep, StepOf } from "../model/run/fault.ts";
 import type { Fault, Injected, Surroundings } from "../model/run/injection.ts";
-import type { Cure } from "../model/run/powers.ts";
 import { bandwidth } from "./bandwidth.ts";
 import { blackHoleAnswer } from "./black-hole-answer.ts";
 import { blackHoleRequest } from "./black-hole-request.ts";

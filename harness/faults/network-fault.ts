@@ -1,8 +1,8 @@
 /** A fault of a link that Toxiproxy makes with one toxic. Each has a file of its own that says what the client sees. */
 import { Failure } from "../core/fail.ts";
+import type { Cure, FaultyLink } from "../model/run/controls.ts";
 import type { LinkName, NetworkFault, StepOf } from "../model/run/fault.ts";
 import type { Fault, Injected, Surroundings } from "../model/run/injection.ts";
-import type { Cure, FaultyLink } from "../model/run/powers.ts";
 import type { Toxic } from "../model/run/toxic.ts";
 
 /** Without a toxic the link works as usual. */

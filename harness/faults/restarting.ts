@@ -1,6 +1,6 @@
 /** Ends a replica and starts it again. */
 import { Failure } from "../core/fail.ts";
-import type { Powers, Variables } from "../model/run/powers.ts";
+import type { Controls, Variables } from "../model/run/controls.ts";
 
 export interface Restarting {
   readonly stop: (replica: number) => Promise<void>;
@@ -8,7 +8,7 @@ export interface Restarting {
   readonly restartAs: (replica: number, env?: Variables) => Promise<void>;
 }
 
-export function restarting({ stop, restart }: Powers): Restarting {
+export function restarting({ stop, restart }: Controls): Restarting {
   if (stop === undefined || restart === undefined) {
     throw new Failure("usage", "only a target that the harness starts can be started again");
   }

@@ -3,13 +3,13 @@
  */
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";
-import { databasePowers } from "./database-powers.ts";
+import { databaseControls } from "./database-controls.ts";
 
 export const sessionsEnded: Fault<StepOf<"sessions-ended">> = {
   id: "sessions-ended",
 
   async inject(_step, surroundings) {
-    await databasePowers(surroundings).endSessions();
+    await databaseControls(surroundings).endSessions();
     return { heal: healedBy() };
   },
 };

@@ -8,7 +8,7 @@ export const storeEvicts: Fault<StepOf<"store-evicts">> = {
 
   async inject(_step, { powers: { store } }) {
     if (store?.evict === undefined) throw new Failure("usage", "only a Redis that the lab started can evict keys");
-    const strike = await store.evict();
-    return { heal: async () => strike };
+    const inject = await store.evict();
+    return { heal: async () => inject };
   },
 };

@@ -2,10 +2,11 @@
  * The disk of the database is full (53100). One write or commit of the target fails, and its transaction has no effect.
  * Clients of a database do not repeat a transaction by themselves after this error.
  */
+
+import type { DatabaseError } from "../model/run/controls.ts";
 import type { StepOf } from "../model/run/fault.ts";
 import type { Fault } from "../model/run/injection.ts";
-import type { DatabaseError } from "../model/run/powers.ts";
-import { databasePowers } from "./database-powers.ts";
+import { databaseControls } from "./database-controls.ts";
 
 const DISK_FULL: DatabaseError = { sqlState: "53100", message: "could not extend file: No space left on device" };
 
@@ -14,12 +15,12 @@ export const writeRefused: Fault<StepOf<"write-refused">> = {
 
   async prepare(_step, surroundings) {
     if (surroundings.powers.sqlite !== undefined) return async () => undefined;
-    return databasePowers(surroundings).readyToFail(DISK_FULL, surroundings.ownWrites);
+    return databaseControls(surroundings).readyToFail(DISK_FULL, surroundings.ownWrites);
   },
 
   async inject({ moment, at }, surroundings) {
     // Several of these faults share one preparation, each for its own request.
     const own = at === undefined ? surroundings.ownWrites : undefined;
-    return { heal: await (surroundings.powers.sqlite ?? databasePowers(surroundings)).failOnce(moment, own) };
+    return { heal: await (surroundings.powers.sqlite ?? databaseControls(surroundings)).failOnce(moment, own) };
   },
 };

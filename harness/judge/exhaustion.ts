@@ -6,9 +6,9 @@ import type { History, Recorded } from "../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 import { excerpt, withoutIds } from "../model/target/operation.ts";
 import { namesTheKey, saysInProgress } from "../model/target/retry-signal.ts";
-import { type Answered, isAnswered, isMarkedReplay, isSuccess } from "./evidence/answers.ts";
 import { falseRefusals } from "./evidence/false-refusals.ts";
 import { refusalOf, validOperations } from "./evidence/final-refusal.ts";
+import { type Answered, hasResponse, isMarkedReplay, isSuccess } from "./evidence/responses.ts";
 
 /** The refusals that new operations got in a run, each without what differs from request to request. */
 export type Exhaustion = ReadonlySet<string>;
@@ -18,7 +18,7 @@ const RANDOM_KEY = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,32})$/;
 
 export function refusalsOfNewOperations(history: History): readonly string[] {
   return validOperations(history).flatMap(({ attempts: [first, second] }) => {
-    if (first === undefined || !isAnswered(first) || refusalOf(history, first) === null) return [];
+    if (first === undefined || !hasResponse(first) || refusalOf(history, first) === null) return [];
     const isAlone = second === undefined || second.invokedAt > first.completedAt;
     return isAlone && !meetsFault(history, first) && !mayBeAboutKey(history, first) ? [signatureOf(first)] : [];
   });
@@ -39,7 +39,7 @@ function signatureOf({ attempt, outcome }: Answered): string {
 }
 
 export function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is Answered {
-  return exhaustion.size > 0 && isAnswered(recorded) && exhaustion.has(signatureOf(recorded));
+  return exhaustion.size > 0 && hasResponse(recorded) && exhaustion.has(signatureOf(recorded));
 }
 
 /** Takes out the violations that rest on such a refusal. What the ground truth proves stays. */

@@ -55,7 +55,7 @@ describe("verdicts combine by the table fail > inconclusive > pass > skip", () =
 test("where some operations are in nobody's books, their answers have to tell replays from executions", () => {
   const sketch = (endpoint: string) =>
     new HistorySketch()
-      .withoutBooks()
+      .withoutGroundTruth()
       .attempt({ operation: "one", key: "1", endpoint }, 0, 5)
       .attempt({ operation: "two", key: "2", endpoint }, 0, 5)
       .account([{ result: "charged", reference: "one" }])
@@ -200,7 +200,7 @@ describe("a pass is taken back by what the run did not do", () => {
       judgeSketch(
         passing,
         new HistorySketch()
-          .withoutBooks()
+          .withoutGroundTruth()
           .attempt({ operation: "one", key: "1" }, 0, 20, answer(201, id("one")))
           .attempt({ operation: "two", key: "2" }, 0, 20, answer(201, id("two"))),
       );

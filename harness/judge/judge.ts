@@ -21,8 +21,8 @@ import { endedNotes } from "./evidence/ended-replicas.ts";
 import { type Excuse, excusedCounts } from "./evidence/excuses.ts";
 import { lockAdvice } from "./evidence/outlasted-lease.ts";
 import { refusalNotes } from "./evidence/refusals.ts";
+import { tellsReplays } from "./evidence/relevance.ts";
 import { situationOf } from "./evidence/situation.ts";
-import { tellsReplays } from "./evidence/telling.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
 import { withFootprints } from "./footprints/with-footprints.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
@@ -124,7 +124,7 @@ export function judgeScenarios(
 }
 
 /** Without its database a target can keep no promise: what it then answered accuses the lab. */
-const LAB_LOST: Verdict = {
+const ENVIRONMENT_LOST: Verdict = {
   result: "inconclusive",
   reason: "what looks like a violation may come from what the lab lost while the scenario was played",
 };
@@ -141,7 +141,8 @@ function judgeScenario(
   const checked = invariants.map((invariant): Finding => {
     const level = history.contract.levels[invariant.id] ?? invariant.level;
     const found = withoutExhaustion(history, exhaustion, checkSafely(invariant, history));
-    if (isOutlived && found.result === "fail") return { invariant, history, level, verdict: LAB_LOST, limited: [] };
+    if (isOutlived && found.result === "fail")
+      return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
     return { invariant, history, level, ...withoutLimits(history, found) };
   });
   const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);

@@ -8,12 +8,12 @@ import type { History } from "../model/run/history.ts";
 import { describe } from "../model/target/operation.ts";
 import { acceptanceByReference } from "./evidence/acceptance.ts";
 import { acknowledgementsByReference } from "./evidence/acknowledgement.ts";
-import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/answers.ts";
 import { callFindings } from "./evidence/call-findings.ts";
 import { falseRefusals } from "./evidence/false-refusals.ts";
 import { keyAsTaken } from "./evidence/key-group.ts";
 import { lastReading, sightOf, subjectsOf } from "./evidence/record-and-effect.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "./evidence/reference-use.ts";
+import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/responses.ts";
 import { severalPayloads } from "./evidence/several-payloads.ts";
 import { isVariation } from "./evidence/told-apart.ts";
 import { areChargesCertain, chargesOf, heldOf } from "./evidence/took-effect.ts";
@@ -237,7 +237,7 @@ function listed(history: History, { reference, attempts }: ReferenceUse, books: 
     scenario: history.scenario.id,
     reference,
     key: attempts.find(({ attempt }) => attempt.key !== null)?.attempt.key ?? null,
-    lastAnswer: lastAnswer(history, attempts),
+    lastAnswer: lastResponse(history, attempts),
     effects: books.effects,
     charges: books.charged,
     record: books.states?.join(", ") ?? null,
@@ -245,7 +245,7 @@ function listed(history: History, { reference, attempts }: ReferenceUse, books: 
 }
 
 /** The last that tells something: a success, or else what came last. */
-function lastAnswer(history: History, attempts: ReferenceUse["attempts"]): string {
+function lastResponse(history: History, attempts: ReferenceUse["attempts"]): string {
   const last = attempts.findLast((one) => isSuccess(history, one)) ?? attempts.at(-1);
   if (last === undefined) return "none";
   const means = isServerError(last) ? " (server error)" : isConflict(history.contract, last) ? " (in flight)" : "";

@@ -1,10 +1,10 @@
 /** Races: which gate releases them, and several keys in one burst. */
-import type { Gate } from "../model/run/event.ts";
+import type { StoreProxy } from "../model/run/event.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
 
 /** Gates take turns, so that a few rounds use each of them. */
-export function gateOf({ gates }: PlanContext, round: number): Gate {
+export function storeProxyOf({ gates }: PlanContext, round: number): StoreProxy {
   return gates[round % gates.length] ?? gates[0];
 }
 
@@ -19,7 +19,7 @@ export function burstOfKeys(
   attempts: (name: string) => readonly AttemptPlan[],
 ): Step {
   const names = times(keys, (number) => `r${round}-k${number}`);
-  return { do: "burst", gate: gateOf(context, round), attempts: names.flatMap(attempts) };
+  return { do: "burst", gate: storeProxyOf(context, round), attempts: names.flatMap(attempts) };
 }
 
 /**
@@ -35,7 +35,7 @@ export function rivalsInTurnAndRacing(
     const racing = rivals(`s${sample}-race`);
     return [
       { do: "send", attempts: [...inTurn, ...inTurn] },
-      { do: "burst", gate: gateOf(context, sample), attempts: racing },
+      { do: "burst", gate: storeProxyOf(context, sample), attempts: racing },
       { do: "send", attempts: racing },
     ];
   }).flat();

@@ -2,7 +2,7 @@
  * The faults after the effect that every run injects: a plain error, and a crash. Between two statements the error is a
  * refused statement, and after a commit it is the loss of the commit's response.
  */
-import { hasLongLease } from "../model/run/patience.ts";
+import { hasLongLease } from "../model/run/retry-policy.ts";
 import type { PlanContext } from "../model/run/scenario.ts";
 import { everyPlaceAt, type Place } from "./failpoints.ts";
 import { type Cell, failing, killed } from "./fault-cells.ts";

@@ -6,12 +6,12 @@
 import type { LinkName } from "../model/run/fault.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import { CALL_PHASES } from "../model/run/outbound.ts";
-import { hasLongLease } from "../model/run/patience.ts";
+import { hasLongLease } from "../model/run/retry-policy.ts";
 import type { Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { forCalls } from "./call-cells.ts";
 import { everyPlaceAt, type Place, placesAt } from "./failpoints.ts";
 import type { Cell } from "./fault-cells.ts";
-import { type Approach, groupSteps, type Strike } from "./grid-steps.ts";
+import { type Approach, groupSteps, type Injection } from "./grid-steps.ts";
 import { failpoint, link, PROCESSOR, PROCESSOR_LINK, SHORT_LEASE, TAKEOVER } from "./needs.ts";
 import { wavesOf } from "./sizes.ts";
 import { warmUp } from "./warm-up.ts";
@@ -49,7 +49,7 @@ export function faultsAt(faults: PhaseFaults): Scenario {
     exercises: EXERCISES,
     faulty: true,
     isLong: true,
-    isCore: (context) => coreStrikes(context, faults).length > 0,
+    isCore: (context) => coreInjections(context, faults).length > 0,
     usesLinks: faults.link !== undefined,
     needs: needsOf(faults),
     plan: (context) => planOf(context, faults),
@@ -60,7 +60,7 @@ function needsOf(faults: PhaseFaults): readonly Need[] {
   const { phases, before, core } = faults;
   const leaseOutsideCore: Need = {
     text: `outside the core, ${SHORT_LEASE.text}`,
-    unmet: (context) => (coreStrikes(context, faults).length > 0 ? null : SHORT_LEASE.unmet(context)),
+    unmet: (context) => (coreInjections(context, faults).length > 0 ? null : SHORT_LEASE.unmet(context)),
   };
   return [
     phases === "anywhere" ? PROCESSOR : failpoint(phases),
@@ -73,16 +73,16 @@ function needsOf(faults: PhaseFaults): readonly Need[] {
 function planOf(context: PlanContext, faults: PhaseFaults): Plan {
   const { phases, cells, before, together } = faults;
   const places = placesOf(context, phases);
-  const core = coreStrikes(context, faults);
+  const core = coreInjections(context, faults);
   const isCoreOnly = core.length > 0 && (context.isCoreOnly || hasLongLease(context.contract));
-  const others = isCoreOnly ? [] : places.flatMap((place) => strikesAt(place, cells, context));
-  const strikes = [...new Map([...others, ...core].map((strike) => [strike.attempt.operation, strike])).values()];
+  const others = isCoreOnly ? [] : places.flatMap((place) => injectsAt(place, cells, context));
+  const strikes = [...new Map([...others, ...core].map((inject) => [inject.attempt.operation, inject])).values()];
   const [first] = strikes;
   if (first === undefined) return { skip: "none of the faults applies to this target" };
   // Played in groups, so that each key gets its final answer within its retention. Operations that need steps before
   // their phase have less time left, and are grouped by endpoint.
   const isByEndpoint = together ?? before !== undefined;
-  const groupOf = ({ attempt }: Strike): string => (isByEndpoint && !isCoreOnly ? attempt.endpoint : "all");
+  const groupOf = ({ attempt }: Injection): string => (isByEndpoint && !isCoreOnly ? attempt.endpoint : "all");
   const isAtCalls = phases === "anywhere" || Object.values(CALL_PHASES).some((phase) => phases.includes(phase));
   const groups = [...new Set(strikes.map(groupOf))].flatMap((group) =>
     wavesOf(
@@ -94,9 +94,9 @@ function planOf(context: PlanContext, faults: PhaseFaults): Plan {
 }
 
 /** At every endpoint, even those with equal phases: each has its own code for errors. */
-function coreStrikes(context: PlanContext, { phases, core, corePhases = [] }: PhaseFaults): readonly Strike[] {
+function coreInjections(context: PlanContext, { phases, core, corePhases = [] }: PhaseFaults): readonly Injection[] {
   const places = phases === "anywhere" ? placesOf(context, phases) : everyPlaceAt(context, [...phases, ...corePhases]);
-  return places.flatMap((place) => strikesAt(place, core?.(place, context) ?? [], context));
+  return places.flatMap((place) => injectsAt(place, core?.(place, context) ?? [], context));
 }
 
 function placesOf(context: PlanContext, phases: PhaseFaults["phases"]): readonly Place[] {
@@ -105,7 +105,7 @@ function placesOf(context: PlanContext, phases: PhaseFaults["phases"]): readonly
   return charging.map((endpoint) => ({ endpoint, phase: "anywhere" }));
 }
 
-function strikesAt({ endpoint, phase }: Place, cells: readonly Cell[], context: PlanContext): readonly Strike[] {
+function injectsAt({ endpoint, phase }: Place, cells: readonly Cell[], context: PlanContext): readonly Injection[] {
   return cells
     .filter((cell) => cell.phases?.includes(phase) ?? true)
     .filter((cell) => cell.isPossible(context, endpoint, phase))

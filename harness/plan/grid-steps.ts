@@ -1,4 +1,4 @@
-import { assumedLeaseMs } from "../model/run/patience.ts";
+import { assumedLeaseMs } from "../model/run/retry-policy.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { onReplica, otherReplica, started, times } from "./attempts.ts";
 import type { Cell } from "./fault-cells.ts";
@@ -6,7 +6,7 @@ import { failing } from "./fault-cells.ts";
 import { placedAt, underFaults } from "./fault-steps.ts";
 
 /** A cell and the operation that it strikes. */
-export interface Strike {
+export interface Injection {
   readonly cell: Cell;
   readonly phase: string;
   readonly attempt: AttemptPlan;
@@ -18,13 +18,13 @@ export type Approach = (operations: readonly AttemptPlan[], leaseMs: number) => 
 /** A client does not wait longer for its first answer. */
 const PATIENCE_MS = 400;
 /** Faults of the kinds `alone` and `held` strike this replica. */
-const STRUCK_REPLICA = 0;
+const FAULTY_REPLICA = 0;
 /** Time for a replica that was frozen or delayed to finish what it still can. */
 const AFTERMATH_MS = 400;
 /** Each operation that waits for a kill holds a connection, and a pool may be small. */
 const OPERATIONS_PER_KILL = 4;
 
-export function groupSteps(context: PlanContext, strikes: readonly Strike[], before?: Approach): readonly Step[] {
+export function groupSteps(context: PlanContext, strikes: readonly Injection[], before?: Approach): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
   const other = otherReplica(context);
   const alone = ofKind(strikes, "alone");
@@ -33,15 +33,15 @@ export function groupSteps(context: PlanContext, strikes: readonly Strike[], bef
   const own = ofKind(strikes, "own");
   // A failure at a statement can cut a connection that requests share, so these requests go one at a time.
   const inTurn = own.filter(({ cell }) => cell === failing && context.seesStatements);
-  const atOnce = own.filter((strike) => !inTurn.includes(strike));
+  const atOnce = own.filter((inject) => !inTurn.includes(inject));
   const all = [...alone, ...held, ...own].map(({ attempt }) => attempt);
   return [
     ...(before?.(all, leaseMs) ?? []),
     ...oneAfterAnother(alone, leaseMs),
     ...under([...held, ...own], leaseMs, [
-      ...(inTurn.length > 0 ? [{ do: "send", attempts: struckOn(other, inTurn) } as const] : []),
-      ...started(struckOn(STRUCK_REPLICA, held)),
-      ...started(struckOn(other, atOnce)),
+      ...(inTurn.length > 0 ? [{ do: "send", attempts: firedOn(other, inTurn) } as const] : []),
+      ...started(firedOn(FAULTY_REPLICA, held)),
+      ...started(firedOn(other, atOnce)),
       ...(held.length + atOnce.length > 0 ? [{ do: "wait", ms: PATIENCE_MS } as const] : []),
       { do: "persist", attempts: onReplica(other, all) },
     ]),
@@ -53,32 +53,32 @@ export function groupSteps(context: PlanContext, strikes: readonly Strike[], bef
   ];
 }
 
-function oneAfterAnother(strikes: readonly Strike[], leaseMs: number): readonly Step[] {
+function oneAfterAnother(strikes: readonly Injection[], leaseMs: number): readonly Step[] {
   const lethal = strikes.filter(({ cell }) => cell.isLethal);
   const kills = times(Math.ceil(lethal.length / OPERATIONS_PER_KILL), (number) =>
     lethal.slice((number - 1) * OPERATIONS_PER_KILL, number * OPERATIONS_PER_KILL),
   );
   return [
-    ...strikes.filter(({ cell }) => !cell.isLethal).flatMap((strike) => single(strike, leaseMs)),
+    ...strikes.filter(({ cell }) => !cell.isLethal).flatMap((inject) => single(inject, leaseMs)),
     ...kills.flatMap((kill) => oneKill(kill, leaseMs)),
   ];
 }
 
-function single(strike: Strike, leaseMs: number): readonly Step[] {
-  return under([strike], leaseMs, [{ do: "send", attempts: struckOn(STRUCK_REPLICA, [strike]) }, { do: "observe" }]);
+function single(inject: Injection, leaseMs: number): readonly Step[] {
+  return under([inject], leaseMs, [{ do: "send", attempts: firedOn(FAULTY_REPLICA, [inject]) }, { do: "observe" }]);
 }
 
 /**
  * Operations share a kill, because a restart takes time: all but the last hang at the phase, and the replica is killed
  * when the last one arrives there.
  */
-function oneKill(strikes: readonly Strike[], leaseMs: number): readonly Step[] {
+function oneKill(strikes: readonly Injection[], leaseMs: number): readonly Step[] {
   const kill = strikes.slice(-1).flatMap((last) => single(last, leaseMs));
   const waiting = strikes.slice(0, -1);
   if (waiting.length === 0) return kill;
   const hanging = waiting.flatMap(({ phase, attempt }) => placedAt(phase, { fault: "hang" }, [attempt]));
   return underFaults(hanging, [
-    { do: "start", attempts: struckOn(STRUCK_REPLICA, waiting) },
+    { do: "start", attempts: firedOn(FAULTY_REPLICA, waiting) },
     { do: "until-struck" },
     ...kill,
     { do: "join" },
@@ -89,7 +89,7 @@ function oneKill(strikes: readonly Strike[], leaseMs: number): readonly Step[] {
  * The attempts that are struck. Their clients start to lose patience at the strike: a busy machine may reach the phase
  * late.
  */
-function struckOn(replica: number, strikes: readonly Strike[]): readonly AttemptPlan[] {
+function firedOn(replica: number, strikes: readonly Injection[]): readonly AttemptPlan[] {
   return strikes.map(({ attempt }) => ({
     ...attempt,
     replica,
@@ -98,13 +98,13 @@ function struckOn(replica: number, strikes: readonly Strike[]): readonly Attempt
   }));
 }
 
-function under(strikes: readonly Strike[], leaseMs: number, steps: readonly Step[]): readonly Step[] {
+function under(strikes: readonly Injection[], leaseMs: number, steps: readonly Step[]): readonly Step[] {
   const faults = strikes.map(({ cell, phase, attempt: { operation } }) =>
     cell.step({ operation, phase, pass: 1 }, leaseMs),
   );
   return underFaults(faults, steps);
 }
 
-function ofKind(strikes: readonly Strike[], kind: Cell["kind"]): readonly Strike[] {
+function ofKind(strikes: readonly Injection[], kind: Cell["kind"]): readonly Injection[] {
   return strikes.filter(({ cell }) => cell.kind === kind);
 }

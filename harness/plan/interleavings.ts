@@ -1,7 +1,8 @@
 /** Scenarios that run the interleavings of the statements of two requests. */
+
+import { INTERLEAVING_STARTS, type InterleavingStart } from "../model/run/interleaving.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
-import { ORDER_STARTS, type OrderStart } from "../model/run/order.ts";
-import { hasLongLease } from "../model/run/patience.ts";
+import { hasLongLease } from "../model/run/retry-policy.ts";
 import type {
   AttemptPlan,
   Endpoint,
@@ -55,7 +56,7 @@ export function interleavingsOf({
       const endpoints = context.endpoints.filter(fits);
       const first = needed(endpoints[0]);
       if ("skip" in limits) return limits;
-      const starts = ORDER_STARTS.filter(
+      const starts = INTERLEAVING_STARTS.filter(
         (start) => limits.counts?.[start] !== 0 && (start !== "orphaned" || !hasLongLease(context.contract)),
       );
       const { only } = limits;
@@ -106,9 +107,9 @@ function warmUpOf({ callers: [caller] }: PlanContext, endpoint: string): readonl
 }
 
 function isCase(
-  only: { readonly endpoint: string; readonly start: OrderStart },
+  only: { readonly endpoint: string; readonly start: InterleavingStart },
   endpoint: string,
-  start: OrderStart,
+  start: InterleavingStart,
 ): boolean {
   return only.endpoint === endpoint && only.start === start;
 }

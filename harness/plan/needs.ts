@@ -1,6 +1,6 @@
 /** What several scenarios need of a target. A promise is needed only by scenarios that test this promise. */
 import type { LinkName } from "../model/run/fault.ts";
-import { hasLongLease, LEASE_MS_MAX } from "../model/run/patience.ts";
+import { hasLongLease, LEASE_MS_MAX } from "../model/run/retry-policy.ts";
 import type { Need } from "../model/run/scenario.ts";
 import { everyPlaceAt, noFailure, noPlaceAt } from "./failpoints.ts";
 import { both, endpointNeed, need } from "./need.ts";

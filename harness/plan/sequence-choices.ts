@@ -1,5 +1,5 @@
 /** The requests and faults that generated sequences can use at one operation of a target. */
-import { hasLongLease, LEASE_MS_MAX } from "../model/run/patience.ts";
+import { hasLongLease, LEASE_MS_MAX } from "../model/run/retry-policy.ts";
 import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 import { CALL_FAULTS, type SequenceFault, type SequenceRequest } from "../model/run/sequence.ts";
 import { times } from "./attempts.ts";

@@ -3,7 +3,7 @@
  * usually begins with one fault of each kind: a completed key reaches few faults, and `run` already tries them one by one.
  */
 import fc, { type Arbitrary } from "fast-check";
-import { hasLongLease } from "../model/run/patience.ts";
+import { hasLongLease } from "../model/run/retry-policy.ts";
 import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 import {
   faultOf,

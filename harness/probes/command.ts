@@ -5,7 +5,7 @@ import { parseJson } from "../core/json.ts";
 import { filledIn } from "../core/placeholder.ts";
 import { excerpt } from "../model/target/operation.ts";
 import { csvRecords } from "./csv.ts";
-import { BOOKS_CHARACTERS_MAX, BOOKS_ROWS_MAX, type Reading, type Row, tooManyRows } from "./reading.ts";
+import { GROUND_TRUTH_CHARACTERS_MAX, GROUND_TRUTH_ROWS_MAX, type Reading, type Row, tooManyRows } from "./reading.ts";
 
 export interface CommandPlace {
   /** The folder of the target file. */
@@ -20,7 +20,7 @@ export async function readCommand(
   signal: AbortSignal,
   timeoutMs: number,
 ): Promise<Reading> {
-  const options = { cwd: directory, timeout: timeoutMs, maxBuffer: BOOKS_CHARACTERS_MAX, signal };
+  const options = { cwd: directory, timeout: timeoutMs, maxBuffer: GROUND_TRUTH_CHARACTERS_MAX, signal };
   const { stdout } = await promisify(execFile)("/bin/sh", ["-c", filledIn(command, names)], options).catch((error) => {
     signal.throwIfAborted();
     const { stderr = "", killed } = error as { readonly stderr?: string; readonly killed?: boolean };
@@ -31,7 +31,7 @@ export async function readCommand(
     throw new Error(`the command ${how}`);
   });
   const reading = rowsIn(stdout);
-  if (reading.rows.length > BOOKS_ROWS_MAX) throw tooManyRows();
+  if (reading.rows.length > GROUND_TRUTH_ROWS_MAX) throw tooManyRows();
   return reading;
 }
 

@@ -5,11 +5,11 @@ import { excerpt, type HttpRequest, type Responded } from "../model/target/opera
 import type { Reading } from "./reading.ts";
 
 /** Limit for one answer. The books of a test are much smaller. */
-const BOOKS_BYTES_MAX = 64 * 1024 * 1024;
+const GROUND_TRUTH_BYTES_MAX = 64 * 1024 * 1024;
 /** Limit for all replicas together. */
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 
-export interface HttpBooks {
+export interface HttpGroundTruth {
   readonly http: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly rows: string;
@@ -18,13 +18,13 @@ export interface HttpBooks {
 
 export async function readHttp(
   urls: readonly URL[],
-  books: HttpBooks,
+  books: HttpGroundTruth,
   signal: AbortSignal,
   timeoutMs: number,
 ): Promise<Reading> {
   const [method = "GET", path = "/"] = books.http.split(" ");
   const request = { method, path, headers: { ...books.headers }, body: "" };
-  const answer = await firstAnswer(urls, request, signal, timeoutMs);
+  const answer = await firstResponse(urls, request, signal, timeoutMs);
   if (answer.status !== 200) {
     throw new Error(`${books.http} answered ${answer.status} with ${excerpt(answer.body.text)}, expected 200`);
   }
@@ -37,23 +37,23 @@ export async function readHttp(
 }
 
 /** Tries one replica after another, because a fault may have paused or ended one. All have the same books. */
-async function firstAnswer(
+async function firstResponse(
   urls: readonly URL[],
   request: HttpRequest,
   signal: AbortSignal,
   timeoutMs: number,
 ): Promise<Responded> {
-  const share = Math.ceil(Math.min(timeoutMs, ANSWER_MS) / Math.max(1, urls.length));
+  const share = Math.ceil(Math.min(timeoutMs, RESPONSE_MS) / Math.max(1, urls.length));
   const losses: string[] = [];
   for (const url of urls) {
-    const outcome = await sendOnce(url, request, { timeoutMs: share, bytesMax: BOOKS_BYTES_MAX, signal });
+    const outcome = await sendOnce(url, request, { timeoutMs: share, bytesMax: GROUND_TRUTH_BYTES_MAX, signal });
     if (outcome.kind === "responded") return outcome;
     losses.push(lossInWords(outcome, share));
   }
   throw new Error(`${request.method} ${request.path} got ${[...new Set(losses)].join(", and ") || "no URL"}`);
 }
 
-function rowsIn(answer: Responded, books: HttpBooks): readonly unknown[] {
+function rowsIn(answer: Responded, books: HttpGroundTruth): readonly unknown[] {
   const document = parseJson(answer.body.text);
   if (document === undefined) {
     throw new Error(`${books.http} answered ${excerpt(answer.body.text) || "an empty body"}, expected JSON`);

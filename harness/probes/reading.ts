@@ -18,12 +18,12 @@ export type QueryReader = (
 export type Row = Readonly<Record<string, unknown>>;
 
 /** A query for too many rows is an error and does not fill the memory. */
-export const BOOKS_ROWS_MAX = 200_000;
-export const BOOKS_CHARACTERS_MAX = 64 * 1024 * 1024;
+export const GROUND_TRUTH_ROWS_MAX = 200_000;
+export const GROUND_TRUTH_CHARACTERS_MAX = 64 * 1024 * 1024;
 
 export function tooManyRows(): Failure {
   return new Failure(
     "not-ready",
-    `found more than ${BOOKS_ROWS_MAX} rows or ${BOOKS_CHARACTERS_MAX} characters, expected a query that reads the last hours only`,
+    `found more than ${GROUND_TRUTH_ROWS_MAX} rows or ${GROUND_TRUTH_CHARACTERS_MAX} characters, expected a query that reads the last hours only`,
   );
 }

@@ -10,10 +10,10 @@ type FaultEvent = Extract<Event, { type: "fault" }>;
 const refused = { type: "fault", scenario: "each-write-refused", fault: "write-refused", replica: null } as const;
 
 /** What the database does when the first release refuses one write after the other. */
-function inTurn(struck: readonly boolean[]): readonly FaultEvent[] {
-  return struck.flatMap((hasStruck, at): readonly FaultEvent[] => [
+function inTurn(fired: readonly boolean[]): readonly FaultEvent[] {
+  return fired.flatMap((hasFired, at): readonly FaultEvent[] => [
     { ...refused, at, state: "injected" },
-    { ...refused, at, state: "healed", ...(hasStruck ? { struck: "an insert into ledger" } : {}) },
+    { ...refused, at, state: "healed", ...(hasFired ? { struck: "an insert into ledger" } : {}) },
   ]);
 }
 

@@ -1,7 +1,7 @@
 /** What the last reading of a stage's books showed, by reference and by key, or why it showed nothing. */
 
 import type { Account, Call, Charge } from "../model/run/account.ts";
-import type { Books, Effect, KeyRecord, RunFacts } from "../model/run/event.ts";
+import type { Effect, GroundTruthReader, KeyRecord, RunFacts } from "../model/run/event.ts";
 import type { Downstream, GroundTruth, History } from "../model/run/history.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -9,7 +9,7 @@ import { withOutbound } from "./outbound-truth.ts";
 
 export interface LastReading {
   readonly at: Micros;
-  readonly books: Books;
+  readonly books: GroundTruthReader;
 }
 
 export type Truths = Pick<
@@ -43,12 +43,12 @@ export function truthsIn(run: RunFacts, last: LastReading | null, outbound: Outb
 }
 
 function groundTruth<Value>(
-  hasBooks: boolean,
-  final: Books | null,
+  hasGroundTruth: boolean,
+  final: GroundTruthReader | null,
   what: string,
   value: Value | null | undefined,
 ): GroundTruth<Value> {
-  if (!hasBooks) return { known: false, absent: true, reason: `the target file names no books (${what})` };
+  if (!hasGroundTruth) return { known: false, absent: true, reason: `the target file names no books (${what})` };
   if (final === null) return { known: false, absent: false, reason: "the books were never read to the end" };
   if (final.failure !== null) {
     return { known: false, absent: false, reason: `the books could not be read: ${final.failure}` };

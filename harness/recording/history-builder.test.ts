@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../dev/testing/history-builder.ts";
-import type { Books, Event } from "../model/run/event.ts";
+import type { Event, GroundTruthReader } from "../model/run/event.ts";
 import type { History } from "../model/run/history.ts";
 import type { Attempt } from "../model/target/operation.ts";
 import { historyOf } from "./history-builder.ts";
@@ -16,7 +16,7 @@ function withEvents(sketch: HistorySketch, ...others: readonly Event[]): readonl
   return events;
 }
 
-function finalBooks(books: Partial<Books>): Event {
+function finalGroundTruth(books: Partial<GroundTruthReader>): Event {
   const plain = { effects: [], records: [], quiet: true, failure: null };
   return { type: "observed", at: 900_000, scenario: null, books: { ...plain, ...books } };
 }
@@ -283,17 +283,17 @@ describe("the books", () => {
 
   test.each([
     ["never read to the end", []],
-    ["could not be read: connection refused", [finalBooks({ effects: null, failure: "connection refused" })]],
-    ["never became quiet", [finalBooks({ quiet: false })]],
-    ["holds no effects", [finalBooks({ effects: null })]],
-    ["never became quiet", [finalBooks({}), finalBooks({ quiet: false })]],
+    ["could not be read: connection refused", [finalGroundTruth({ effects: null, failure: "connection refused" })]],
+    ["never became quiet", [finalGroundTruth({ quiet: false })]],
+    ["holds no effects", [finalGroundTruth({ effects: null })]],
+    ["never became quiet", [finalGroundTruth({}), finalGroundTruth({ quiet: false })]],
   ])("are unknown, but not absent, if they %s", (reason, events) => {
     const [history] = historyOf(withEvents(new HistorySketch().attempt({}, 0, 20), ...events)).scenarios;
     expect(history?.effects).toMatchObject({ known: false, absent: false, reason: expect.stringContaining(reason) });
   });
 
   test("are absent if the target has none", () => {
-    const { effects } = new HistorySketch().withoutBooks().attempt({}, 0, 20).build();
+    const { effects } = new HistorySketch().withoutGroundTruth().attempt({}, 0, 20).build();
     expect(effects).toMatchObject({ known: false, absent: true });
   });
 

@@ -1,7 +1,7 @@
 /** Arranges the events of a run into one history for each scenario. It reads them once, in order. */
 
 import type { Event, RunFacts, StageName } from "../model/run/event.ts";
-import type { History, OrderStep, RunHistory } from "../model/run/history.ts";
+import type { History, InterleavingStep, RunHistory } from "../model/run/history.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
@@ -26,7 +26,7 @@ export class HistoryBuilder {
   readonly #outbound = new Map<StageName, Outbound>();
   readonly #tables = new Map<StageName, TableReading>();
   /** Statements whose order is not over. */
-  #steps: OrderStep[] = [];
+  #steps: InterleavingStep[] = [];
   #end: Extract<Event, { type: "ended" }> | null = null;
   #busy: History["busy"] = [];
   #lastAt: Micros = 0;

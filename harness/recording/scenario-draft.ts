@@ -1,7 +1,7 @@
 /** One scenario while its events are read, and the history that is made of them. */
 
-import type { Books, Event, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
-import type { Explored, History, OrderStep, PlayedOrder, ScenarioFacts } from "../model/run/history.ts";
+import type { Event, GroundTruthReader, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
+import type { Explored, History, InterleavingStep, RunInterleaving, ScenarioFacts } from "../model/run/history.ts";
 import type { RecoveryCheck } from "../model/run/recovery.ts";
 import type { Job } from "../model/target/job.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -16,9 +16,9 @@ export class ScenarioDraft {
   readonly receipts: RaceReceipt[] = [];
   readonly jobs: Job[] = [];
   readonly recoveries: RecoveryCheck[] = [];
-  readonly #orders: PlayedOrder[] = [];
+  readonly #orders: RunInterleaving[] = [];
   readonly #explored: Explored[] = [];
-  readonly #observations: { readonly from: Micros; readonly at: Micros; readonly books: Books }[] = [];
+  readonly #observations: { readonly from: Micros; readonly at: Micros; readonly books: GroundTruthReader }[] = [];
 
   constructor(id: string, attempts: ScenarioAttempts) {
     this.#attempts = attempts;
@@ -79,7 +79,7 @@ export class ScenarioDraft {
   /** `steps`: the statements of its two requests. */
   addOrder(
     { type: _, at: __, scenario: ___, ...order }: Extract<Event, { type: "order" }>,
-    steps: readonly OrderStep[],
+    steps: readonly InterleavingStep[],
   ): void {
     this.#orders.push({ ...order, steps });
   }

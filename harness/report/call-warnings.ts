@@ -1,8 +1,8 @@
 /** Which dependencies a run watched, and what their calls show too weakly for a verdict. */
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
-import { isServerError } from "../judge/evidence/answers.ts";
 import { callFindings, outboundCallsOf } from "../judge/evidence/call-findings.ts";
+import { isServerError } from "../judge/evidence/responses.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import {
   dependencyLine,

@@ -6,7 +6,7 @@ import type { History } from "../model/run/history.ts";
 import { diagnoser } from "./advice/diagnosis.ts";
 import { causesOf, type Finding } from "./advice/grouping.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
-import { orderOf } from "./reported-order.ts";
+import { orderOf } from "./reported-interleaving.ts";
 import { reportedViolation } from "./reported-violation.ts";
 
 type ReportedLimit = NonNullable<Report["limits"]>[number];

@@ -2,7 +2,7 @@
 
 import { counted } from "../core/counted.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
-import { type AnswerPattern, type Contract, patternsText, type Storage } from "../model/target/contract.ts";
+import { type Contract, patternsText, type ResponsePattern, type Storage } from "../model/target/contract.ts";
 import type { TargetFile } from "../model/target/target.ts";
 
 export interface Advice {
@@ -59,13 +59,13 @@ function ofKeys({ key: { placement, maxLength, format, missing, malformed }, sco
     missing === "executes" && { text: "A request without a key is executed each time that it arrives." },
     Array.isArray(missing) &&
       checked(
-        `A request without a key is refused with ${answersText(missing)}.`,
+        `A request without a key is refused with ${responsesText(missing)}.`,
         "missing-key-is-rejected",
         "missing-key",
       ),
     Array.isArray(malformed) &&
       checked(
-        `A malformed key is refused with ${answersText(malformed)}.`,
+        `A malformed key is refused with ${responsesText(malformed)}.`,
         "malformed-key-is-rejected",
         "malformed-keys",
       ),
@@ -96,7 +96,7 @@ function ofRetries({ inFlight: { answers, retryAfter }, leaseMs }: Contract): St
       ),
     isRefused &&
       checked(
-        `${answersText(answers)} says that the first request is still at work. This conflict is retryable: wait, and send the same request again.`,
+        `${responsesText(answers)} says that the first request is still at work. This conflict is retryable: wait, and send the same request again.`,
         "conflict-only-while-in-flight",
         "duplicates-at-once",
         ...inFlight,
@@ -146,7 +146,7 @@ function ofReplays({ replay: { body, marker, statuses }, fingerprint, mismatch, 
     },
     isCompared &&
       checked(
-        `${answersText(mismatch)} says that the key belongs to another request. Do not retry: find out why your program used it twice.`,
+        `${responsesText(mismatch)} says that the key belongs to another request. Do not retry: find out why your program used it twice.`,
         "no-replay-across-mismatch",
         "other-payload-after-completion",
       ),
@@ -203,7 +203,7 @@ function spanText(ms: number): string {
   return counted(ms / size, unit);
 }
 
-function answersText(answers: readonly AnswerPattern[]): string {
+function responsesText(answers: readonly ResponsePattern[]): string {
   return plain(patternsText(answers));
 }
 

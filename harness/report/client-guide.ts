@@ -41,8 +41,8 @@ export function clientGuide(
 function markOf({ invariants = [], scenarios = [] }: Advice, run: LastRun): string {
   const verdicts = invariants.map((id) => run.invariants.find((one) => one.id === id)?.verdict);
   if (verdicts.includes("fail")) return " ✗";
-  const isPlayed = run.scenarios.some(({ id, verdict }) => scenarios.includes(id) && verdict === "pass");
-  return isPlayed && verdicts.every((verdict) => verdict === "pass") ? " ✓" : "";
+  const wasRun = run.scenarios.some(({ id, verdict }) => scenarios.includes(id) && verdict === "pass");
+  return wasRun && verdicts.every((verdict) => verdict === "pass") ? " ✓" : "";
 }
 
 function legendOf({ startedAt }: LastRun, hasFailure: boolean): string {

@@ -1,7 +1,7 @@
 /** Says which load a run chose for its target. */
 import { counted } from "../core/counted.ts";
 import type { Speed } from "../model/run/load.ts";
-import type { Recipe } from "../model/run/recipe.ts";
+import type { ReplaySettings } from "../model/run/replay-settings.ts";
 
 /** A smaller slowdown is within the noise of its measurement. */
 const BUSY_SLOWDOWN = 2;
@@ -9,14 +9,14 @@ const BUSY_SLOWDOWN = 2;
 export function loadRemarks({
   recipe,
 }: {
-  readonly recipe: Recipe | null;
+  readonly recipe: ReplaySettings | null;
 }): readonly { readonly kind: "coverage"; readonly text: string }[] {
   return recipe?.speed === undefined ? [] : [{ kind: "coverage", text: loadText(recipe.speed, recipe) }];
 }
 
 export function loadText(
   { latencyMs, setupMs, slowdown }: Speed,
-  { size, timeoutMs }: Pick<Recipe, "size" | "timeoutMs">,
+  { size, timeoutMs }: Pick<ReplaySettings, "size" | "timeoutMs">,
 ): string {
   const choices = [
     `bursts of ${size.concurrency}`,

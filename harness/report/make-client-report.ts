@@ -1,7 +1,7 @@
 /** Makes the report of a client. It has the format of a target's report, so the same reporters lay it out. */
 
 import { grouped } from "../core/grouped.ts";
-import { answerText } from "../judge/client/client-invariant.ts";
+import { responseText } from "../judge/client/client-invariant.ts";
 import type { ClientFinding, ClientJudgement } from "../judge/client/judge-client.ts";
 import { type ClientOperation, type Conduct, effectsOf, lastOf } from "../judge/client/operations.ts";
 import { type KeyClass, notReconciled } from "../judge/reconciliation.ts";
@@ -93,7 +93,7 @@ function witnessOf(request: ClientRequest): ReportedViolation["witnesses"][numbe
     request: `${route} ${key ? `with key ${key}` : "without a key"}`,
     invokedAt: arrivedAt,
     completedAt: answeredAt,
-    outcome: `${hasEffect ? "took effect, " : ""}${answerText(request)}${copy ? `, and its copy got ${copy.status ?? "no answer"}` : ""}`,
+    outcome: `${hasEffect ? "took effect, " : ""}${responseText(request)}${copy ? `, and its copy got ${copy.status ?? "no answer"}` : ""}`,
     curl: "",
   };
 }

@@ -8,7 +8,7 @@ import { searchIn, withSequence } from "./make-sequence-report.ts";
 import { watchedIn } from "./make-watched.ts";
 import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
-import { reportedOrders } from "./reported-order.ts";
+import { reportedInterleavings } from "./reported-interleaving.ts";
 
 export function reportOf(judgement: Judgement): Report {
   const { history } = judgement;
@@ -27,7 +27,7 @@ export function reportOf(judgement: Judgement): Report {
     }),
   );
   const limits = reportedLimits(judgement);
-  const orders = reportedOrders(history.scenarios);
+  const orders = reportedInterleavings(history.scenarios);
   return {
     format: 1,
     verdict: judgement.result,

@@ -9,11 +9,11 @@ import { subjectOf } from "./advice/incident.ts";
 import { curlOf } from "./curl.ts";
 import { keysAlike } from "./keys-alike.ts";
 import type { Report, ReportedViolation } from "./report.ts";
-import { orderOf } from "./reported-order.ts";
+import { orderOf } from "./reported-interleaving.ts";
+import { resourceNameOf } from "./resource-name.ts";
 import type { Story, StoryFault, StoryRequest } from "./story.ts";
 import { callStoryOf } from "./story-calls.ts";
 import { callsOf, chargesOf, effectsOf } from "./story-effects.ts";
-import { thingOf } from "./thing.ts";
 
 /** Further causes are listed without a story. */
 const STORIES_MAX = 12;
@@ -44,7 +44,7 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
   if (last === undefined) return null;
   const { reference, key, request } = last.attempt;
   const order = orderOf(history, violation);
-  const thing = thingOf(request.path);
+  const thing = resourceNameOf(request.path);
   const requests = shown.map((one) => requestOf(one, history));
   const references = shown.map(({ attempt }) => attempt.reference);
   return {
@@ -82,7 +82,7 @@ function known<Value>(truth: GroundTruth<Value>): Value | null {
 function requestOf(recorded: Recorded, { run }: History): StoryRequest {
   const { attempt, invokedAt, completedAt, outcome } = recorded;
   const { id, caller, replica, request, key } = attempt;
-  const isAnswered = outcome.kind === "responded";
+  const hasResponse = outcome.kind === "responded";
   return {
     id,
     key,
@@ -98,11 +98,11 @@ function requestOf(recorded: Recorded, { run }: History): StoryRequest {
     invokedAt,
     completedAt: Number.isFinite(completedAt) ? completedAt : null,
     answer: {
-      status: isAnswered ? outcome.status : null,
+      status: hasResponse ? outcome.status : null,
       words: describe(outcome),
-      headers: isAnswered ? outcome.headers : {},
-      body: isAnswered ? outcome.body.text : "",
-      bytes: isAnswered ? outcome.body.bytes : 0,
+      headers: hasResponse ? outcome.headers : {},
+      body: hasResponse ? outcome.body.text : "",
+      bytes: hasResponse ? outcome.body.bytes : 0,
     },
   };
 }

@@ -28,7 +28,7 @@ test("a harm breaks its own row and that of its invariant", () => {
 
 test("a harm that the run could not see is not shown as absent", () => {
   expect(cellsOf(once())).toMatchObject({ twice: { state: "held" }, "wrong-answer": { state: "unchecked" } });
-  expect(cellsOf(duplicates().withoutBooks())).toMatchObject({ lost: { state: "unchecked" } });
+  expect(cellsOf(duplicates().withoutGroundTruth())).toMatchObject({ lost: { state: "unchecked" } });
 });
 
 test("a key that no client waited for leaves open whether keys get stuck", () => {

@@ -24,8 +24,8 @@ export function repeatIn(
     return { result: "failed", because: verdict.violations[0].message };
   }
   // If a race did not take place or the scenario was cut short, the run could not have shown the violation.
-  const [doubt] = [...judgement.reasons, ...(played?.reasons ?? [])];
-  if (doubt !== undefined) return { result: "inconclusive", because: doubt };
+  const [warning] = [...judgement.reasons, ...(played?.reasons ?? [])];
+  if (warning !== undefined) return { result: "inconclusive", because: warning };
   switch (verdict?.result) {
     case "pass":
       return { result: "held" };

@@ -2,8 +2,8 @@
 
 import { z } from "zod";
 import type { KeyClass } from "../judge/reconciliation.ts";
-import { ORDER_STARTS } from "../model/run/order.ts";
-import { recipeSchema } from "../model/run/recipe.ts";
+import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
+import { replaySettingsSchema } from "../model/run/replay-settings.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
@@ -27,7 +27,7 @@ const witness = z.strictObject({
   curl: z.string(),
 });
 
-const start = z.enum(ORDER_STARTS);
+const start = z.enum(INTERLEAVING_STARTS);
 
 /** The order of statements that shows a violation. */
 const order = z.strictObject({
@@ -186,7 +186,7 @@ export const reportSchema = z.strictObject({
     .describe("How many server errors and timeouts each explanation excused. Left out if there were none"),
   command: z.string(),
   /** What a replay needs. Null for histories that do not contain it. */
-  recipe: recipeSchema.nullable(),
+  recipe: replaySettingsSchema.nullable(),
   race: race.nullable(),
   reconciliation,
   scenarios: z.array(

@@ -6,7 +6,7 @@ import { faultWords } from "./advice/faults.ts";
 import type { Finding } from "./advice/grouping.ts";
 import { curlOf } from "./curl.ts";
 import type { ReportedViolation } from "./report.ts";
-import { reportedOrder } from "./reported-order.ts";
+import { reportedInterleaving } from "./reported-interleaving.ts";
 
 /** The history has the others. */
 const FAULTS_LISTED_MAX = 4;
@@ -19,9 +19,9 @@ export function reportedViolation(
   isLead: boolean,
 ): ReportedViolation {
   const { invariant, violation: found, attempts: witnesses } = finding;
-  const recipe = history?.run.recipe;
+  const replaySettings = history?.run.recipe;
   const named = history?.attempts.find(({ attempt }) => attempt.id === found.attempts[0]);
-  const order = history === undefined ? null : reportedOrder(history, found);
+  const order = history === undefined ? null : reportedInterleaving(history, found);
   return {
     id,
     invariant,
@@ -40,7 +40,7 @@ export function reportedViolation(
     witnesses: history === undefined ? [] : witnesses.map((recorded) => witnessOf(recorded, history)),
     ...(order !== null && { order }),
     repeat: history === undefined ? "" : repeatOf(history),
-    replay: recipe === undefined ? "" : `${recipe.command} ${id}`,
+    replay: replaySettings === undefined ? "" : `${replaySettings.command} ${id}`,
   };
 }
 

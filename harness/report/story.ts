@@ -84,12 +84,12 @@ export interface StoryRequest {
   readonly invokedAt: Micros;
   /** Null: it was never answered, and the client did not give up either. */
   readonly completedAt: Micros | null;
-  readonly answer: StoryAnswer;
+  readonly answer: StoryResponse;
   /** The lines of the history that record it. Left out if they were not looked up. */
   readonly lines?: readonly number[];
 }
 
-export interface StoryAnswer {
+export interface StoryResponse {
   /** Null: there was no answer. */
   readonly status: number | null;
   /** Such as `no answer: aborted`. */

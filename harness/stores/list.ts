@@ -1,12 +1,12 @@
 /** All stores. A new one is a folder with a `store.ts`, and an entry here. */
-import { type Database, databasesIn, isMain } from "../lab/store.ts";
+import { type Database, databasesIn, isMain } from "../environment/store.ts";
 import { mysql } from "./mysql/store.ts";
 import { postgres } from "./postgres/store.ts";
 import { redis } from "./redis/store.ts";
 import { type FileContext, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
 import type { SqlAccess, Store } from "./store.ts";
 
-export { sqlitePowers } from "./sqlite/refused-writes.ts";
+export { sqliteControls } from "./sqlite/refused-writes.ts";
 
 /** Network faults and a bench's costs apply to one database: that of the first store here that supports them. */
 export const STORES: readonly Store[] = [postgres, mysql, redis];

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
-import { Lab } from "../lab/lab.ts";
-import { expectedParts } from "../play/expected-parts.ts";
+import { Environment } from "../environment/environment.ts";
+import { expectedParts } from "../runner/expected-parts.ts";
 import { readTarget } from "../target-file/target-file.ts";
 import { STORES } from "./list.ts";
 import { PostgresSession } from "./postgres/session.ts";
@@ -13,20 +13,20 @@ import { ask } from "./redis/faults.ts";
 const { signal } = new AbortController();
 
 /** `proxied`: the URL of the second server, as the replica got it. */
-async function labWithTwo(store: string) {
+async function environmentWithTwo(store: string) {
   const folder = await mkdtemp(join(tmpdir(), "idemproof-several-"));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const env = { PORT: "${port}", A: `\${${store}.a}`, B: `\${${store}.b}` };
   const command = `printf %s "$B" > url; ${misbehaving("none")}`;
   const target = await readTarget(await writeTargetFolder(folder, { start: { env, command } }));
   const options = { stores: STORES, usesLinks: false, usesGate: true, logs: folder, secrets: [], signal };
-  const lab = await Lab.open(target, { ...options, stage: "calm", onStep: () => undefined });
-  onTestFinished(() => lab[Symbol.asyncDispose]());
-  return { ...lab.target, file: target.file, proxied: await readFile(join(folder, "url"), "utf8") };
+  const environment = await Environment.open(target, { ...options, stage: "calm", onStep: () => undefined });
+  onTestFinished(() => environment[Symbol.asyncDispose]());
+  return { ...environment.target, file: target.file, proxied: await readFile(join(folder, "url"), "utf8") };
 }
 
 test("each Redis of a target evicts and restarts, as a dry run expects", { tags: "redis" }, async () => {
-  const { databases, powers, file } = await labWithTwo("redis");
+  const { databases, powers, file } = await environmentWithTwo("redis");
   const askBoth = (...commands: string[]) => Promise.all(Object.values(databases).map((url) => ask(url, commands)));
   const sizes = async () => (await askBoth("DBSIZE")).map((text) => Number.parseInt(text.slice(1), 10));
   await askBoth("SET kept 1", "SET expiring 1 EX 600");
@@ -38,7 +38,7 @@ test("each Redis of a target evicts and restarts, as a dry run expects", { tags:
 });
 
 test("each PostgreSQL of a target crashes, and is ready after the recovery", async () => {
-  const { databases, powers } = await labWithTwo("postgres");
+  const { databases, powers } = await environmentWithTwo("postgres");
   const countBoth = (sql: string) =>
     Promise.all(
       Object.values(databases).map(async (url) => {
@@ -57,7 +57,7 @@ test("statements to a second database are held, and that database says what bloc
     gates: [gate],
     proxied,
     lockWaits,
-  } = await labWithTwo("postgres");
+  } = await environmentWithTwo("postgres");
   if (gate === undefined) throw new Error("the replica has no store proxy");
   gate.stopLearning();
   await using waits = await lockWaits(signal);

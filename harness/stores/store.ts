@@ -2,7 +2,7 @@
  * Everything that Idemproof knows about a kind of store. A missing member switches its feature off for that store.
  * Reading a target file loads every store, so each one imports its driver and its other code only when it is called.
  */
-import type { LabStore } from "../lab/store.ts";
+import type { StartedStore } from "../environment/store.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { QueryReader } from "../probes/reading.ts";
 import type { ChangeLog } from "../probes/tables/change-log.ts";
@@ -10,7 +10,7 @@ import type { CommandCounter, OpenedMeter } from "./request-costs.ts";
 import type { SqlSyntax } from "./sql-syntax.ts";
 import type { WrittenRow } from "./written-row.ts";
 
-export interface Store extends LabStore {
+export interface Store extends StartedStore {
   /** How its URLs begin, without the colon. Messages name the first one. */
   readonly schemes: readonly [string, ...string[]];
   /** The words of a command with which a person connects. */

@@ -1,5 +1,5 @@
 import { hostOf } from "../core/host.ts";
-import type { StoreEndpoint } from "../lab/store.ts";
+import type { StoreEndpoint } from "../environment/store.ts";
 
 /** For URLs of the usual form, `scheme://host:port`. */
 export function tcpEndpoint(text: string, defaultPort: number, usesTls = false): StoreEndpoint {

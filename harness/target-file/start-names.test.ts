@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Failure } from "../core/fail.ts";
-import { databasesOf } from "../lab/servers.ts";
-import { withUrlParts } from "../lab/start-names.ts";
+import { databasesOf } from "../environment/servers.ts";
+import { withUrlParts } from "../environment/start-names.ts";
 import { STORES } from "../stores/list.ts";
 import { parseTarget } from "./target-file.ts";
 

@@ -10,7 +10,7 @@ import { type StartText, startTexts } from "./start-texts.ts";
 
 const STORE_NAMES = STORES.map(({ id }) => id);
 const SERVER_NAMES = ["amqp", "processor", "failpoints"];
-const LAB_NAMES = [...REPLICA_NAMES, "scratch", "files", ...STORE_NAMES, ...SERVER_NAMES];
+const PROVIDED_NAMES = [...REPLICA_NAMES, "scratch", "files", ...STORE_NAMES, ...SERVER_NAMES];
 /** Beside `${postgres.port}`, these are meant as parts of the URL, and would each start another server. */
 const MISNAMED_PART = /^\w+\.(hostname|username|pass|name|db|dbname|url)$/;
 
@@ -32,14 +32,14 @@ export function startNameRules(file: Json): readonly Mistake[] {
 function unknown(name: string, { path, isCommand }: StartText): string | null {
   // The shell reads an unknown name in `beside` as its own variable.
   if (isKnown(name) || path[1] === "beside") return null;
-  const known = LAB_NAMES.map((one) => `\${${one}}`).join(", ");
+  const known = PROVIDED_NAMES.map((one) => `\${${one}}`).join(", ");
   const shell = isCommand ? `; for a variable of the shell write $${name}` : "";
   const literal = path[1] === "files" ? `; for the text itself write $\${${name}}` : "";
-  return `which the lab does not provide, expected one of ${known}${suggestion(name, LAB_NAMES)}${shell}${literal}`;
+  return `which the lab does not provide, expected one of ${known}${suggestion(name, PROVIDED_NAMES)}${shell}${literal}`;
 }
 
 function isKnown(name: string): boolean {
-  if (LAB_NAMES.includes(name) || STORE_NAMES.includes(kindOf(name))) return true;
+  if (PROVIDED_NAMES.includes(name) || STORE_NAMES.includes(kindOf(name))) return true;
   if (/^(port|sharedPort)\.\w+$/.test(name)) return true;
   return SERVER_NAMES.some((server) => URL_PARTS.some((part) => name === `${server}.${part}`));
 }

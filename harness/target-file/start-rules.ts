@@ -52,12 +52,12 @@ function port(file: Json): readonly Mistake[] {
 function http2Port(file: Json): readonly Mistake[] {
   const { http2 } = file;
   if (http2 === undefined) return [];
-  const isLabs = http2 === "${http2Port}";
+  const isOurs = http2 === "${http2Port}";
   const problemIs = (problem: string): readonly Mistake[] => [{ path: ["http2"], problem }];
   if (!isMap(file["start"])) {
-    return isLabs ? problemIs("found ${http2Port}, expected URLs: the lab does not start this target") : [];
+    return isOurs ? problemIs("found ${http2Port}, expected URLs: the lab does not start this target") : [];
   }
-  if (!isLabs) return problemIs(`found ${found(http2)}, expected \${http2Port}: the lab starts this target`);
+  if (!isOurs) return problemIs(`found ${found(http2)}, expected \${http2Port}: the lab starts this target`);
   if (namesGivenToReplicas(file).has("http2Port")) return [];
   return problemIs(
     "found no ${http2Port} in start.env or start.command, expected it there: the target must listen on that port too",

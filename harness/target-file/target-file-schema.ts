@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { text } from "../model/target/schema-text.ts";
 import { targetSchema } from "../model/target/target.ts";
-import { booksOn } from "../model/target/target-books.ts";
+import { groundTruthOn } from "../model/target/target-ground-truth.ts";
 import { SQL_SCHEMES, SQL_STORES } from "../stores/list.ts";
 
 const ids = SQL_STORES.map(({ id }) => id);
@@ -18,4 +18,4 @@ const on = z
   .meta({ title: `${byName}, a ${SQL_SCHEMES} URL, sqlite://<path>, or a list of these` })
   .describe("The database to query, or a list of several. An effect that is in two of them counts twice");
 
-export const targetFileSchema = targetSchema.extend(booksOn(on)).meta(targetSchema.meta() ?? {});
+export const targetFileSchema = targetSchema.extend(groundTruthOn(on)).meta(targetSchema.meta() ?? {});

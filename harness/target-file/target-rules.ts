@@ -3,13 +3,13 @@
  * its author wrote it. It skips what the schema finds wrong, so that all mistakes are reported at once.
  */
 
-import { booksRules } from "./books-rules.ts";
 import { contractRules } from "./contract-rules.ts";
 import { deliveryRules } from "./deliveries.ts";
 import { dependencyRules } from "./dependency-rules.ts";
 import { isMap, type Json, mapIn, type Path } from "./file-value.ts";
 import { copiedSpaces } from "./foreign-text.ts";
 import { callerFormRules } from "./forms.ts";
+import { groundTruthRules } from "./ground-truth-rules.ts";
 import type { Mistake } from "./mistake.ts";
 import { operationNames, operationRules } from "./operation-rules.ts";
 import { unknownInHeaders } from "./placeholder-rules.ts";
@@ -28,7 +28,7 @@ export function brokenRules(file: unknown): readonly Mistake[] {
     ...emptyMaps(file),
     ...operationNames(file),
     ...contractRules(file),
-    ...booksRules(file),
+    ...groundTruthRules(file),
     ...operations.flatMap(([name, operation]) =>
       isMap(operation) ? operationRules(file, operation).map((mistake) => under(["operations", name], mistake)) : [],
     ),

@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { freePort } from "../../harness/lab/port.ts";
-import { Keeper, type KeptProcess, ownEnvironment } from "../../harness/lab/process/keeper.ts";
-import { startOnFreePort } from "../../harness/lab/start-on-free-port.ts";
+import { freePort } from "../../harness/environment/port.ts";
+import { type KeptProcess, ownEnvironment, Reaper } from "../../harness/environment/process/reaper.ts";
+import { startOnFreePort } from "../../harness/environment/start-on-free-port.ts";
 import { Database } from "./testing/database.ts";
 import { TestFailpoints } from "./testing/failpoints.ts";
 import { Processor } from "./testing/processor.ts";
@@ -26,8 +26,8 @@ interface Started {
 }
 
 /** Starts the service as a process, and waits until it is ready. */
-async function startServer(keeper: Keeper, settings: Readonly<Record<string, string>>): Promise<Started> {
-  const directory = await keeper.makeDirectory("reference-test-");
+async function startServer(reaper: Reaper, settings: Readonly<Record<string, string>>): Promise<Started> {
+  const directory = await reaper.makeDirectory("reference-test-");
   const { port, process: server } = await startOnFreePort({
     name: "the service",
     start: async (free) => {
@@ -39,7 +39,7 @@ async function startServer(keeper: Keeper, settings: Readonly<Record<string, str
         LAB: "on",
         ...settings,
       };
-      const started = await keeper.start({
+      const started = await reaper.start({
         file: process.execPath,
         args: [join(import.meta.dirname, "server.js")],
         env,
@@ -58,8 +58,8 @@ async function startServer(keeper: Keeper, settings: Readonly<Record<string, str
 }
 
 test("after SIGTERM, the process answers requests in flight and exits with 0", async () => {
-  await using keeper = new Keeper();
-  const { url, server } = await startServer(keeper, { HTTP2_PORT: String(await freePort()) });
+  await using reaper = new Reaper();
+  const { url, server } = await startServer(reaper, { HTTP2_PORT: String(await freePort()) });
   const key = randomUUID();
   const headers = { ...headersOf(key), "lab-work-ms": "1000" };
   const answered = fetch(`${url}/orders`, { method: "POST", headers, body: JSON.stringify(orderNamed(key)) });
@@ -75,12 +75,12 @@ test("after SIGTERM, the process answers requests in flight and exits with 0", a
 });
 
 test("if a process is killed between its call and its record, another one finishes the charge without a second call", async () => {
-  await using keeper = new Keeper();
+  await using reaper = new Reaper();
   await using processor = await Processor.start();
   await using failpoints = await TestFailpoints.start();
   const settings = { PROCESSOR_URL: processor.url, FAILPOINTS_URL: failpoints.url, LEASE_MS: "1000" };
-  const first = await startServer(keeper, { ...settings, REPLICA: "0" });
-  const second = await startServer(keeper, { ...settings, REPLICA: "1" });
+  const first = await startServer(reaper, { ...settings, REPLICA: "0" });
+  const second = await startServer(reaper, { ...settings, REPLICA: "1" });
   const key = randomUUID();
   const headers = { ...headersOf(key), "lab-failpoints": "downstream-called" };
   const charge = { method: "POST", headers, body: JSON.stringify(orderNamed(key)) };

@@ -3,7 +3,7 @@ import { setMaxListeners } from "node:events";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { redirectWarnings } from "../../core/warning.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import type { Progress as EngineProgress } from "../../play/progress.ts";
+import type { Progress as EngineProgress } from "../../runner/progress.ts";
 import type { Progress } from "../public-types.ts";
 import { withOptionNames } from "./checked-options.ts";
 import { doJob } from "./do-job.ts";

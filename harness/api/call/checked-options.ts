@@ -1,7 +1,7 @@
 /** Checks the options of a call. An unknown name is an error: a mistyped `failOnLimits` must not lead to a pass. */
 import { existsSync, statSync } from "node:fs";
 import { suggestion } from "../../target-file/nearest-name.ts";
-import { backendIn, expectedBackend, type LabChoices } from "../backends.ts";
+import { backendIn, type EnvironmentChoices, expectedBackend } from "../backends.ts";
 import { IdemproofError } from "../idemproof-error.ts";
 import type { CheckOptions, ExploreOptions, FuzzOptions, RunOptions } from "../public-types.ts";
 import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run-size.ts";
@@ -102,6 +102,6 @@ function arrayOf(items: string): Rule {
   return { expected: `an array of ${items}`, accepts: (value) => Array.isArray(value) && [...value].every(isText) };
 }
 
-function backend(server: keyof LabChoices): Rule {
+function backend(server: keyof EnvironmentChoices): Rule {
   return { expected: expectedBackend(server), accepts: (value) => isText(value) && backendIn(value, server) !== null };
 }

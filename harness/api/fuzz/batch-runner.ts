@@ -8,13 +8,13 @@ import type { History } from "../../model/run/history.ts";
 import type { Batch, Sequence } from "../../model/run/sequence.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
-import { readBooks } from "../../play/last-reading.ts";
-import { watchMachine } from "../../play/machine-watch.ts";
-import type { RunSize } from "../../play/plan-context.ts";
-import { playAll } from "../../play/running-order.ts";
-import type { Stage } from "../../play/stage.ts";
 import type { HistoryBuilder } from "../../recording/history-builder.ts";
 import { Journal } from "../../recording/journal.ts";
+import { readGroundTruth } from "../../runner/last-reading.ts";
+import { watchMachine } from "../../runner/machine-watch.ts";
+import type { RunSize } from "../../runner/plan-context.ts";
+import { runAll } from "../../runner/running-order.ts";
+import type { Stage } from "../../runner/stage.ts";
 
 export interface FailedSequence {
   readonly sequence: Sequence;
@@ -44,12 +44,12 @@ export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilde
     });
     const endMachineWatch = watchMachine({ ...stage, journal });
     try {
-      await playAll([stage], [batchScenario(id, batch)], size, SILENT);
+      await runAll([stage], [batchScenario(id, batch)], size, SILENT);
       await stage.background.end(stage.signal.aborted);
     } finally {
       endMachineWatch();
     }
-    await readBooks({ ...stage, journal });
+    await readGroundTruth({ ...stage, journal });
     stage.signal.throwIfAborted();
     const run = withFootprints(recorded.build());
     const scenarios = run.scenarios.filter(({ scenario }) => scenario.id === id);

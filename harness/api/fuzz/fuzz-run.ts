@@ -1,13 +1,13 @@
 /** One run of the engine in which the search chooses the scenarios. */
 import { namesIn } from "../../core/placeholder.ts";
+import { storeNamed } from "../../environment/store.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { storeNamed } from "../../lab/store.ts";
-import { hasLongLease } from "../../model/run/patience.ts";
+import { hasLongLease } from "../../model/run/retry-policy.ts";
 import type { Target } from "../../model/target/target.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
-import { planContextOf } from "../../play/plan-context.ts";
 import { HistoryBuilder } from "../../recording/history-builder.ts";
+import { planContextOf } from "../../runner/plan-context.ts";
 import { STORES } from "../../stores/list.ts";
 import { type RunOptions, run } from "../engine.ts";
 import { ownCommand } from "../own-command.ts";

@@ -2,13 +2,13 @@
 import { counted } from "../../core/counted.ts";
 import { median } from "../../core/median.ts";
 import type { History } from "../../model/run/history.ts";
-import { assumedLeaseMs, isFinal, isToldToWait, LEASE_MS_MAX } from "../../model/run/patience.ts";
+import { assumedLeaseMs, isFinal, isToldToWait, LEASE_MS_MAX } from "../../model/run/retry-policy.ts";
 import type { PlanContext } from "../../model/run/scenario.ts";
 import type { Sequence } from "../../model/run/sequence.ts";
 import { firstBatch, laneCountOf } from "../../plan/sequence-batch.ts";
 import { leftOutOf } from "../../plan/sequence-choices.ts";
 import { generateSequences } from "../../plan/sequence-generator.ts";
-import type { Progress } from "../../play/progress.ts";
+import type { Progress } from "../../runner/progress.ts";
 import { SEED_MAX } from "../run-size.ts";
 import type { RunBatch } from "./batch-runner.ts";
 import { shrinkAndConfirm } from "./shrink.ts";

@@ -4,7 +4,7 @@ import { isShared, type Sequence } from "../../model/run/sequence.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { firstBatch } from "../../plan/sequence-batch.ts";
 import { bySimplicity, simplerSequences } from "../../plan/sequence-shrinker.ts";
-import type { Progress } from "../../play/progress.ts";
+import type { Progress } from "../../runner/progress.ts";
 import type { FailedSequence, RunBatch } from "./batch-runner.ts";
 
 const REPEATS = 3;

@@ -14,7 +14,7 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
   /** A connection of this target has answered a second request. */
   #hasReusedConnection = false;
   /** The target closes every connection after its first answer. */
-  #closesAfterAnswer = false;
+  #closesAfterResponse = false;
 
   constructor(base: URL) {
     this.#base = base;
@@ -45,7 +45,7 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
 
   onFree(connection: Connection, answers: number): void {
     this.#hasReusedConnection ||= answers > 1;
-    if (this.#closesAfterAnswer) connection.close();
+    if (this.#closesAfterResponse) connection.close();
     else this.#free.push(connection);
   }
 
@@ -54,7 +54,7 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
    * that after the first such close each request gets a connection of its own.
    */
   onClosedByTarget(answers: number): void {
-    this.#closesAfterAnswer ||= answers === 1 && !this.#hasReusedConnection;
+    this.#closesAfterResponse ||= answers === 1 && !this.#hasReusedConnection;
   }
 
   onClosed(connection: Connection): void {

@@ -4,10 +4,10 @@
  */
 import type { Socket } from "node:net";
 import { CONNECT_MS, connectTo } from "../../burst/connection.ts";
-import { lossOf } from "../../burst/lost-answer.ts";
+import { lossOf } from "../../burst/lost-response.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { AnswerParser, READ_BYTES } from "./answer-parser.ts";
 import type { PendingRequest } from "./pending-request.ts";
+import { READ_BYTES, ResponseParser } from "./response-parser.ts";
 
 /** How long a connection may be idle if the target names no limit: half of the shortest limit of common servers. */
 const IDLE_MS = 1_000;
@@ -30,11 +30,11 @@ export interface ConnectionOwner {
 export class Connection {
   readonly #owner: ConnectionOwner;
   readonly #socket: Socket;
-  readonly #parser = new AnswerParser();
+  readonly #parser = new ResponseParser();
   #pending: PendingRequest | null = null;
   #isOpen = false;
   #isClosed = false;
-  #answers = 0;
+  #responses = 0;
   /** After its first answer, until it is known whether the target closes the connection. */
   #awaitsClose = false;
   #idleSince = 0;
@@ -116,7 +116,7 @@ export class Connection {
     const pending = this.#pending;
     const { answer } = this.#parser;
     this.#pending = null;
-    this.#answers += 1;
+    this.#responses += 1;
     if (keepsConnection && answer.kind === "responded") this.#becomeFree(answer.headers["keep-alive"]);
     else this.close();
     pending?.settle(answer);
@@ -129,13 +129,13 @@ export class Connection {
       const seconds = /\btimeout=(\d+)/.exec(keepAlive ?? "")?.[1];
       this.#idleMs = seconds === undefined ? IDLE_MS : Number(seconds) * 1000 * IDLE_SHARE;
     }
-    if (this.#answers === 1) {
+    if (this.#responses === 1) {
       // Some servers close after an answer without a "Connection: close". The close arrives within one turn of the
       // event loop, so that the second request waits for two.
       this.#awaitsClose = true;
       setImmediate(() => setImmediate(() => this.#endWaitForClose()));
     }
-    this.#owner.onFree(this, this.#answers);
+    this.#owner.onFree(this, this.#responses);
   }
 
   #endWaitForClose(): void {
@@ -153,11 +153,11 @@ export class Connection {
     const pending = this.#pending;
     if (pending?.isWritten) {
       const reason = this.#parser.hasBegun ? "truncated" : lossOf(error);
-      if (!this.#parser.hasBegun) this.#owner.onClosedByTarget(this.#answers);
+      if (!this.#parser.hasBegun) this.#owner.onClosedByTarget(this.#responses);
       this.closeWith({ kind: "indeterminate", reason });
     } else if (this.#isOpen) {
       this.close();
-      if (this.isWithinIdleLimit) this.#owner.onClosedByTarget(this.#answers);
+      if (this.isWithinIdleLimit) this.#owner.onClosedByTarget(this.#responses);
       if (pending !== null) this.#owner.onUnsent(pending);
     } else {
       this.closeWith({ kind: "refused", reason: error.code || error.message });

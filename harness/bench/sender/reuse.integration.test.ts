@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { keepAliveServer, requestsAt, requestsOn, untilClosed } from "../../dev/testing/keep-alive-server.ts";
-import { CHUNKED, CREATED, created, indeterminate, REQUEST } from "../../dev/testing/raw-answers.ts";
+import { CHUNKED, CREATED, created, indeterminate, REQUEST } from "../../dev/testing/raw-responses.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { Sender } from "./sender.ts";
 

@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { keepAliveServer, requestsAt, requestsOn, untilClosed } from "../../dev/testing/keep-alive-server.ts";
-import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../../dev/testing/raw-answers.ts";
+import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../../dev/testing/raw-responses.ts";
 import { RawServer, until } from "../../dev/testing/raw-server.ts";
 import { Sender } from "./sender.ts";
 
@@ -10,7 +10,7 @@ const LONG_MS = 60_000;
 const SHORT_MS = 300;
 
 /** Answers that only this client must read, or that decide whether it reuses the connection. */
-const answersToSender: readonly [name: string, reply: (socket: Socket) => unknown, outcome: object][] = [
+const respondsToSender: readonly [name: string, reply: (socket: Socket) => unknown, outcome: object][] = [
   [
     "a body that is not text",
     (socket) => socket.write(Buffer.from("HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n\xff\xfe", "latin1")),
@@ -43,7 +43,7 @@ const answersToSender: readonly [name: string, reply: (socket: Socket) => unknow
   ],
 ];
 
-test.each([...answers, ...answersToSender])(
+test.each([...answers, ...respondsToSender])(
   "%s gives its outcome, and the request is sent once",
   async (_, reply, expected) => {
     await using server = await keepAliveServer(({ socket }) => reply(socket));

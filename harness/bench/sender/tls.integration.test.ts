@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { selfSigned } from "../../dev/testing/certificate.ts";
-import { created, REQUEST } from "../../dev/testing/raw-answers.ts";
+import { created, REQUEST } from "../../dev/testing/raw-responses.ts";
 import { Sender } from "./sender.ts";
 
 const certificate = selfSigned();

@@ -1,14 +1,14 @@
 /** The options of `idemproof bench`: how the command line describes them, and the arguments that repeat a bench. */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type LabChoices, labArguments } from "../../api/backends.ts";
+import { type EnvironmentChoices, environmentArguments } from "../../api/backends.ts";
 import { SEED_MAX } from "../../api/run-size.ts";
 import { PACES, type Pace } from "../../report/bench-report.ts";
 import type { Volume } from "../../report/storage-report.ts";
-import { addDatabaseOption } from "../options/lab-options.ts";
+import { addDatabaseOption } from "../options/environment-options.ts";
 import { collect, folderPath, several, upTo } from "../options/options.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
 
-export interface BenchArguments extends LabChoices {
+export interface BenchArguments extends EnvironmentChoices {
   readonly rate: number;
   readonly duration: number;
   readonly pace: Pace;
@@ -96,6 +96,6 @@ export function argumentsAgain(paths: readonly string[], options: BenchArguments
     ...threshold.flatMap((text) => ["--threshold", text]),
     ...(options.timeout === TIMEOUT_MS ? [] : ["--timeout", String(options.timeout)]),
     ...(options.lateness === LATE_MS ? [] : ["--lateness", String(options.lateness)]),
-    ...labArguments(options),
+    ...environmentArguments(options),
   ];
 }

@@ -5,7 +5,7 @@ import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import type { ClientFacts } from "../../model/client/client-history.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import type { ClientRunOptions } from "../../play/client/play-client.ts";
+import type { ClientRunOptions } from "../../runner/client/run-client.ts";
 import { type ClientChoices, readClient } from "../../target-file/client-file.ts";
 import { collect, folderPath, several, upTo } from "../options/options.ts";
 

@@ -5,9 +5,9 @@ import { version } from "../../api/package.ts";
 import { storedRun } from "../../api/stored-run.ts";
 import { Failure } from "../../core/fail.ts";
 import { UNDISTURBED } from "../../model/client/client-history.ts";
-import { type ClientPlay, type ClientRunOptions, playClient } from "../../play/client/play-client.ts";
 import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../recording/report-directory.ts";
 import type { Report } from "../../report/report.ts";
+import { type ClientRunner, type ClientRunOptions, runClientScenarios } from "../../runner/client/run-client.ts";
 import { suggestions } from "../../target-file/nearest-name.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
@@ -16,14 +16,14 @@ import { printFolder, printReport, writeReports } from "../output/run-reports.ts
 import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 
 /** Returns the exit code. */
-export async function runProgram(whole: ClientPlay, chosen: ChosenProgram, options: ProgramOptions): Promise<number> {
+export async function runProgram(whole: ClientRunner, chosen: ChosenProgram, options: ProgramOptions): Promise<number> {
   const play = narrowed(whole, options);
   const compared = await knownReports(options.known);
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
-  const played = playedReport(play, {
+  const played = scenarioRunReport(play, {
     ...chosen,
     port: options.port,
     directory,
@@ -37,14 +37,20 @@ export async function runProgram(whole: ClientPlay, chosen: ChosenProgram, optio
   return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.known?.result ?? report.verdict);
 }
 
-export async function playedReport(play: ClientPlay, options: Omit<ClientRunOptions, "version">): Promise<Report> {
+export async function scenarioRunReport(
+  play: ClientRunner,
+  options: Omit<ClientRunOptions, "version">,
+): Promise<Report> {
   await emptyOf(options.directory, RUN_FILES);
   await makeLogs(join(options.directory, "logs"));
-  return (await storedRun(await playClient(play, { ...options, version }))).report;
+  return (await storedRun(await runClientScenarios(play, { ...options, version }))).report;
 }
 
 /** The undisturbed scenario always stays: the judge compares the others with it. */
-export function narrowed(play: ClientPlay, { only, except = [] }: Pick<ProgramOptions, "only" | "except">): ClientPlay {
+export function narrowed(
+  play: ClientRunner,
+  { only, except = [] }: Pick<ProgramOptions, "only" | "except">,
+): ClientRunner {
   const known = play.scenarios.map(({ id }) => id);
   const unknown = [...(only ?? []), ...except].filter((id) => !known.includes(id));
   if (unknown.length > 0) {

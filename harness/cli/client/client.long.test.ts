@@ -10,7 +10,7 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const POST = `const post = (key = crypto.randomUUID()) =>
   fetch(process.env.API_URL + "/charges", { method: "POST", headers: { "idempotency-key": key }, body: "{}" });`;
-const CALM = ["--only", "undisturbed"];
+const FAULT_FREE = ["--only", "undisturbed"];
 
 async function judged(code: string, args: readonly string[], file?: string) {
   const directory = mkdtempSync(join(root, "a client "));
@@ -91,7 +91,7 @@ test("the outcome can come from the output, and silence is no pass", async () =>
   expect(
     (await judged('console.log((await post()).ok ? "paid" : "not paid");', ["--only", "refused"], file)).code,
   ).toBe(0);
-  expect(await judged("await post();", CALM, file)).toMatchObject({
+  expect(await judged("await post();", FAULT_FREE, file)).toMatchObject({
     code: 3,
     stdout: expect.stringContaining("printed nothing"),
   });
@@ -111,7 +111,7 @@ answers: { success: { status: 202, headers: { X-Key: "\${key}" }, body: { paymen
     const answer = await post(key);
     assert.deepEqual([answer.status, answer.headers.get("x-key")], [202, key]);
     assert.match((await answer.json()).payment, /^ch_/);`;
-  const { code, stdout, reports } = await judged(program, CALM, file);
+  const { code, stdout, reports } = await judged(program, FAULT_FREE, file);
   expect(code, stdout).toBe(0);
   const files = readdirSync(reports, { recursive: true, encoding: "utf8" }).filter((name) => name.includes("."));
   expect(files.map((name) => readFileSync(join(reports, name), "utf8")).join()).not.toContain("very-secret");
@@ -120,7 +120,7 @@ answers: { success: { status: 202, headers: { X-Key: "\${key}" }, body: { paymen
 test("a key is text on the page, and a lower level lets the run pass", async () => {
   const { code, reports } = await judged(
     'await post("<img/src=x>");',
-    CALM,
+    FAULT_FREE,
     "levels: { one-operation-per-key: should, key-is-unguessable: info }",
   );
   const page = readFileSync(join(reports, "report.html"), "utf8");

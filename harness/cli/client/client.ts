@@ -1,6 +1,6 @@
 /** `idemproof client [client.yaml] -- <command>`: judges how a program retries against a server that fails on purpose. */
 import { Command } from "commander";
-import { failingPlay, SILENCE_MS } from "../../play/client/failing-play.ts";
+import { failingRunner, SILENCE_MS } from "../../runner/client/failing-runner.ts";
 import { durationMs } from "../options/duration.ts";
 import { addProgramOptions, chosenProgram, type ProgramOptions } from "./client-options.ts";
 import { runProgram } from "./client-run.ts";
@@ -15,6 +15,6 @@ export function clientCommand(): Command {
     )
     .action(async (words: readonly string[], options: ProgramOptions) => {
       const chosen = await chosenProgram("client", words, options);
-      process.exitCode = await runProgram(failingPlay(chosen.client, options.timeout), chosen, options);
+      process.exitCode = await runProgram(failingRunner(chosen.client, options.timeout), chosen, options);
     });
 }

@@ -2,27 +2,27 @@
 
 import { once } from "node:events";
 import { Command, InvalidArgumentError } from "commander";
-import { PRESETS } from "../../lab/dependencies/presets/list.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
-import { listen } from "../../lab/processor/addresses.ts";
-import { mockApi } from "../../lab/processor/mock-api.ts";
-import { isMishap, MISHAPS, type Mishap } from "../../model/client/mishap.ts";
+import { PRESETS } from "../../environment/dependencies/presets/list.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import { listen } from "../../environment/processor/addresses.ts";
+import { mockApi } from "../../environment/processor/mock-api.ts";
+import { isResponseFault, RESPONSE_FAULTS, type ResponseFault } from "../../model/client/response-fault.ts";
 import { readClient } from "../../target-file/client-file.ts";
 import { interruption } from "../interruption.ts";
 import { several, upTo } from "../options/options.ts";
 import { addServerOptions, type ServerOptions } from "./client-options.ts";
 
 interface Options extends ServerOptions {
-  readonly fault?: readonly Mishap[];
+  readonly fault?: readonly ResponseFault[];
   readonly delay: number;
   readonly json?: boolean;
 }
 
 export function serveCommand(): Command {
   const command = new Command("serve").argument("[client.yaml]", "a client file that says how the answers look");
-  const faults = Object.entries(MISHAPS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
+  const faults = Object.entries(RESPONSE_FAULTS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
   return addServerOptions(command)
-    .option("--fault <names>", "what happens to the first requests with each key, such as lost,503", mishapsOf)
+    .option("--fault <names>", "what happens to the first requests with each key, such as lost,503", responseFaultsOf)
     .option("--delay <ms>", "how long a first request is in progress", upTo(600_000, 0), 0)
     .option("--json", "print the addresses as one line of JSON")
     .addHelpText("after", ["", "Faults:", ...faults].join("\n"))
@@ -32,7 +32,7 @@ export function serveCommand(): Command {
 async function serve(path: string | undefined, options: Options): Promise<void> {
   const stopped = once(interruption(), "abort");
   const client = await readClient(path, options);
-  await using keeper = new Keeper();
+  await using reaper = new Reaper();
   // A client file that shapes the success itself keeps that shape.
   const isStripe = client.contract.id === "stripe-v1" && client.file.answers.success === undefined;
   const api = mockApi(client, {
@@ -40,7 +40,7 @@ async function serve(path: string | undefined, options: Options): Promise<void> 
     workMs: options.delay,
     preset: isStripe ? PRESETS.stripe : undefined,
   });
-  using addresses = await listen(api, client.file, keeper, options.port);
+  using addresses = await listen(api, client.file, reaper, options.port);
   const { url, ...others } = addresses.names;
   const more = Object.entries(others).flatMap(([name, value]) => (/^(url|ca)/.test(name) ? `${name} ${value}` : []));
   process.stdout.write(`${options.json ? JSON.stringify(addresses.names) : [url, ...more].join("\n")}\n`);
@@ -50,8 +50,8 @@ async function serve(path: string | undefined, options: Options): Promise<void> 
   await stopped;
 }
 
-function mishapsOf(text: string, before: readonly Mishap[] | undefined): readonly Mishap[] {
+function responseFaultsOf(text: string, before: readonly ResponseFault[] | undefined): readonly ResponseFault[] {
   const names = several(text, before);
-  if (names.every(isMishap)) return names;
-  throw new InvalidArgumentError(`Expected any of ${Object.keys(MISHAPS).join(", ")}.`);
+  if (names.every(isResponseFault)) return names;
+  throw new InvalidArgumentError(`Expected any of ${Object.keys(RESPONSE_FAULTS).join(", ")}.`);
 }

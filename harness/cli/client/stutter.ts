@@ -5,7 +5,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { checkHosts } from "../../api/hosts.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { hostOf } from "../../core/host.ts";
-import { stutterPlay } from "../../play/client/stutter-play.ts";
+import { stutterRunner } from "../../runner/client/stutter-runner.ts";
 import { durationMs } from "../options/duration.ts";
 import { several } from "../options/options.ts";
 import { addProgramOptions, chosenProgram, type ProgramOptions } from "./client-options.ts";
@@ -33,7 +33,7 @@ export function stutterCommand(): Command {
       checkHosts({ name: "the API", urls: [to.href] }, allowHost);
       const chosen = await chosenProgram("stutter", words, options);
       await checkRunning(to);
-      process.exitCode = await runProgram(stutterPlay(chosen.client, to, timeout), chosen, options);
+      process.exitCode = await runProgram(stutterRunner(chosen.client, to, timeout), chosen, options);
     });
 }
 

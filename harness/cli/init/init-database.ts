@@ -1,10 +1,10 @@
 /** Which database `init` looks at. */
 import { join, resolve } from "node:path";
 import { filledIn } from "../../core/placeholder.ts";
-import { sqliteFilesIn } from "../../detect/books/sqlite-file.ts";
-import { WatchedDatabase } from "../../detect/books/watched-database.ts";
+import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
+import { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
-import type { RunningTarget } from "../../lab/running-target.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
 import { storeAt } from "../../stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
 import { valueIn } from "../../target-file/file-value.ts";

@@ -11,9 +11,9 @@ import { type Credentials, credentialsOf } from "../../detect/openapi/security.t
 import { needlessByMethod } from "../../detect/proposal/key-need.ts";
 import { type Candidate, openParameter, type Sample, type Written } from "../../detect/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
+import type { InitChoices, InitSource } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { choose, named, type Offer, offered, whyNone } from "./init-offers.ts";
-import type { InitSource, Wishes } from "./init-wishes.ts";
 
 /** Each operation that is tried costs about 70 requests, and makes a run longer. */
 const TRIED_MAX = 8;
@@ -28,7 +28,12 @@ interface Known {
   readonly hasCallers: boolean;
 }
 
-export async function fromDocument(file: string, wishes: Wishes, known: Known, dialog: Dialog): Promise<InitSource> {
+export async function fromDocument(
+  file: string,
+  choices: InitChoices,
+  known: Known,
+  dialog: Dialog,
+): Promise<InitSource> {
   const { isStarted, urls, hasCallers } = known;
   const { root, unread } = await readDocument(file);
   // Every request begins with the path of `--url`.
@@ -36,16 +41,16 @@ export async function fromDocument(file: string, wishes: Wishes, known: Known, d
   const writes = writesOf(root).map((write) => (hasBase ? { ...write, path: write.ownPath } : write));
   const isTried = isStarted || urls.length > 0;
   const hint = hintAtKeys(root, writes);
-  const own = known.own.map((one) => completed(one, writes, wishes));
-  const isNamed = wishes.requests.length + own.length > 0;
+  const own = known.own.map((one) => completed(one, writes, choices));
+  const isNamed = choices.requests.length + own.length > 0;
   // A service that init starts has a database of its own, so a wrong guess does no harm.
-  const mayGuess = isStarted || wishes.key !== null || (isTried && hint !== null);
+  const mayGuess = isStarted || choices.key !== null || (isTried && hint !== null);
   const offers = isNamed
-    ? wishes.requests.map((request) => named(request, writes, wishes.key))
-    : offered(writes, wishes.key, mayGuess);
+    ? choices.requests.map((request) => named(request, writes, choices.key))
+    : offered(writes, choices.key, mayGuess);
   const chosen = isNamed
     ? offers
-    : await choose(offers, wishes.body !== null ? 1 : isTried ? TRIED_MAX : offers.length, dialog);
+    : await choose(offers, choices.body !== null ? 1 : isTried ? TRIED_MAX : offers.length, dialog);
   const places = new Set(chosen.map(({ key }) => placeInWords(key)));
   if (places.size > 1)
     throw new Failure(
@@ -56,14 +61,14 @@ export async function fromDocument(file: string, wishes: Wishes, known: Known, d
   for (const offer of chosen) {
     // An example id may name something real, unless the service has a database of its own.
     const mayInvent = isStarted || (isNamed && !isDestructive(offer.write));
-    const candidate = { ...candidateFor(offer, writes, wishes, mayInvent), isNamed };
-    candidates.push(wishes.body === null && chosen.length <= TRIED_MAX ? await dialog.body(candidate) : candidate);
+    const candidate = { ...candidateFor(offer, writes, choices, mayInvent), isNamed };
+    candidates.push(choices.body === null && chosen.length <= TRIED_MAX ? await dialog.body(candidate) : candidate);
   }
   const others = offers.filter((offer) => !chosen.includes(offer)).map(({ write }) => write);
   const needless = writes.filter((write) => !isNamed && write.key === null && needlessByMethod(write));
   const harmless = writes.find((write) => write.method === "POST" && !isDestructive(write));
   const first = chosen[0]?.write ?? harmless;
-  const headers = callerHeaders(wishes.headers, candidates[0]?.key ?? USUAL_PLACE);
+  const headers = callerHeaders(choices.headers, candidates[0]?.key ?? USUAL_PLACE);
   const source = {
     candidates,
     caller: first === undefined || hasCallers ? { headers } : callerOf(credentialsOf(root, first), headers, isTried),
@@ -86,12 +91,12 @@ export async function fromDocument(file: string, wishes: Wishes, known: Known, d
 }
 
 /** The document gives an operation of the partial file its `setup` and its body, if it lacks them. */
-function completed(candidate: Candidate, writes: readonly Write[], wishes: Wishes): Candidate {
+function completed(candidate: Candidate, writes: readonly Write[], choices: InitChoices): Candidate {
   const [sample] = candidate.samples;
   if (openParameter(sample) === undefined && (sample.body !== "" || sample.ownSetup !== undefined)) return candidate;
   const offer = named(sample, writes, candidate.isKeyAssumed ? null : candidate.key);
   const body = sample.body === "" ? null : sample.body;
-  const found = candidateFor(offer, writes, { ...wishes, body }, false);
+  const found = candidateFor(offer, writes, { ...choices, body }, false);
   const withHeaders = (one: Sample): Sample => ({ ...one, headers: { ...one.headers, ...sample.headers } });
   const [first, ...others] = found.samples;
   return {
@@ -108,9 +113,9 @@ function listed(title: string, items: readonly string[]): readonly string[] {
   return items.length === 0 ? [] : [`${title}: ${items.slice(0, LISTED_MAX).join(", ")}${more}`];
 }
 
-function candidateFor(offer: Offer, writes: readonly Write[], wishes: Wishes, mayInvent: boolean): Candidate {
+function candidateFor(offer: Offer, writes: readonly Write[], choices: InitChoices, mayInvent: boolean): Candidate {
   const { write, key, isGuess, path } = offer;
-  const { body } = wishes;
+  const { body } = choices;
   const candidate = candidateOf(write, key, writes, mayInvent);
   const changed = ({ setup, ownSetup, ...sample }: Sample): Sample => {
     const placed = { ...sample, path: path ?? sample.path };
@@ -122,7 +127,7 @@ function candidateFor(offer: Offer, writes: readonly Write[], wishes: Wishes, ma
   };
   const [first, ...others] = candidate.samples;
   const distinct = new Map([first, ...others].map(changed).map((one) => [JSON.stringify(one), one]));
-  const isKeyAssumed = write.key === null && wishes.key === null && !("path" in key);
+  const isKeyAssumed = write.key === null && choices.key === null && !("path" in key);
   return { ...candidate, isGuess, isKeyAssumed, samples: [changed(first), ...[...distinct.values()].slice(1)] };
 }
 

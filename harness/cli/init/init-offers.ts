@@ -7,8 +7,8 @@ import { isDestructive } from "../../detect/openapi/meaning.ts";
 import { lineOf, type Write } from "../../detect/openapi/operations.ts";
 import { ranked } from "../../detect/sample.ts";
 import { suggestion } from "../../target-file/nearest-name.ts";
+import type { InitChoices } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
-import type { Wishes } from "./init-wishes.ts";
 
 export interface Offer {
   readonly write: Write;
@@ -20,7 +20,7 @@ export interface Offer {
 
 /** The operation that `--request` names: as the document writes it, with values, or with less or more before its path. */
 export function named(
-  { method, path }: Wishes["requests"][number],
+  { method, path }: InitChoices["requests"][number],
   writes: readonly Write[],
   key: KeyPlace | null,
 ): Offer {

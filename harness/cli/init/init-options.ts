@@ -1,7 +1,7 @@
 /** The options of `init`, and what they say about the service and its database. */
 import type { Command } from "commander";
 import { Failure } from "../../core/fail.ts";
-import { type Backend, EMBEDDED } from "../../lab/backend.ts";
+import { type Backend, EMBEDDED } from "../../environment/backend.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import { SQL_SCHEMES, storeAt } from "../../stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";

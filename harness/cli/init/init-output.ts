@@ -7,8 +7,8 @@ import { shellWord } from "../../core/shell-word.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { draftText, isUneditedDraft } from "../../detect/proposal/target-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { InitSource } from "./init-choices.ts";
 import type { PartialFile } from "./init-partial.ts";
-import type { InitSource } from "./init-wishes.ts";
 
 export class Output {
   readonly path: string;

@@ -11,11 +11,11 @@ import { needlessByMethod } from "../../detect/proposal/key-need.ts";
 import type { Sample } from "../../detect/sample.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import { mapIn } from "../../target-file/file-value.ts";
+import type { InitChoices, InitSource } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
 import type { InitOptions } from "./init-options.ts";
 import { keyPlaceOf, ownCandidates, type PartialFile, partialAt } from "./init-partial.ts";
 import { isStartedBy } from "./init-place.ts";
-import type { InitSource, Wishes } from "./init-wishes.ts";
 
 /** Takes a partial target file out of the arguments. It may stand before or after a document. */
 export async function partialIn(
@@ -36,9 +36,9 @@ export async function initSource(
   partial: PartialFile | null,
   dialog: Dialog,
 ): Promise<InitSource> {
-  const given = await wishesOf(options);
-  const wishes = { ...given, key: given.key ?? (partial && keyPlaceOf(partial.value)) };
-  const own = partial === null ? [] : ownCandidates(partial, wishes.key);
+  const given = await initChoicesOf(options);
+  const choices = { ...given, key: given.key ?? (partial && keyPlaceOf(partial.value)) };
+  const own = partial === null ? [] : ownCandidates(partial, choices.key);
   const [first = "", second] = words;
   const isDocument = first !== "" && second === undefined && !isCurl(first) && !/^https?:\/\//i.test(first);
   if (isDocument) {
@@ -47,52 +47,63 @@ export async function initSource(
     const hasCallers = Object.keys(mapIn(partial?.value, ["callers"])).length > 0;
     // Its libraries take long to load.
     const { fromDocument } = await import("./init-document.ts");
-    return fromDocument(first, wishes, { isStarted, urls, own, hasCallers }, dialog);
+    return fromDocument(first, choices, { isStarted, urls, own, hasCallers }, dialog);
   }
-  if (words.length === 0 && wishes.requests.length === 0 && own[0] !== undefined)
-    return { candidates: own, caller: { headers: callerHeaders(wishes.headers, own[0].key) }, origin: null, notes: [] };
-  const source = fromWords(words, wishes);
+  if (words.length === 0 && choices.requests.length === 0 && own[0] !== undefined)
+    return {
+      candidates: own,
+      caller: { headers: callerHeaders(choices.headers, own[0].key) },
+      origin: null,
+      notes: [],
+    };
+  const source = fromWords(words, choices);
   const added = source.candidates.filter(({ line }) => !own.some((one) => one.line === line));
   return { ...source, candidates: [...own, ...added] };
 }
 
-function fromWords(words: readonly string[], wishes: Wishes): InitSource {
+function fromWords(words: readonly string[], choices: InitChoices): InitSource {
   const [first, second] = words;
-  if (first !== undefined && isCurl(first)) return fromCurl(words, wishes);
+  if (first !== undefined && isCurl(first)) return fromCurl(words, choices);
   if (second !== undefined)
     throw new Failure(
       "usage",
       `found ${words.length} arguments, expected one document, one URL, or -- and a curl command`,
     );
   if (first === undefined) {
-    if (wishes.requests.length > 0) return fromSample({ method: "", path: "", headers: {}, body: "" }, wishes, null);
+    if (choices.requests.length > 0) return fromSample({ method: "", path: "", headers: {}, body: "" }, choices, null);
     throw new Failure(
       "usage",
       "found no request, expected an OpenAPI document, `operations` in a partial target file, --request 'POST /orders', or -- and a curl command",
     );
   }
-  if (wishes.body === null && /\.(json|ya?ml)$|api-docs/i.test(first)) {
+  if (choices.body === null && /\.(json|ya?ml)$|api-docs/i.test(first)) {
     throw new Failure(
       "usage",
       "found the URL of a document, expected a file: init downloads nothing, so save the document first",
     );
   }
-  return fromCurl(["curl", "-XPOST", first], wishes);
+  return fromCurl(["curl", "-XPOST", first], choices);
 }
 
-function fromCurl(words: readonly string[], wishes: Wishes): InitSource {
+function fromCurl(words: readonly string[], choices: InitChoices): InitSource {
   const { sample: pasted, origin } = curlRequest(words);
-  const keyHeader = wishes.key !== null && "header" in wishes.key ? wishes.key.header : "";
+  const keyHeader = choices.key !== null && "header" in choices.key ? choices.key.header : "";
   const { sample, moved } = withoutCredentials(pasted, process.env, keyHeader);
   // The trial reads them as a run will.
   for (const { name, value } of moved) process.env[name] = value;
   keepSecret(moved.map(({ value }) => value));
-  const source = fromSample(sample, wishes, origin);
+  const source = fromSample(sample, choices, origin);
   const notes = moved.map(({ name, place }) => `the file holds no credentials: set ${name} to ${place} before a run`);
   return { ...source, notes: [...notes, ...source.notes] };
 }
 
-async function wishesOf({ request = [], body, header = [], keyHeader, keyField }: InitOptions): Promise<Wishes> {
+async function initChoicesOf({
+  request = [],
+  body,
+  header = [],
+  keyHeader,
+  keyField,
+}: InitOptions): Promise<InitChoices> {
   const requests = request.map((line) => {
     const [, method, path] = /^([A-Za-z]+) +(\/\S*)$/.exec(line.trim()) ?? [];
     if (method !== undefined && path !== undefined) return { method: method.toUpperCase(), path };
@@ -110,12 +121,12 @@ async function wishesOf({ request = [], body, header = [], keyHeader, keyField }
   };
 }
 
-function fromSample(given: Sample, wishes: Wishes, origin: string | null): InitSource {
-  const sample = { ...given, headers: { ...given.headers, ...wishes.headers }, body: wishes.body ?? given.body };
+function fromSample(given: Sample, choices: InitChoices, origin: string | null): InitSource {
+  const sample = { ...given, headers: { ...given.headers, ...choices.headers }, body: choices.body ?? given.body };
   const samples =
-    wishes.requests.length === 0 ? [sample] : wishes.requests.map((request) => ({ ...sample, ...request }));
+    choices.requests.length === 0 ? [sample] : choices.requests.map((request) => ({ ...sample, ...request }));
   const reads = samples.filter(({ method }) => /^(GET|HEAD|OPTIONS)$/.test(method));
-  const candidates = samples.filter((one) => !reads.includes(one)).map((one) => givenCandidate(one, wishes.key));
+  const candidates = samples.filter((one) => !reads.includes(one)).map((one) => givenCandidate(one, choices.key));
   return {
     candidates,
     caller: { headers: callerHeaders(sample.headers, candidates[0]?.key ?? USUAL_PLACE) },

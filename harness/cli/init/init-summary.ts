@@ -1,5 +1,5 @@
 /** What `init` prints at its end. */
-import { labArguments } from "../../api/backends.ts";
+import { environmentArguments } from "../../api/backends.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { counted } from "../../core/counted.ts";
 import { shellWord } from "../../core/shell-word.ts";
@@ -22,8 +22,14 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
   const notes = summary.notes.map(oneLine);
   if (file === null) return [...notes, "wrote no file: there is no key to test"].join("\n");
   if (operations.length === 0) return [...notes, `wrote only a draft to ${file}: there is no key to test`].join("\n");
-  const lab = isStarted && options.database !== undefined ? labArguments({ database: databaseOf(options, true) }) : [];
-  const words = [file, "--quick", ...lab, ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host])];
+  const environment =
+    isStarted && options.database !== undefined ? environmentArguments({ database: databaseOf(options, true) }) : [];
+  const words = [
+    file,
+    "--quick",
+    ...environment,
+    ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
+  ];
   return [
     ...notes,
     `wrote ${file} with ${counted(operations.length, "operation")} after ${counted(requests, "request")}`,

@@ -3,8 +3,8 @@
 import { checkHosts } from "../../api/hosts.ts";
 import { Failure } from "../../core/fail.ts";
 import { ALL_REPEATS_MAX } from "../../detect/client.ts";
-import { withoutBooks } from "../../detect/proposal/books.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
+import { withoutGroundTruth } from "../../detect/proposal/ground-truth.ts";
 import type { Given, Proposal } from "../../detect/proposal/proposal.ts";
 import { type Candidates, triedProposal } from "../../detect/proposal/propose.ts";
 import { READY_REQUESTS_MAX, readyRequest } from "../../detect/proposal/ready.ts";
@@ -39,7 +39,7 @@ export interface Trial {
 export async function askPermission({ given, candidates, options }: Trial, dialog: Dialog): Promise<void> {
   const isStarted = "start" in given.place;
   databaseOf(options, isStarted);
-  const { file } = labTarget(given, candidates);
+  const { file } = environmentTarget(given, candidates);
   checkHosts(file, options.allowHost ?? []);
   const callers = Object.values(file.callers);
   const most = candidates.reduce(
@@ -69,13 +69,13 @@ export async function tryAtService(trial: Trial): Promise<Findings> {
 function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Findings> {
   const isStarted = "start" in given.place;
   const isReadyKnown = !isStarted || valueIn(given.place, ["start", "ready"]) !== undefined;
-  const lab = {
+  const environment = {
     ...(isStarted && { database: databaseOf(options, true) }),
     takesAnyAnswer: !isReadyKnown,
     showsChanges: true,
   };
   const sinceMs = Date.now();
-  return firstLook(labTarget(given, candidates), lab, async (running, signal) => {
+  return firstLook(environmentTarget(given, candidates), environment, async (running, signal) => {
     const traffic = trafficTo(running.urls, signal);
     const ready = isReadyKnown ? {} : { ready: await readyRequest(traffic, candidates[0].samples[0].path, readyPaths) };
     const known = withStart(given, ready);
@@ -99,7 +99,7 @@ function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Fin
         isDropped && looked?.on === "postgres"
           ? {
               ...proposal,
-              ...withoutBooks("the service made no table in ${postgres}, so init saw no database"),
+              ...withoutGroundTruth("the service made no table in ${postgres}, so init saw no database"),
               tables: null,
             }
           : proposal,
@@ -109,7 +109,7 @@ function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Fin
 }
 
 /** The lab needs a `ready`. Until one is found, any response to `GET /` will do. */
-function labTarget(given: Given, [{ samples, key, own }]: Candidates): DescribedTarget {
+function environmentTarget(given: Given, [{ samples, key, own }]: Candidates): DescribedTarget {
   const ready = valueIn(given.place, ["start", "ready"]) ?? "GET /";
   return draftTarget(withStart(given, { ready }), samples[0], { placement: key }, own);
 }

@@ -5,9 +5,9 @@ import { version } from "../../api/package.ts";
 import { Failure } from "../../core/fail.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
-import { isDescribedAsIn } from "../../model/run/recipe.ts";
-import type { RunSize } from "../../play/plan-context.ts";
+import { isDescribedAsIn } from "../../model/run/replay-settings.ts";
 import { readHistory } from "../../recording/read-history.ts";
+import type { RunSize } from "../../runner/plan-context.ts";
 import { type NamedRunOptions, type NamedTarget, namedRun } from "../named-run.ts";
 
 export interface MatrixRunOptions extends NamedRunOptions {
@@ -27,14 +27,19 @@ async function storedRun({ target, path }: NamedTarget, options: MatrixRunOption
     if (error instanceof Failure) return null;
     throw error;
   });
-  const recipe = history?.run?.recipe;
-  if (history?.ending !== "done" || history.run?.version !== version || recipe === undefined) return null;
-  const size: RunSize = { ...options.size, seed: options.seed ?? recipe.size.seed };
+  const replaySettings = history?.run?.recipe;
+  if (history?.ending !== "done" || history.run?.version !== version || replaySettings === undefined) return null;
+  const size: RunSize = { ...options.size, seed: options.seed ?? replaySettings.size.seed };
   const isSame = isDeepStrictEqual(
-    [recipe.source, recipe.size, recipe.timeoutMs, new Set(history.scenarios.map(({ scenario }) => scenario.id))],
+    [
+      replaySettings.source,
+      replaySettings.size,
+      replaySettings.timeoutMs,
+      new Set(history.scenarios.map(({ scenario }) => scenario.id)),
+    ],
     [{ kind: "file", path }, size, options.timeoutMs, new Set(options.scenarios.map(({ id }) => id))],
   );
-  if (!isSame || !isDescribedAsIn(recipe, target)) return null;
+  if (!isSame || !isDescribedAsIn(replaySettings, target)) return null;
   const judgement = judge(history, invariants);
   return judgement.result === "inconclusive" ? null : judgement;
 }

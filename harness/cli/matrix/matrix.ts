@@ -1,7 +1,7 @@
 /** `idemproof matrix <targets…>`: runs several targets, one after the other, and compares them in one table. */
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
-import type { LabChoices } from "../../api/backends.ts";
+import type { EnvironmentChoices } from "../../api/backends.ts";
 import { version } from "../../api/package.ts";
 import { type SizeOptions, sizeOf } from "../../api/run-size.ts";
 import { writeReportFiles } from "../../api/save-reports.ts";
@@ -18,7 +18,7 @@ import { matrixTerminal } from "../../report/reporters/matrix-terminal.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
 import type { NamedTarget } from "../named-run.ts";
-import { addLabOptions } from "../options/lab-options.ts";
+import { addEnvironmentOptions } from "../options/environment-options.ts";
 import { addSizeOptions, folderPath, several, upTo } from "../options/options.ts";
 import { hasColor } from "../output/color.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
@@ -27,7 +27,7 @@ import { writeReports } from "../output/run-reports.ts";
 import { judgementOf, type MatrixRunOptions } from "./matrix-run.ts";
 import { matrixTargets } from "./matrix-targets.ts";
 
-interface Options extends SizeOptions, LabChoices {
+interface Options extends SizeOptions, EnvironmentChoices {
   readonly only?: readonly string[];
   readonly except?: readonly string[];
   readonly timeout: number;
@@ -44,7 +44,7 @@ export function matrixCommand(): Command {
     "<targets...>",
     "target files, folders with a target.yaml, or names from `idemproof list targets`",
   );
-  return addLabOptions(addSizeOptions(command))
+  return addEnvironmentOptions(addSizeOptions(command))
     .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--timeout <ms>", "how long to wait for an answer", upTo(600_000), 10_000)

@@ -1,5 +1,5 @@
 /** The result of `run --dry-run`, for people and for programs. */
-import type { Outline } from "../../play/outline.ts";
+import type { Outline } from "../../runner/outline.ts";
 
 export function outlineText(outline: Outline, asJson: boolean): string {
   if (asJson) return `${JSON.stringify(outline, null, 2)}\n`;

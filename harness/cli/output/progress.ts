@@ -1,6 +1,6 @@
 /** Progress on stderr: one bar on a terminal. A log gets a few lines, or with `--verbose` one for each step. */
 import { escaped } from "../../core/escaped.ts";
-import type { Progress } from "../../play/progress.ts";
+import type { Progress } from "../../runner/progress.ts";
 import { isDumb } from "./color.ts";
 import { isVerbose } from "./verbose.ts";
 

@@ -33,12 +33,12 @@ const GROUPS: ReadonlySet<string> = new Set([
 ] satisfies (keyof Promises)[]);
 
 function inYaml(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map((one) => inYaml(answerAlone(one))).join(", ")}]`;
+  if (Array.isArray(value)) return `[${value.map((one) => inYaml(respondAlone(one))).join(", ")}]`;
   return stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trimEnd();
 }
 
 /** An answer that is known by its status alone is written as that status. */
-function answerAlone(value: unknown): unknown {
+function respondAlone(value: unknown): unknown {
   return isMap(value) && Object.keys(value).join() === "status" ? value["status"] : value;
 }
 

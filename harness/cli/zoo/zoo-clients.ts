@@ -5,11 +5,11 @@ import { ownCommand } from "../../api/own-command.ts";
 import { packageRoot } from "../../api/package.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { CLIENT_INVARIANT_IDS } from "../../model/client/client.ts";
-import { failingPlay } from "../../play/client/failing-play.ts";
 import { differenceOf } from "../../report/kill-matrix.ts";
+import { failingRunner } from "../../runner/client/failing-runner.ts";
 import { readClient } from "../../target-file/client-file.ts";
 import { URL_VARIABLE } from "../client/client-options.ts";
-import { narrowed, playedReport } from "../client/client-run.ts";
+import { narrowed, scenarioRunReport } from "../client/client-run.ts";
 import { writeReports } from "../output/run-reports.ts";
 
 const FOLDER = join(packageRoot, "targets", "clients");
@@ -43,15 +43,18 @@ export async function judgedClient(
   const directory = join(options.directory, id);
   const client = await readClient(FOLDER);
   const command = [...(file.endsWith(".py") ? ["python3", "-B"] : [process.execPath]), join(FOLDER, file)];
-  const report = await playedReport(narrowed(failingPlay(client), options.quick && seenIn ? { only: seenIn } : {}), {
-    client,
-    program: { command, directory: FOLDER, urlVariable: URL_VARIABLE },
-    name: id,
-    command: [`${ownCommand("client")} ${shellWord(FOLDER)}`, ["--", ...command].map(shellWord).join(" ")],
-    directory,
-    signal: options.signal,
-    onScenario: () => undefined,
-  });
+  const report = await scenarioRunReport(
+    narrowed(failingRunner(client), options.quick && seenIn ? { only: seenIn } : {}),
+    {
+      client,
+      program: { command, directory: FOLDER, urlVariable: URL_VARIABLE },
+      name: id,
+      command: [`${ownCommand("client")} ${shellWord(FOLDER)}`, ["--", ...command].map(shellWord).join(" ")],
+      directory,
+      signal: options.signal,
+      onScenario: () => undefined,
+    },
+  );
   await writeReports(report, null, directory);
   const violated = report.invariants.filter(({ verdict }) => verdict === "fail").map((invariant) => invariant.id);
   const isAsDeclared =

@@ -1,6 +1,6 @@
 /** One run of one target of the zoo, and what it violated. */
 import { relative } from "node:path";
-import type { LabChoices } from "../../api/backends.ts";
+import type { EnvironmentChoices } from "../../api/backends.ts";
 import { type SizeOptions, sizeOf } from "../../api/run-size.ts";
 import type { ZooTarget } from "../../api/targets.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
@@ -12,7 +12,7 @@ import { writeReports } from "../output/run-reports.ts";
 
 export const REFERENCE = "reference";
 
-export interface ZooRunOptions extends SizeOptions, LabChoices {
+export interface ZooRunOptions extends SizeOptions, EnvironmentChoices {
   readonly scenarios: readonly Scenario[];
   /** For the history and the reports. */
   readonly directory: string;

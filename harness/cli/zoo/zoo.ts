@@ -1,7 +1,7 @@
 /** `idemproof zoo`: proves that the harness finds mistakes. It must accuse every broken target, and never the reference. */
 import { join, resolve } from "node:path";
 import { Command, Option } from "commander";
-import type { LabChoices } from "../../api/backends.ts";
+import type { EnvironmentChoices } from "../../api/backends.ts";
 import { packageRoot } from "../../api/package.ts";
 import type { SizeOptions } from "../../api/run-size.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
@@ -13,13 +13,13 @@ import { type KillMatrix, killMatrix, type ZooResult, zooVerdict } from "../../r
 import { suggestions } from "../../target-file/nearest-name.ts";
 import { exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
-import { addLabOptions } from "../options/lab-options.ts";
+import { addEnvironmentOptions } from "../options/environment-options.ts";
 import { addSizeOptions, folderPath, several, upTo } from "../options/options.ts";
 import { clientMatrixText, judgedClient, zooClients } from "./zoo-clients.ts";
 import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
 import { countCatches } from "./zoo-seeds.ts";
 
-interface Options extends SizeOptions, LabChoices {
+interface Options extends SizeOptions, EnvironmentChoices {
   readonly target?: readonly string[];
   readonly clients?: boolean;
   readonly seeds?: number;
@@ -34,7 +34,7 @@ const CLIENTS_AT_ONCE = 3;
 
 export function zooCommand(): Command {
   const command = new Command("zoo");
-  return addLabOptions(addSizeOptions(command, "only scenarios that show the defect of each target"))
+  return addEnvironmentOptions(addSizeOptions(command, "only scenarios that show the defect of each target"))
     .option("--target <id>", "run only these targets (repeatable, or separated by commas)", several)
     .option(
       "--seeds <number>",

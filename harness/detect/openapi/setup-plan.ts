@@ -74,7 +74,7 @@ function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<st
     };
     const maker = at(index).find(({ method }) => method === "POST");
     const byName = at(index + whole.length).find(creates);
-    if (maker !== undefined) values.set(parameter, made(`${thingOf(maker)}_id`, maker, parameter, plan));
+    if (maker !== undefined) values.set(parameter, made(`${resourceNameOf(maker)}_id`, maker, parameter, plan));
     else if (byName !== undefined) values.set(parameter, madeByName(byName, plan));
   }
   const filled = leavesIn(body).reduce((text, { pointer, value }) => {
@@ -96,7 +96,7 @@ function makersIn(writes: readonly Write[]): readonly Maker[] {
       .map((write) => ({
         write,
         shape: shapeOf(write.path),
-        idName: write.method === "POST" && !write.path.includes("{") ? `_${thingOf(write)}_id` : null,
+        idName: write.method === "POST" && !write.path.includes("{") ? `_${resourceNameOf(write)}_id` : null,
       }));
   makersOf.set(writes, makers);
   return makers;
@@ -151,7 +151,7 @@ function withUniqueTexts({ media }: Write, body: string): string {
 function sourceOf(maker: Write, wanted: string): Written {
   const { fields, headers } = successOf(maker, 2);
   const own = operationName(wanted);
-  const names = [own, own.replace(/.*-/, ""), "id", `${thingOf(maker).replaceAll("_", "-")}-id`, "sid", "uuid"];
+  const names = [own, own.replace(/.*-/, ""), "id", `${resourceNameOf(maker).replaceAll("_", "-")}-id`, "sid", "uuid"];
   const placeOf = (pointer: string): number => names.indexOf(operationName(nameAt(pointer)));
   const [value] = ranked(
     fields.map(({ pointer }) => pointer).filter((pointer) => placeOf(pointer) >= 0),
@@ -165,6 +165,6 @@ function shapeOf(path: string): string {
   return path.replaceAll(/\{[^}]*\}/g, "{}").replace(/\/$/, "");
 }
 
-function thingOf({ path }: Write): string {
+function resourceNameOf({ path }: Write): string {
   return operationName(path).replaceAll("-", "_").replace(/ies$/, "y").replace(/s$/, "");
 }

@@ -4,7 +4,7 @@ import { retrySignalOf, USUAL_CONFLICTS } from "../../model/target/retry-signal.
 import type { Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 
-const COPIES = 5;
+const ENVIRONMENTS = 5;
 const BURSTS = 4;
 
 export async function ofDuplicates({ client, identity }: Trial): Promise<readonly Observation[]> {
@@ -13,7 +13,7 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   let error: Exchange | undefined;
   for (let burst = 0; burst < BURSTS; burst += 1) {
     const all = await client.sendTogether(
-      COPIES,
+      ENVIRONMENTS,
       burst === 0 && client.operation.slow !== undefined ? { condition: "slow" } : {},
     );
     const [winner, ...others] = all.filter(({ isSuccess }) => isSuccess);
@@ -25,7 +25,7 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   const isFinal = ({ answer }: Exchange): boolean => retrySignalOf(client.target.contract, answer) === "final";
   const conflicts = refusals.filter((one) => !isFinal(one));
   const final = refusals.find(isFinal);
-  let answers = ofAnswers(conflicts);
+  let answers = ofResponses(conflicts);
   if (final !== undefined) {
     answers = withHarm(answers, `a duplicate of a success got ${final.shown}`, "duplicates get a final refusal");
   }
@@ -42,11 +42,11 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   return [answers, ofRetryAfter(conflicts)];
 }
 
-function ofAnswers(conflicts: readonly Exchange[]): Observation {
+function ofResponses(conflicts: readonly Exchange[]): Observation {
   const [conflict] = conflicts;
   // A service that holds duplicates back may still refuse them after a longer wait.
   if (conflict === undefined) {
-    const seen = `no duplicate was told to wait in ${BURSTS} bursts of ${COPIES}. Write [] if duplicates always wait`;
+    const seen = `no duplicate was told to wait in ${BURSTS} bursts of ${ENVIRONMENTS}. Write [] if duplicates always wait`;
     return unseen("inFlight.answers", seen);
   }
   const patterns = conflicts.map(

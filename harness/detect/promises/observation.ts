@@ -1,5 +1,5 @@
 /** What a service was seen to do about one promise of a contract. */
-import { type AnswerPattern, matchesAny } from "../../model/target/contract.ts";
+import { matchesAny, type ResponsePattern } from "../../model/target/contract.ts";
 import type { Client, Exchange } from "../client.ts";
 import type { Identity } from "../identity.ts";
 
@@ -65,6 +65,6 @@ export function answered(promise: PromiseName, exchanges: readonly Exchange[], s
     value: [...new Set(exchanges.map(({ answer }) => answer.status))],
     seen,
     fits: (claimed) =>
-      Array.isArray(claimed) && exchanges.every(({ answer }) => matchesAny(claimed as AnswerPattern[], answer)),
+      Array.isArray(claimed) && exchanges.every(({ answer }) => matchesAny(claimed as ResponsePattern[], answer)),
   };
 }

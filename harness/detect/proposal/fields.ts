@@ -2,8 +2,8 @@
 import { parseJson, pointerTo, stepsOf, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { otherValueOf } from "../../model/target/payload-value.ts";
-import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Exchange } from "../client.ts";
+import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { type Candidate, isMap, type Leaf, leavesIn, ranked, type Sample, type Written } from "../sample.ts";
 import type { Draft } from "./draft.ts";
 import type { Line } from "./proposal.ts";

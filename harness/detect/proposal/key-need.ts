@@ -1,8 +1,8 @@
 /** Whether an operation needs a key at all, and whether the service looks at one. */
 
 import type { WrittenRow } from "../../stores/written-row.ts";
-import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Client } from "../client.ts";
+import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { Identity } from "../identity.ts";
 import { sendSettled, settled } from "../promises/settled.ts";
 
@@ -33,12 +33,12 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   await settled(client);
   const writtenAgain = (await database?.changes()) ?? [];
   const identity = new Identity(first, other);
-  const isAnsweredAlike = identity.isSame(first, twin);
+  const getsSameResponse = identity.isSame(first, twin);
   const isUnchanged = writtenAgain.every((row) => !row.isNew && written.has(contentOf(row)));
   // With a setup, the id in a response may be that of the resource, which every effect shares.
   const hasSetup = client.operation.setup !== undefined;
-  const isSameEffect = isAnsweredAlike && isUnchanged && !hasSetup && (written.size > 0 || identity.isVisible);
-  const isOtherEffect = twin.isSuccess && (!isAnsweredAlike || !isUnchanged);
+  const isSameEffect = getsSameResponse && isUnchanged && !hasSetup && (written.size > 0 || identity.isVisible);
+  const isOtherEffect = twin.isSuccess && (!getsSameResponse || !isUnchanged);
 
   const retry = await client.send({ operation: first.operation });
   if ("path" in client.target.contract.key.placement) return { needless: null, isKeyRead: true };
@@ -50,7 +50,8 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   return {
     needless: isOtherEffect ? null : (needlessByMethod(client.operation.request) ?? byEffect),
     isKeyRead:
-      first.isSuccess && (missing.isRefusal || reused.isRefusal || (!isAnsweredAlike && identity.isSame(first, retry))),
+      first.isSuccess &&
+      (missing.isRefusal || reused.isRefusal || (!getsSameResponse && identity.isSame(first, retry))),
   };
 }
 

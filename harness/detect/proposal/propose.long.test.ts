@@ -7,13 +7,13 @@ import { parse } from "yaml";
 import { Failure } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { type ShopRequest, shopServer } from "../../dev/testing/shop-server.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "../../stores/postgres/postgres.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
 import { sqlText } from "../../stores/written-row.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { WatchedDatabase } from "../books/watched-database.ts";
 import { givenCandidate } from "../given-request.ts";
+import { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import type { Sample } from "../sample.ts";
 import { trafficTo } from "../traffic.ts";
 import { type Candidates, triedProposal } from "./propose.ts";
@@ -32,16 +32,16 @@ interface Shape {
 }
 
 const { signal } = new AbortController();
-const keeper = new Keeper();
+const reaper = new Reaper();
 let [folder, server] = ["", ""];
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-books-"));
-  server = (await startPostgres(keeper, folder, { secrets: [], signal, showsChanges: true })).url;
+  server = (await startPostgres(reaper, folder, { secrets: [], signal, showsChanges: true })).url;
   await using session = await PostgresSession.open(server);
   await session.query("create role reader login in role pg_read_all_data");
 }, 60_000);
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 

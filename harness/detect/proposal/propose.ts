@@ -6,8 +6,8 @@ import { placeInWords } from "../key-place.ts";
 import type { Observation } from "../promises/observation.ts";
 import { contractFrom } from "../promises/observe.ts";
 import type { Candidate } from "../sample.ts";
-import { booksOf, withoutBooks } from "./books.ts";
 import { otherValues } from "./fields.ts";
+import { booksOf, withoutGroundTruth } from "./ground-truth.ts";
 import { PENDING_EXAMPLE } from "./job.ts";
 import type { Proposal, ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./reference.ts";
@@ -50,7 +50,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   }
   const { kept, ...books } =
     explored.database === null || explored.given.own?.["effects"] !== undefined
-      ? { ...withoutBooks(NO_DATABASE), kept: tried }
+      ? { ...withoutGroundTruth(NO_DATABASE), kept: tried }
       : await booksOf(tried, explored.database, on);
   for (const { line } of tried.filter((one) => !kept.includes(one))) {
     problems.push(
@@ -90,7 +90,7 @@ export function untriedProposal(candidates: Candidates): Proposal {
     operations: candidates.map(untried),
     // Without the books, only equal answers show that a retry was not executed.
     contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
-    ...withoutBooks(NO_DATABASE),
+    ...withoutGroundTruth(NO_DATABASE),
     tables: null,
     findings: [],
     notes: [

@@ -2,13 +2,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { EFFECT_WITHIN_MS } from "../../probes/books.ts";
+import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import { bare, sqlText } from "../../stores/written-row.ts";
-import { effectsQuery, type Ledger, ledgersIn, totalsQuery } from "../books/ledger.ts";
-import { traces } from "../books/records.ts";
-import { resourceLedgers } from "../books/resource-ledger.ts";
-import type { WatchedDatabase } from "../books/watched-database.ts";
 import type { Client, Exchange } from "../client.ts";
+import { effectsQuery, type Ledger, ledgersIn, totalsQuery } from "../ground-truth/ledger.ts";
+import { traces } from "../ground-truth/records.ts";
+import { resourceLedgers } from "../ground-truth/resource-ledger.ts";
+import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { Identity } from "../identity.ts";
 import { settled } from "../promises/settled.ts";
 import { type Candidate, isMap, leavesIn, nameAt, ranked, type Sample } from "../sample.ts";

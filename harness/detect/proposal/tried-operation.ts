@@ -1,8 +1,8 @@
 /** An operation after it was tried at a service. */
-import type { Processor } from "../../lab/processor/processor.ts";
-import type { WatchedDatabase } from "../books/watched-database.ts";
-import type { WrittenTable } from "../books/written-tables.ts";
+import type { Processor } from "../../environment/processor/processor.ts";
 import type { Client } from "../client.ts";
+import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
+import type { WrittenTable } from "../ground-truth/written-tables.ts";
 import type { Observation } from "../promises/observation.ts";
 import type { Traffic } from "../traffic.ts";
 import type { KeyForm } from "./draft.ts";

@@ -1,10 +1,10 @@
 /** Tries one operation at the service, and proposes its lines of the target file. */
 import { Failure } from "../../core/fail.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { RESOURCE_REQUESTS } from "../books/resource-ledger.ts";
-import type { WatchedDatabase } from "../books/watched-database.ts";
-import { TABLE_REQUESTS, writtenTables } from "../books/written-tables.ts";
 import type { Exchange } from "../client.ts";
+import { RESOURCE_REQUESTS } from "../ground-truth/resource-ledger.ts";
+import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
+import { TABLE_REQUESTS, writtenTables } from "../ground-truth/written-tables.ts";
 import { Identity } from "../identity.ts";
 import type { Observation } from "../promises/observation.ts";
 import { OBSERVING_REQUESTS_MAX, OPTIONAL_REQUESTS_MAX, observe, PlainRequestFailed } from "../promises/observe.ts";

@@ -8,7 +8,7 @@ import { strict } from "../../contracts/strict.ts";
 import { type Random, randomOf } from "../../core/random.ts";
 import type { Effect, Event, KeyRecord, RunFacts } from "../../model/run/event.ts";
 import type { Outcome, Payload } from "../../model/target/operation.ts";
-import { answersOf, attemptOf, type Operation, operationOf, RUN_ID, sentAt } from "./check-requests.ts";
+import { attemptOf, type Operation, operationOf, RUN_ID, responsesOf, sentAt } from "./check-requests.ts";
 
 export interface HistorySize {
   readonly keys: number;
@@ -34,7 +34,7 @@ const FLUSHED_CHARACTERS = 4 * 1024 * 1024;
 /** Returns the number of attempts. */
 export function writeCheckHistory(path: string, size: HistorySize, seed: number): number {
   const random = randomOf(seed);
-  const books: LastBooks = { effects: [], records: [] };
+  const books: LastGroundTruth = { effects: [], records: [] };
   const lines = new LineFile(path);
   let [at, attempts] = [0, 0];
   lines.write({ type: "run", format: 1, at, run: facts(seed) });
@@ -62,7 +62,7 @@ export function writeCheckHistory(path: string, size: HistorySize, seed: number)
 
 const WORDS = { title: "Duplicates and retries", requirement: "All of it", exercises: ["at-most-one-effect"] } as const;
 
-interface LastBooks {
+interface LastGroundTruth {
   readonly effects: Effect[];
   readonly records: KeyRecord[];
 }
@@ -72,20 +72,20 @@ class ScenarioEvents {
   readonly #scenario: string;
   readonly #size: HistorySize;
   readonly #random: Random;
-  readonly #books: LastBooks;
+  readonly #groundTruth: LastGroundTruth;
   attempts = 0;
 
-  constructor(scenario: string, size: HistorySize, random: Random, books: LastBooks) {
+  constructor(scenario: string, size: HistorySize, random: Random, books: LastGroundTruth) {
     this.#scenario = scenario;
     this.#size = size;
     this.#random = random;
-    this.#books = books;
+    this.#groundTruth = books;
   }
 
   ofKey(number: number, from: number): readonly Event[] {
     const random = this.#random;
     const operation = operationOf(number, random);
-    const answers = answersOf(operation);
+    const answers = responsesOf(operation);
     const { attemptsPerKey, isOverlapping } = this.#size;
     const count = isOverlapping ? attemptsPerKey : 2 + random.below(2 * attemptsPerKey - 3);
     const atOnce = isOverlapping ? count : 1 + random.below(count);
@@ -112,7 +112,7 @@ class ScenarioEvents {
       const outcome = isOther ? answers.mismatch : answers.replay;
       this.#attempt(events, operation, payload, at, at + RETRY_MICROS, outcome);
     }
-    this.#addToBooks(operation, number);
+    this.#addToGroundTruth(operation, number);
     return events;
   }
 
@@ -139,12 +139,12 @@ class ScenarioEvents {
     events.push({ type: "completed", at: completedAt, attemptId: attempt.id, outcome });
   }
 
-  #addToBooks({ id, key, reference }: Operation, number: number): void {
+  #addToGroundTruth({ id, key, reference }: Operation, number: number): void {
     const { doubledEvery } = this.#size;
     const effect = { operation: reference, columns: { id, amount: "1999", currency: "usd", item: "book" } };
-    this.#books.effects.push(effect);
-    if (doubledEvery > 0 && number % doubledEvery === doubledEvery - 1) this.#books.effects.push(effect);
-    this.#books.records.push({ key, state: "completed" });
+    this.#groundTruth.effects.push(effect);
+    if (doubledEvery > 0 && number % doubledEvery === doubledEvery - 1) this.#groundTruth.effects.push(effect);
+    this.#groundTruth.records.push({ key, state: "completed" });
   }
 }
 

@@ -70,7 +70,10 @@ export function attemptOf(
   };
 }
 
-export function answersOf({ id, reference }: Operation): Record<"first" | "replay" | "conflict" | "mismatch", Outcome> {
+export function responsesOf({
+  id,
+  reference,
+}: Operation): Record<"first" | "replay" | "conflict" | "mismatch", Outcome> {
   const order = { id, amount: "1999", currency: "usd", item: "book", reference, receipt: Number(id) * 7919 };
   const location = { location: `/orders/${id}` };
   return {

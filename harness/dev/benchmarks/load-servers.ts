@@ -3,8 +3,8 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
-import { startReplicas } from "../../lab/replicas.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import { startReplicas } from "../../environment/replicas.ts";
 import type { Target } from "../../model/target/target.ts";
 import { startPostgres } from "../../stores/postgres/postgres.ts";
 import { parseTarget, readTarget } from "../../target-file/target-file.ts";
@@ -49,11 +49,11 @@ export async function startReference(logs: string): Promise<LoadServer> {
   );
   const { start } = file;
   if (start === undefined) throw new Error("the target file of the reference has no start");
-  const keeper = new Keeper();
+  const reaper = new Reaper();
   try {
     const shared = { secrets: [], signal: new AbortController().signal };
-    const postgres = await startPostgres(keeper, logs, shared);
-    const [replica] = await startReplicas(keeper, {
+    const postgres = await startPostgres(reaper, logs, shared);
+    const [replica] = await startReplicas(reaper, {
       ...shared,
       start: { ...start, env: REFERENCE_ENV, beside: {}, replicas: 1 },
       directory,
@@ -70,10 +70,10 @@ export async function startReference(logs: string): Promise<LoadServer> {
       url: replica.url,
       pid: replica.process.pid,
       target: { file: { ...running, urls: [replica.url.href] }, contract, directory },
-      [Symbol.asyncDispose]: () => keeper[Symbol.asyncDispose](),
+      [Symbol.asyncDispose]: () => reaper[Symbol.asyncDispose](),
     };
   } catch (error) {
-    await keeper[Symbol.asyncDispose]();
+    await reaper[Symbol.asyncDispose]();
     throw error;
   }
 }

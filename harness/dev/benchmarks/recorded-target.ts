@@ -5,12 +5,12 @@ import type { LoadTarget } from "../../bench/load-target.ts";
 import { measuredOperationOf } from "../../bench/measured-operation.ts";
 import { newMeasurement } from "../../bench/measurements.ts";
 import { Traffic } from "../../bench/traffic.ts";
-import { Lab } from "../../lab/lab.ts";
+import { Environment } from "../../environment/environment.ts";
 import { BENCH_SCENARIO } from "../../model/run/scenario.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
-import { runFactsOf } from "../../play/run-facts.ts";
-import { newRunId, openStage } from "../../play/stage.ts";
 import { Journal } from "../../recording/journal.ts";
+import { runFactsOf } from "../../runner/run-facts.ts";
+import { newRunId, openStage } from "../../runner/stage.ts";
 import { STORES } from "../../stores/list.ts";
 import type { LoadServer } from "./load-servers.ts";
 
@@ -30,7 +30,7 @@ export class RecordedTarget implements AsyncDisposable {
     const { target } = operation;
     const secrets = secretsOf(target.file);
     const { signal } = new AbortController();
-    const lab = await Lab.open(target, {
+    const environment = await Environment.open(target, {
       stores: STORES,
       stage: "calm",
       usesLinks: false,
@@ -44,7 +44,7 @@ export class RecordedTarget implements AsyncDisposable {
       name: "calm",
       runId: newRunId(),
       target,
-      running: lab.target,
+      running: environment.target,
       journal: new Journal(path),
       secrets,
       now: () => Math.round((performance.now() - began) * 1000),

@@ -7,13 +7,13 @@ import type { AddressInfo } from "node:net";
 
 /** Longer than a round, so that connections stay open. */
 const KEEP_ALIVE_MS = 120_000;
-const ANSWER = '{"id":"1","amount":1999,"currency":"usd"}';
+const RESPONSE = '{"id":"1","amount":1999,"currency":"usd"}';
 
 const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) => {
   request.resume();
   request.on("end", () => {
     response.writeHead(201, { "content-type": "application/json" });
-    response.end(ANSWER);
+    response.end(RESPONSE);
   });
 });
 

@@ -5,9 +5,9 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { ownEnvironment } from "../../lab/process/keeper.ts";
-import { skewedClock } from "../../lab/skewed-clock.ts";
-import { cachedServer } from "../../lab/toxiproxy/server.ts";
+import { ownEnvironment } from "../../environment/process/reaper.ts";
+import { skewedClock } from "../../environment/skewed-clock.ts";
+import { cachedServer } from "../../environment/toxiproxy/server.ts";
 import { chromiumPath } from "../testing/browser.ts";
 import { programPath } from "../testing/programs.ts";
 

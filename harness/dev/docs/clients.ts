@@ -3,8 +3,8 @@
 import { strict } from "../../contracts/strict.ts";
 import { clientInvariants } from "../../judge/client/invariants/list.ts";
 import { clientSchema } from "../../model/client/client.ts";
-import { MISHAPS } from "../../model/client/mishap.ts";
-import { clientScenarios } from "../../play/client/scenarios.ts";
+import { RESPONSE_FAULTS } from "../../model/client/response-fault.ts";
+import { clientScenarios } from "../../runner/client/scenarios.ts";
 import { formOf } from "../../target-file/form.ts";
 import { code, table, text } from "./markdown.ts";
 import { HEAD, rowsOf } from "./target-file.ts";
@@ -31,7 +31,7 @@ export function clientsPage(): string {
     "## Faults of `serve`",
     table(
       ["fault", "what happens"],
-      Object.entries(MISHAPS).map(([name, words]) => [code(name), text(words)]),
+      Object.entries(RESPONSE_FAULTS).map(([name, words]) => [code(name), text(words)]),
     ),
   ].join("\n\n");
 }

@@ -35,7 +35,7 @@ export class BenchServer implements AsyncDisposable {
   readonly #server: Server;
   readonly #options: BenchServerOptions;
   readonly #ledger: { readonly operation: string }[] = [];
-  readonly #answers = new Map<string, { readonly text: string; answer: string | null }>();
+  readonly #responses = new Map<string, { readonly text: string; answer: string | null }>();
   #orders = 0;
   #requests = 0;
   #conflicts = 0;
@@ -101,7 +101,7 @@ export class BenchServer implements AsyncDisposable {
     const key = request.headers["idempotency-key"];
     if (request.url === "/plain") return send(response, 201, await this.#order(text));
     if (typeof key !== "string") return send(response, 400, "{}");
-    const known = this.#answers.get(key);
+    const known = this.#responses.get(key);
     if (known !== undefined && known.text !== text) return send(response, 422, "{}");
     if (known?.answer === null) {
       this.#conflicts += 1;
@@ -116,7 +116,7 @@ export class BenchServer implements AsyncDisposable {
       return send(response, 400, "{}");
     }
     const record: { text: string; answer: string | null } = { text, answer: null };
-    this.#answers.set(key, record);
+    this.#responses.set(key, record);
     if (request.headers["x-slow"] === "yes" && !this.#options.ignoresSlow) await sleep(this.#slowMs);
     record.answer = await this.#order(text);
     send(response, 201, record.answer);

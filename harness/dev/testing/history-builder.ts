@@ -2,7 +2,7 @@
 
 import { strict } from "../../contracts/strict.ts";
 import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
-import type { Books, Effect, Event, KeyRecord, RaceReceipt, RunFacts } from "../../model/run/event.ts";
+import type { Effect, Event, GroundTruthReader, KeyRecord, RaceReceipt, RunFacts } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { type Attempt, fingerprintOf, type Headers, type Outcome, type Payload } from "../../model/target/operation.ts";
@@ -65,10 +65,10 @@ export class HistorySketch {
   #attempts = 0;
   #contract: Contract = strict;
   #exercises: string[] = [];
-  #books: RunFacts["books"] = { effects: true, records: true };
+  #groundTruth: RunFacts["books"] = { effects: true, records: true };
   #account: Account | null = null;
-  #last: Books | null = null;
-  #answer: Readonly<Record<string, string>> | null = null;
+  #last: GroundTruthReader | null = null;
+  #response: Readonly<Record<string, string>> | null = null;
   #slowMs: number | null = null;
   #plainTotals: Readonly<Record<string, string>> | null = null;
   #totals: readonly Effect[] = [];
@@ -91,14 +91,14 @@ export class HistorySketch {
     return this;
   }
 
-  withoutBooks(): this {
-    this.#books = { effects: false, records: false };
+  withoutGroundTruth(): this {
+    this.#groundTruth = { effects: false, records: false };
     return this;
   }
 
   /** For columns of the effects: where the answer shows them. */
   answers(columns: Readonly<Record<string, string>>): this {
-    this.#answer = columns;
+    this.#response = columns;
     return this;
   }
 
@@ -186,7 +186,7 @@ export class HistorySketch {
         charge: null,
       };
     });
-    this.#books = { ...this.#books, downstream: true };
+    this.#groundTruth = { ...this.#groundTruth, downstream: true };
     this.#account = { calls: noted, charges };
     return this;
   }
@@ -209,7 +209,7 @@ export class HistorySketch {
 
   /** What one plain request of `create` adds up to, and what the last reading of the books shows of each operation. */
   totals(plain: Readonly<Record<string, string>>, last: readonly Effect[]): this {
-    this.#books = { ...this.#books, totals: true };
+    this.#groundTruth = { ...this.#groundTruth, totals: true };
     this.#plainTotals = plain;
     this.#totals = last;
     return this;
@@ -238,16 +238,16 @@ export class HistorySketch {
         create: {
           success: [201],
           invalidStatus: [400],
-          answer: this.#answer,
+          answer: this.#response,
           slowMs: this.#slowMs,
           ...(this.#plainTotals && { totals: { request: '/orders {"reference":""}', columns: this.#plainTotals } }),
         },
-        refund: { success: [201], invalidStatus: [400], answer: this.#answer, slowMs: null },
-        charge: { success: [201], invalidStatus: [400], answer: this.#answer, slowMs: null, isDownstream: true },
-        baseline: { success: [201], invalidStatus: [400], answer: this.#answer, slowMs: null, isBaseline: true },
+        refund: { success: [201], invalidStatus: [400], answer: this.#response, slowMs: null },
+        charge: { success: [201], invalidStatus: [400], answer: this.#response, slowMs: null, isDownstream: true },
+        baseline: { success: [201], invalidStatus: [400], answer: this.#response, slowMs: null, isBaseline: true },
       },
       contract: this.#contract,
-      books: this.#books,
+      books: this.#groundTruth,
       ...(this.#isReceiver && { isReceiver: true as const }),
       completedStates: ["completed"],
     };

@@ -2,12 +2,12 @@
 import { isWhole, type RawConnection, RawServer, until } from "./raw-server.ts";
 
 export function keepAliveServer(reply: (connection: RawConnection) => unknown): Promise<RawServer> {
-  const answeredBytes = new Map<RawConnection, number>();
+  const responseBytes = new Map<RawConnection, number>();
   return RawServer.start((connection) => {
-    const before = answeredBytes.get(connection) ?? 0;
+    const before = responseBytes.get(connection) ?? 0;
     const request = connection.received().subarray(before);
     if (!isWhole(request)) return;
-    answeredBytes.set(connection, before + request.length);
+    responseBytes.set(connection, before + request.length);
     reply(connection);
   });
 }

@@ -2,7 +2,7 @@
  * For brute-force checkers: finds takeovers by combining every pause with every key. It shares no code with the judge.
  */
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
-import { certainKeys, earliestSuccess, remembered, sameRequest, succeeded, toldToWait } from "./naive-answers.ts";
+import { certainKeys, earliestSuccess, remembered, sameRequest, succeeded, toldToWait } from "./naive-responses.ts";
 
 export interface NaiveTakeover {
   /** All attempts with the key. */

@@ -3,7 +3,7 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import { groupOf, idOf, ownerOfAll, saidIn, scopes, succeeded } from "./naive.ts";
 
 /** Did all keys with the same request get different answers? */
-export function areTelling(history: History, a: Recorded): boolean {
+export function areDistinguishable(history: History, a: Recorded): boolean {
   const said = (one: Recorded): string => (idOf(one) === one.attempt.reference ? "" : idOf(one));
   const alike = new Map<string, string>();
   for (const one of history.attempts) {

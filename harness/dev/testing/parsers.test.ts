@@ -8,10 +8,10 @@ import { pointerTo, stepsOf } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { curlRequest } from "../../detect/curl-request.ts";
-import { readStatement } from "../../gate/statement.ts";
-import { FrameSplitter, methodFrame } from "../../lab/broker/frames.ts";
-import { acknowledgementOf, methodOf } from "../../lab/broker/methods.ts";
+import { FrameSplitter, methodFrame } from "../../environment/broker/frames.ts";
+import { acknowledgementOf, methodOf } from "../../environment/broker/methods.ts";
 import { csvRecords } from "../../probes/csv.ts";
+import { readStatement } from "../../store-proxy/statement.ts";
 import { PacketReader, packet } from "../../stores/mysql/packets.ts";
 
 function holds<Value>(sentence: string, values: fc.Arbitrary<Value>, check: (value: Value) => void): void {

@@ -21,7 +21,7 @@ export type Trait =
   | "unreadable-jobs";
 
 type Fields = Readonly<Record<string, unknown>>;
-type Answer = readonly [status: number, body: Fields, headers?: Readonly<Record<string, string>>];
+type Response = readonly [status: number, body: Fields, headers?: Readonly<Record<string, string>>];
 
 export const TOKEN_BEGINNING = "secret-token-";
 /** A token expires by use and not by time, so that a slow machine changes nothing. A login ends the token before. */
@@ -34,7 +34,7 @@ const SPARED_JOBS = 2;
 export class PayoutService implements AsyncDisposable {
   readonly #traits: ReadonlySet<Trait>;
   readonly #server = createServer(async (request, response) => {
-    const [status, body, headers] = this.#answer(request, await text(request).catch(() => "{}"));
+    const [status, body, headers] = this.#response(request, await text(request).catch(() => "{}"));
     const isXml = this.#traits.has("xml") && request.url !== "/ledger";
     const elements = Object.entries(body).map(([name, value]) => `<${name}>${value}</${name}>`);
     response.writeHead(status, headers).end(isXml ? `<answer>${elements.join("")}</answer>` : JSON.stringify(body));
@@ -61,7 +61,7 @@ export class PayoutService implements AsyncDisposable {
     await once(this.#server.close(), "close");
   }
 
-  #answer({ url = "", headers }: IncomingMessage, body: string): Answer {
+  #response({ url = "", headers }: IncomingMessage, body: string): Response {
     this.requests += 1;
     if (url === "/ledger") return [200, { rows: this.#ledger }];
     if (url === "/token") {
@@ -79,7 +79,7 @@ export class PayoutService implements AsyncDisposable {
     return this.#payout(`${scope} ${key}`, fieldsIn(body, headers["content-type"]));
   }
 
-  #payout(key: string, { account, amount, reference }: Fields): Answer {
+  #payout(key: string, { account, amount, reference }: Fields): Response {
     if (Number(account) !== ACCOUNT || !(Number(amount) > 0)) return [400, {}];
     const fingerprint = `${this.#traits.has("amount-rounded") ? Math.round(Number(amount)) : Number(amount)}`;
     const known = this.#keys.get(key);
@@ -108,7 +108,7 @@ export class PayoutService implements AsyncDisposable {
     if (this.#suffers(id, "key-ends-with-job")) this.#keys.delete(key);
   }
 
-  #job(id: number): Answer {
+  #job(id: number): Response {
     if (this.#suffers(id, "vanishing-jobs")) return [404, {}];
     return this.#suffers(id, "unreadable-jobs") ? [500, { state: "failed" }] : [200, { state: this.#states[id] }];
   }

@@ -179,7 +179,7 @@ export const poorerTargets = {
   oneReplica: { ...richTarget, replicas: 1 },
   oneCaller: { ...richTarget, callers: ["alice"] },
   oneCredential: { ...richTarget, credentials: {} },
-  noLongAnswers: withEndpoints({ hasLarge: false, isSigned: false, texts: [] }),
+  noLongResponses: withEndpoints({ hasLarge: false, isSigned: false, texts: [] }),
   oneEndpoint: { ...richTarget, endpoints: [order] },
   uniqueReferences: { ...richTarget, repeatsReference: false },
   noPause: { ...richTarget, canPause: false },

@@ -133,20 +133,20 @@ function faultMistakes(steps: readonly Step[], facts: TargetFacts, around: reado
 function mistakesOf({ fault, steps }: During, facts: TargetFacts, around: readonly FaultStep[]): readonly string[] {
   const { at } = fault;
   const place = at === undefined ? fault.fault : `${fault.fault} at ${at.phase}`;
-  const struck = at?.operation ?? ("operation" in fault ? fault.operation : null);
-  const attempt = attemptsIn(steps).find(({ operation }) => operation === struck);
+  const fired = at?.operation ?? ("operation" in fault ? fault.operation : null);
+  const attempt = attemptsIn(steps).find(({ operation }) => operation === fired);
   const endpoint = facts.endpoints.find(({ name }) => name === attempt?.endpoint);
   return [
     ...(steps.length === 0 && !RESTARTS.includes(fault.fault) ? [`${place}: has no steps`] : []),
-    ...(struck !== null && attempt === undefined ? [`${place}: no attempt of ${struck} in its steps`] : []),
+    ...(fired !== null && attempt === undefined ? [`${place}: no attempt of ${fired} in its steps`] : []),
     ...(at && endpoint && !phasesOf(endpoint).includes(at.phase)
       ? [`${place}: ${endpoint.name} has no such phase`]
       : []),
     // At one pass of a phase the target is told one thing.
     ...(at && around.some((other) => JSON.stringify(other.at) === JSON.stringify(at))
-      ? [`${place}: another fault waits at the same place of ${struck}`]
+      ? [`${place}: another fault waits at the same place of ${fired}`]
       : []),
-    ...(canStrike(fault, facts) ? [] : [`${place}: cannot strike this target`]),
+    ...(canInject(fault, facts) ? [] : [`${place}: cannot strike this target`]),
   ];
 }
 
@@ -154,7 +154,7 @@ function phasesOf({ phases, calls = [] }: Endpoint): readonly string[] {
   return [...phases, ...calls.flatMap((_, index) => [phaseOfCall("before", index), phaseOfCall("after", index)])];
 }
 
-function canStrike(step: FaultStep, facts: TargetFacts): boolean {
+function canInject(step: FaultStep, facts: TargetFacts): boolean {
   if ((step.replica ?? 0) >= facts.replicas) return false;
   if ("link" in step) return facts.links[step.link] === "there";
   switch (step.fault) {

@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { valueAt } from "../../core/json.ts";
 
-export interface Answer {
+export interface Response {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: object;
@@ -24,7 +24,7 @@ export interface Page {
   /** Longer keys are refused. */
   readonly longest?: number;
   /** The answer to a request without a key. Default: it is executed. */
-  readonly missing?: Answer;
+  readonly missing?: Response;
   /** The key as the store knows it. Default: as sent. */
   readonly storedKey?: (key: string) => string;
   /** All callers share the keys, and the key of another caller is a mismatch. */
@@ -32,18 +32,18 @@ export interface Page {
   /** What of a request must be the same. Default: nothing. */
   readonly compares?: "payload" | "bytes";
   /** The answer to another payload, or to another route. */
-  readonly mismatch?: Answer;
+  readonly mismatch?: Response;
   /** The answer while the first request is at work. Default: the duplicate waits. */
-  readonly inFlight?: Answer;
+  readonly inFlight?: Response;
   /** Which first answers are kept. Others leave the key free. Default: successes. */
   readonly keeps?: (status: number) => boolean;
   /** The answer to a retry, made from the first answer. Default: the same. */
-  readonly replay?: (first: Answer) => Answer;
+  readonly replay?: (first: Response) => Response;
 }
 
 interface Entry {
   readonly request: string;
-  readonly answer: Promise<Answer>;
+  readonly answer: Promise<Response>;
   isFinished: boolean;
 }
 
@@ -65,7 +65,7 @@ export async function publishedServer(page: Page): Promise<{ readonly url: strin
   };
 }
 
-function send(response: ServerResponse, { status, headers, body }: Answer): void {
+function send(response: ServerResponse, { status, headers, body }: Response): void {
   response.writeHead(status, { "content-type": "application/json", ...headers }).end(JSON.stringify(body));
 }
 
@@ -78,7 +78,7 @@ class Orders {
     this.#page = page;
   }
 
-  async receive(route: string, headers: IncomingHttpHeaders, body: string): Promise<Answer> {
+  async receive(route: string, headers: IncomingHttpHeaders, body: string): Promise<Response> {
     const { missing, longest = Infinity, storedKey = (key) => key, isQuoted = false } = this.#page;
     const { header } = this.#page;
     const sent = header.startsWith("/") ? valueAt(JSON.parse(body), header) : headers[header.toLowerCase()];
@@ -90,7 +90,7 @@ class Orders {
     return this.#once(`${headers.authorization} ${storedKey(key)}`, route, headers, body);
   }
 
-  async #once(key: string, route: string, headers: IncomingHttpHeaders, body: string): Promise<Answer> {
+  async #once(key: string, route: string, headers: IncomingHttpHeaders, body: string): Promise<Response> {
     const { compares, mismatch, inFlight, keeps = isSuccess, replay = (first) => first } = this.#page;
     const payload = compares === "bytes" ? body : canonical(body);
     const request = compares === undefined ? "" : `${route} ${payload}`;
@@ -109,7 +109,7 @@ class Orders {
     return keeps(first.status) ? replay(first) : this.#once(key, route, headers, body);
   }
 
-  async #execute(headers: IncomingHttpHeaders, body: string): Promise<Answer> {
+  async #execute(headers: IncomingHttpHeaders, body: string): Promise<Response> {
     await sleep(Number(headers["work-ms"] ?? 1));
     const { reference, amount } = JSON.parse(body) as { reference: string; amount: number };
     if (amount < 0) return refusal("the amount is negative");
@@ -123,7 +123,7 @@ export function isSuccess(status: number): boolean {
   return status < 300;
 }
 
-function refusal(error: string): Answer {
+function refusal(error: string): Response {
   return { status: 400, body: { error } };
 }
 

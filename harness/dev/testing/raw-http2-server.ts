@@ -28,12 +28,12 @@ export async function startRawHttp2(onRequest: OnRequest, { isMute = false } = {
   return RawServer.start(({ socket, received }) => {
     if (isMute) return;
     if (!read.has(socket)) socket.write(frame(SETTINGS, 0, 0));
-    read.set(socket, answerFrames(socket, received(), read.get(socket) ?? PREFACE_BYTES, onRequest));
+    read.set(socket, responseFrames(socket, received(), read.get(socket) ?? PREFACE_BYTES, onRequest));
   });
 }
 
 /** Reads the frames from `from` on, and returns where the next one begins. */
-function answerFrames(socket: Socket, bytes: Buffer, from: number, onRequest: OnRequest): number {
+function responseFrames(socket: Socket, bytes: Buffer, from: number, onRequest: OnRequest): number {
   let at = from;
   while (at + FRAME_HEADER_BYTES <= bytes.length) {
     const end = at + FRAME_HEADER_BYTES + bytes.readUIntBE(at, 3);

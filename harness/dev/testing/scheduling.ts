@@ -1,10 +1,11 @@
 /** Runs the scheduler and the search on functions of this process, without a target. */
-import { type Catalogue, EMPTY_CATALOGUE } from "../../gate/catalogue.ts";
-import { InterleavingSearch } from "../../gate/interleaving-search.ts";
-import { InterleavingCoverage } from "../../play/interleaving-coverage.ts";
-import { RequestHabits } from "../../play/request-habits.ts";
-import type { Request } from "../../play/scheduled-request.ts";
-import { runInterleaving, type SchedulerOptions } from "../../play/scheduler.ts";
+
+import { InterleavingCoverage } from "../../runner/interleaving-coverage.ts";
+import { RequestHabits } from "../../runner/request-habits.ts";
+import type { Request } from "../../runner/scheduled-request.ts";
+import { runInterleaving, type SchedulerOptions } from "../../runner/scheduler.ts";
+import { type Catalogue, EMPTY_CATALOGUE } from "../../store-proxy/catalogue.ts";
+import { InterleavingSearch } from "../../store-proxy/interleaving-search.ts";
 
 export function schedulerOptions(given: Partial<SchedulerOptions> = {}): SchedulerOptions {
   return {

@@ -1,7 +1,7 @@
 /** A server that speaks PostgreSQL's protocol and answers as a script says, and a client that reaches it through a gate. */
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
-import { Gate } from "../../gate/gate.ts";
+import { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { PostgresDialect } from "../../stores/postgres/dialect.ts";
 import { type Message, MessageReader, message } from "../../stores/postgres/messages.ts";
 
@@ -9,15 +9,15 @@ export const READY = message("Z", Buffer.from("I"));
 const STARTUP = message("", Buffer.from([0, 3, 0, 0, 0]));
 
 export class ScriptedPostgres implements AsyncDisposable {
-  readonly gate = new Gate();
+  readonly gate = new StoreProxy();
   readonly #server = createServer((socket) => this.#serve(socket));
   readonly #sockets = new Set<Socket>();
   readonly #clients: Socket[] = [];
-  readonly #answers: (one: Message) => readonly Buffer[];
+  readonly #responses: (one: Message) => readonly Buffer[];
   #port = 0;
 
   private constructor(answers: (one: Message) => readonly Buffer[]) {
-    this.#answers = answers;
+    this.#responses = answers;
   }
 
   static async start(answers: (one: Message) => readonly Buffer[]): Promise<ScriptedPostgres> {
@@ -26,7 +26,7 @@ export class ScriptedPostgres implements AsyncDisposable {
     await once(postgres.#server, "listening");
     const address = postgres.#server.address();
     const port = typeof address === "object" ? (address?.port ?? 0) : 0;
-    postgres.#port = await postgres.gate.addDoor({
+    postgres.#port = await postgres.gate.addListener({
       name: "postgres",
       dialect: PostgresDialect,
       upstream: { host: "127.0.0.1", port },
@@ -66,7 +66,7 @@ export class ScriptedPostgres implements AsyncDisposable {
     socket.on("data", (bytes) => {
       for (const one of reader.read(bytes)) {
         if (one.type === "") reader.beginTyped();
-        socket.write(Buffer.concat(one.type === "" ? [READY] : this.#answers(one)));
+        socket.write(Buffer.concat(one.type === "" ? [READY] : this.#responses(one)));
       }
     });
   }

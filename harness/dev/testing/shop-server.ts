@@ -27,12 +27,12 @@ export interface RunningShop extends AsyncDisposable {
   readonly received: readonly string[];
 }
 
-type Answer = readonly [status: number, body: object, headers?: Readonly<Record<string, string>>];
+type Response = readonly [status: number, body: object, headers?: Readonly<Record<string, string>>];
 
 export async function shopServer(shop: Shop = {}): Promise<RunningShop> {
   const received: string[] = [];
-  const known = new Map<string, { readonly meaning: string; readonly answer: Promise<Answer> }>();
-  const answerTo = async (message: IncomingMessage): Promise<Answer> => {
+  const known = new Map<string, { readonly meaning: string; readonly answer: Promise<Response> }>();
+  const responseTo = async (message: IncomingMessage): Promise<Response> => {
     const line = `${message.method} ${message.url}`;
     const state = received.includes(line) ? "settled" : "running";
     const request = await requestIn(message, received.push(line));
@@ -48,7 +48,7 @@ export async function shopServer(shop: Shop = {}): Promise<RunningShop> {
     return entry.meaning === meaning ? entry.answer : [422, { error: "another request" }];
   };
   const server = createServer(async (message, response) => {
-    const [status, body, headers] = await answerTo(message);
+    const [status, body, headers] = await responseTo(message);
     response.writeHead(status, { "content-type": "application/json", ...headers }).end(JSON.stringify(body));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -73,7 +73,7 @@ async function requestIn(message: IncomingMessage, id: number): Promise<ShopRequ
   return { id, path: message.url ?? "", key: String(key), fields };
 }
 
-async function executed({ execute, finishesLater }: Shop, request: ShopRequest): Promise<Answer> {
+async function executed({ execute, finishesLater }: Shop, request: ShopRequest): Promise<Response> {
   const { id, fields } = request;
   try {
     const body = (await execute?.(request)) ?? { id, amount: fields["amount"] };

@@ -3,12 +3,12 @@
  * mismatch). Every access to the store is a statement of its own, so that anything can happen between two of them.
  */
 import type { Micros } from "../../model/target/operation.ts";
-import { problem, REPLAYED_HEADER, withHeader } from "./simulated-answers.ts";
 import type { ServerChoices } from "./simulated-choices.ts";
 import type { Behaviour, Defect } from "./simulated-defects.ts";
 import type { SimulatedLedger } from "./simulated-ledger.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import type { Work } from "./simulated-request.ts";
+import { problem, REPLAYED_HEADER, withHeader } from "./simulated-responses.ts";
 import type { Claim, NewClaim, StoredAnswer, StoredRecord } from "./simulated-store.ts";
 import { Condition, type Process, type VirtualTime } from "./virtual-time.ts";
 

@@ -5,7 +5,7 @@
 
 import type { Random } from "../../core/random.ts";
 import type { Micros, Outcome, Responded } from "../../model/target/operation.ts";
-import type { BuiltAttempt } from "../../play/attempt-builder.ts";
+import type { BuiltAttempt } from "../../runner/attempt-builder.ts";
 import type { Pace } from "./simulated-pace.ts";
 import type { SimulatedServer } from "./simulated-server.ts";
 import { type Process, Task, type VirtualTime } from "./virtual-time.ts";
@@ -38,11 +38,11 @@ export class SimulatedClient {
   /** Sends all attempts together, and calls `onOutcome` for each outcome at its time. */
   *send(
     built: readonly BuiltAttempt[],
-    isGated: boolean,
+    isAtBarrier: boolean,
     onOutcome: (index: number, outcome: TimedOutcome) => void,
   ): Process<readonly TimedOutcome[]> {
     const { time, pace } = this.#options;
-    yield pace.network() + (isGated ? SETTLE_MS * 1000 : 0);
+    yield pace.network() + (isAtBarrier ? SETTLE_MS * 1000 : 0);
     const tasks: Task<TimedOutcome>[] = [];
     for (const [index, one] of built.entries()) {
       tasks.push(time.start(this.#sendOne(one, time.now, (outcome) => onOutcome(index, outcome))));

@@ -8,13 +8,13 @@
 import type { Random } from "../../core/random.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { HttpRequest, Micros } from "../../model/target/operation.ts";
-import { accepted, invalidOrder, problem, REPLAYED_HEADER, unavailable, withHeader } from "./simulated-answers.ts";
 import { type ClaimOptions, SimulatedClaims } from "./simulated-claims.ts";
 import type { Defect } from "./simulated-defects.ts";
 import { orderOf } from "./simulated-order.ts";
 import type { Pace } from "./simulated-pace.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import { extraWorkMs, failsOnPurpose, isWellFormed, sentKeyOf, type Work, workOf } from "./simulated-request.ts";
+import { accepted, invalidOrder, problem, REPLAYED_HEADER, unavailable, withHeader } from "./simulated-responses.ts";
 import type { Claim, StoredAnswer } from "./simulated-store.ts";
 import { Condition, type Process } from "./virtual-time.ts";
 

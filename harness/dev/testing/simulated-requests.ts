@@ -1,10 +1,11 @@
 /** Two small programs at a database with table locks and snapshots. A test chooses each step, as the scheduler does. */
-import { accessOf } from "../../gate/access.ts";
-import { EMPTY_CATALOGUE } from "../../gate/catalogue.ts";
-import type { Step } from "../../gate/held-session.ts";
-import { afterResult, type MadeMove, type Move, nameOf } from "../../gate/move.ts";
-import { COMMIT, readStatement } from "../../gate/statement.ts";
-import type { Side } from "../../model/run/order.ts";
+
+import type { Side } from "../../model/run/interleaving.ts";
+import { accessOf } from "../../store-proxy/access.ts";
+import { EMPTY_CATALOGUE } from "../../store-proxy/catalogue.ts";
+import type { Step } from "../../store-proxy/held-session.ts";
+import { afterResult, type MadeMove, type Move, nameOf } from "../../store-proxy/move.ts";
+import { COMMIT, readStatement } from "../../store-proxy/statement.ts";
 
 export interface Query {
   readonly isWrite: boolean;

@@ -4,23 +4,23 @@
  */
 
 import { randomOf } from "../../core/random.ts";
-import { LockWaits } from "../../lab/lock-waits.ts";
-import type { RunningTarget } from "../../lab/running-target.ts";
+import { LockWaits } from "../../environment/lock-waits.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ContractOverrides } from "../../model/target/contract.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { planIfPossible } from "../../plan/need.ts";
-import { planContextOf, type RunSize } from "../../play/plan-context.ts";
-import { SentNames } from "../../play/sent-names.ts";
+import { planContextOf, type RunSize } from "../../runner/plan-context.ts";
+import { SentNames } from "../../runner/sent-names.ts";
 import { sessionsFor } from "./sessions.ts";
-import { SimulatedBooks } from "./simulated-books.ts";
 import { referenceChoices, type ServerChoices } from "./simulated-choices.ts";
 import { SimulatedClient } from "./simulated-client.ts";
 import type { Behaviour } from "./simulated-defects.ts";
+import { SimulatedGroundTruth } from "./simulated-ground-truth.ts";
 import { Pace } from "./simulated-pace.ts";
-import { SimulatedPlayer, type SimulatedStage } from "./simulated-player.ts";
+import { SimulatedRunner, type SimulatedStage } from "./simulated-runner.ts";
 import { SimulatedServer } from "./simulated-server.ts";
 import { RUN_ID, simulatedRunFacts, simulatedTarget } from "./simulated-target.ts";
 import { type Process, VirtualTime } from "./virtual-time.ts";
@@ -67,7 +67,7 @@ function setStage(options: SimulationOptions, record: (event: Event) => void): S
     pace,
     server,
     client: new SimulatedClient({ time, pace, server, loss, random: random.fork("client") }),
-    books: new SimulatedBooks(time, server, (key) => keys.has(key)),
+    books: new SimulatedGroundTruth(time, server, (key) => keys.has(key)),
     record,
   };
 }
@@ -92,31 +92,31 @@ function runningOf({ file }: Target): RunningTarget {
     gates: [],
     links: { client: "absent", database: "absent", processor: "absent" },
     ended: () => null,
-    labEnded: () => null,
+    environmentEnded: () => null,
   };
 }
 
 function* run(stage: SimulatedStage, { scenarios, size }: SimulationOptions): Process {
   const { time, target, record } = stage;
   record({ type: "run", format: 1, at: time.now, run: simulatedRunFacts(target, size.seed) });
-  yield* playAll(stage, scenarios, size);
+  yield* runAll(stage, scenarios, size);
   const books = yield* stage.books.readWhenQuiet();
   record({ type: "observed", at: time.now, scenario: null, books });
   record({ type: "ended", at: time.now, ending: "done", message: null });
 }
 
 /** In the same order as `running-order.ts`. */
-function* playAll(stage: SimulatedStage, scenarios: readonly Scenario[], size: RunSize): Process {
+function* runAll(stage: SimulatedStage, scenarios: readonly Scenario[], size: RunSize): Process {
   const background = scenarios.filter((scenario) => scenario.isBackground);
   const faulty = scenarios.filter((scenario) => scenario.faulty);
   const others = scenarios.filter((scenario) => !scenario.isBackground && !scenario.faulty);
   const groups = [...background.map((scenario) => [scenario]), others];
-  const tasks = groups.map((group) => stage.time.start(playEach(stage, group, size)));
+  const tasks = groups.map((group) => stage.time.start(runEach(stage, group, size)));
   for (const task of tasks) yield* task.join();
-  yield* playEach(stage, faulty, size);
+  yield* runEach(stage, faulty, size);
 }
 
-function* playEach(stage: SimulatedStage, scenarios: readonly Scenario[], size: RunSize): Process {
+function* runEach(stage: SimulatedStage, scenarios: readonly Scenario[], size: RunSize): Process {
   const { time, record } = stage;
   for (const scenario of scenarios) {
     const { id, title, requirement, exercises } = scenario;
@@ -127,9 +127,9 @@ function* playEach(stage: SimulatedStage, scenarios: readonly Scenario[], size: 
       continue;
     }
     record({ type: "scenario", at: time.now, id, state: "started", title, requirement, exercises });
-    const player = new SimulatedPlayer(stage, id);
-    yield* player.play(plan);
-    yield* player.join();
+    const runner = new SimulatedRunner(stage, id);
+    yield* runner.play(plan);
+    yield* runner.join();
     record({ type: "scenario", at: time.now, id, state: "finished" });
   }
 }

@@ -9,8 +9,8 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import type { ContractOverrides } from "../../model/target/contract.ts";
-import type { RunSize } from "../../play/plan-context.ts";
 import { historyOf } from "../../recording/history-builder.ts";
+import type { RunSize } from "../../runner/plan-context.ts";
 import type { ServerChoices } from "./simulated-choices.ts";
 import type { Defect } from "./simulated-defects.ts";
 import { type SimulationOptions, simulate } from "./simulated-run.ts";
@@ -65,7 +65,7 @@ const ids = scenarios.map(({ id }) => id);
  * This scenario does not repeat its first requests. If one is lost, the server rightly executes the request with the
  * changed reference, and acknowledged-effect-exists does not look for that reference in the books.
  */
-const NEEDS_EVERY_ANSWER = "each-field-changed";
+const NEEDS_EVERY_RESPONSE = "each-field-changed";
 
 /** Promises that a contract may leave open, alone or together. */
 const UNDOCUMENTED: readonly ContractOverrides[] = [
@@ -130,7 +130,7 @@ const NOT_SIMULATED = [
 
 /** Reasons why a run of a correct server may be inconclusive. */
 const NEVER_OVERLAPPED = /never overlapped, however often repeated$/;
-const NO_ANSWER = /got no answer, and no fault that was at work explains it/;
+const NO_RESPONSE = /got no answer, and no fault that was at work explains it/;
 /** A pause can hold a request for longer than a short retention. */
 const RETRIED_TOO_LATE = /came after the retention of \d+ ms, when a second effect is right/;
 const NOTHING_CHECKED = /was to be exercised and looked at nothing/;
@@ -141,7 +141,7 @@ test("a correct server is never accused", () => {
     fc.property(correctRuns, ({ only, undocumented, ...options }) => {
       const { choices, loss, clockStepMicros } = options;
       const contract = { ...options.contract, ...contractOf(choices), ...Object.assign({}, ...undocumented) };
-      const chosen = scenarios.filter(({ id }) => only.includes(id) && !(loss > 0 && id === NEEDS_EVERY_ANSWER));
+      const chosen = scenarios.filter(({ id }) => only.includes(id) && !(loss > 0 && id === NEEDS_EVERY_RESPONSE));
       const some = [...chosen, mixed];
       const judgement = judged({ ...options, contract, scenarios: some, behaviour: new Set() });
       expect(accusations(judgement)).toEqual([]);
@@ -150,7 +150,7 @@ test("a correct server is never accused", () => {
         NEVER_OVERLAPPED,
         RETRIED_TOO_LATE,
         ...(choices.duplicates === "held" ? [NOTHING_REJECTED] : []),
-        ...(loss > 0 ? [NO_ANSWER] : []),
+        ...(loss > 0 ? [NO_RESPONSE] : []),
         ...(isUncertain ? [NOTHING_CHECKED] : []),
       ];
       expect(reasonsOf(judgement).filter((reason) => !known.some((one) => one.test(reason)))).toEqual([]);

@@ -8,13 +8,13 @@ import type { Random } from "../../core/random.ts";
 import type { Effect, KeyRecord } from "../../model/run/event.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
-import { responded } from "./simulated-answers.ts";
 import type { ServerChoices } from "./simulated-choices.ts";
 import type { Behaviour } from "./simulated-defects.ts";
 import { SimulatedLedger } from "./simulated-ledger.ts";
 import { SimulatedLifecycle } from "./simulated-lifecycle.ts";
 import type { Pace } from "./simulated-pace.ts";
 import { SimulatedReplica } from "./simulated-replica.ts";
+import { responded } from "./simulated-responses.ts";
 import { SimulatedStore } from "./simulated-store.ts";
 import type { Process, VirtualTime } from "./virtual-time.ts";
 

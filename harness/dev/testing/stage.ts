@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Failure } from "../../core/fail.ts";
-import type { Failpoints } from "../../lab/failpoints.ts";
-import { Lab } from "../../lab/lab.ts";
-import { runFactsOf } from "../../play/run-facts.ts";
-import { openStage, type Stage } from "../../play/stage.ts";
+import { Environment } from "../../environment/environment.ts";
+import type { Failpoints } from "../../environment/failpoints.ts";
 import { Journal } from "../../recording/journal.ts";
+import { runFactsOf } from "../../runner/run-facts.ts";
+import { openStage, type Stage } from "../../runner/stage.ts";
 import { STORES } from "../../stores/list.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 
@@ -59,7 +59,7 @@ export async function stageAt(
   };
   const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
   const { signal } = new AbortController();
-  const lab = await Lab.open(target, {
+  const environment = await Environment.open(target, {
     stores: STORES,
     stage: "calm",
     usesLinks: false,
@@ -73,7 +73,7 @@ export async function stageAt(
     name: "calm",
     runId: "ip00000000",
     target,
-    running: { ...lab.target, failpoints },
+    running: { ...environment.target, failpoints },
     journal,
     secrets: [],
     now: () => Math.round(performance.now() * 1000),

@@ -1,7 +1,7 @@
 /** The stand-ins of one environment without a target, for tests that make the calls themselves. */
 import { Failure } from "../../core/fail.ts";
-import { Dependencies } from "../../lab/dependencies/dependencies.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { Dependencies } from "../../environment/dependencies/dependencies.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 
@@ -18,15 +18,15 @@ export function fileWithDependencies(dependencies: object, env?: object): Target
 }
 
 export async function openStandIns(declared: object) {
-  const keeper = new Keeper();
-  const dependencies = await Dependencies.open(keeper, fileWithDependencies(declared), { secrets: ["top-secret"] });
+  const reaper = new Reaper();
+  const dependencies = await Dependencies.open(reaper, fileWithDependencies(declared), { secrets: ["top-secret"] });
   return {
     dependencies,
     urlOf: (name: string, replica = 0) => new URL(dependencies.namesOf(replica)[`dependency.${name}`] ?? ""),
     results: () => dependencies.log.calls.map(({ result }) => result),
     async [Symbol.asyncDispose]() {
       dependencies[Symbol.dispose]();
-      await keeper[Symbol.asyncDispose]();
+      await reaper[Symbol.asyncDispose]();
     },
   };
 }

@@ -15,7 +15,7 @@ export function shownBy(witnesses: readonly ClientRequest[], proof: Proof & { re
 }
 
 /** What the client got, to complete "after …". */
-export function answerText({ disturbance, answer, status, retryAfterMs }: ClientRequest): string {
+export function responseText({ disturbance, answer, status, retryAfterMs }: ClientRequest): string {
   if (disturbance?.startsWith("kill")) return "SIGKILL";
   if (disturbance === "reset") return "a reset connection";
   if (disturbance === "truncated") return "a truncated answer";

@@ -81,15 +81,15 @@ function judgeScenario(
   }
   const broken = findings.filter(({ violations }) => violations.some((one) => one.scenario === scenario.id));
   const isCutShort = history.reasons.length > 0 && history.rounds.at(-1) === rounds.at(-1);
-  const reasons = [...doubtsOf(scenario.id, rounds), ...(isCutShort ? ["the run ended here"] : [])];
+  const reasons = [...warningsOf(scenario.id, rounds), ...(isCutShort ? ["the run ended here"] : [])];
   const result = broken.some(({ level }) => level === "must") ? "fail" : reasons.length > 0 ? "inconclusive" : "pass";
   return { scenario, rounds, result, reasons, failed: broken.map(({ invariant }) => invariant.id) };
 }
 
-function doubtsOf(id: string, rounds: readonly Round[]): readonly string[] {
+function warningsOf(id: string, rounds: readonly Round[]): readonly string[] {
   const stopped = rounds.flatMap(({ end }) =>
     end && end.how !== "exited" ? `the program ${end.words}; see ${end.log}` : [],
   );
-  const hasStruck = rounds[0]?.requests.some(({ disturbance }) => disturbance || id === UNDISTURBED);
-  return hasStruck ? stopped : [...stopped, "the program sent no request that this scenario could use"];
+  const hasFired = rounds[0]?.requests.some(({ disturbance }) => disturbance || id === UNDISTURBED);
+  return hasFired ? stopped : [...stopped, "the program sent no request that this scenario could use"];
 }

@@ -1,5 +1,5 @@
 /** What the reader of a client's report should know, and what does not change the verdict. */
-import { answerText } from "./client-invariant.ts";
+import { responseText } from "./client-invariant.ts";
 import { type Conduct, lastOf } from "./operations.ts";
 
 export function notesOn({ run, rounds, operations }: Conduct): readonly string[] {
@@ -9,7 +9,7 @@ export function notesOn({ run, rounds, operations }: Conduct): readonly string[]
   const dropped = once.filter(
     ({ answer, disturbance }) => disturbance && (answer === "error" || answer === "unanswered"),
   );
-  const answers = [...new Set(dropped.map(answerText))];
+  const answers = [...new Set(dropped.map(responseText))];
   const hasWaited = once.some(({ disturbance, answer }) => disturbance === "slow" && answer === "success");
   const isUnnamed = run.namesOperations && operations.some(({ requests }) => lastOf(requests).reference === null);
   const isBatch = run.mode === "client" && operations.filter(({ round }) => round === rounds[1]).length > 1;

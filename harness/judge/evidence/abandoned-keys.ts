@@ -2,9 +2,9 @@
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import { assumedLeaseMs, hasLongLease, isFinal, isToldToWait } from "../../model/run/patience.ts";
+import { assumedLeaseMs, hasLongLease, isFinal, isToldToWait } from "../../model/run/retry-policy.ts";
 import { PATIENCE_MS } from "../../model/run/tolerances.ts";
-import { name } from "./answers.ts";
+import { name } from "./responses.ts";
 
 export function abandonedNotes({ contract, operations, endlessKeys, scenario, run }: History): readonly string[] {
   const isLong = hasLongLease(contract);

@@ -1,14 +1,22 @@
 /** Operations that were rejected, and what the others allow the books to hold. */
 
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
-import { isFinal } from "../../model/run/patience.ts";
-import { endpointOf, isAnswered, isConflict, isKeyRefused, isRejected, isSuccess, withinRetention } from "./answers.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
 import { keepsDeclines, wasDeclined } from "./declines.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "./explanation.ts";
 import { faultReach } from "./fault-reach.ts";
 import { jobOf } from "./jobs.ts";
 import { requestOf } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
+import {
+  endpointOf,
+  hasResponse,
+  isConflict,
+  isKeyRefused,
+  isRejected,
+  isSuccess,
+  withinRetention,
+} from "./responses.ts";
 import { hasLeftItsKey } from "./slow-machine.ts";
 
 /** What the attempts of one reference allow the books to hold. */
@@ -32,7 +40,7 @@ export const acceptanceByReference = oncePerHistory((history): ReadonlyMap<strin
 });
 
 function rejectionOf(history: History, { attempts }: OperationRecord): Recorded | undefined {
-  return attempts.find((one) => isRejectedForGood(history, one)) ?? attempts.find(isAnswered);
+  return attempts.find((one) => isRejectedForGood(history, one)) ?? attempts.find(hasResponse);
 }
 
 /** One for an operation that may have executed; one for each such attempt where no key, or none that still lives, joins them. */
@@ -77,7 +85,7 @@ function isRejectedForGood(history: History, recorded: Recorded): boolean {
 function mayHaveExecuted(history: History, recorded: Recorded): boolean {
   if (jobOf(history, recorded)?.ending === "failed") return false;
   if (recorded.outcome.kind === "refused" || isKeyRefused(history.contract, recorded)) return false;
-  if (isSuccess(history, recorded) || !isAnswered(recorded) || hasLeftItsKey(history.contract, recorded)) return true;
+  if (isSuccess(history, recorded) || !hasResponse(recorded) || hasLeftItsKey(history.contract, recorded)) return true;
   if (isConflict(history.contract, recorded) && mayFinishLater(history, recorded)) return true;
   return !isRejected(history, recorded);
 }

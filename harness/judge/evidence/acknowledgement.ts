@@ -5,10 +5,10 @@ import { AFTER_RETENTION_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { hasSpoiledItem } from "../../model/target/invalid-item.ts";
 import type { Attempt, Micros } from "../../model/target/operation.ts";
-import { isAlwaysNewAgain, isSuccess } from "./answers.ts";
 import { promisesEffect } from "./jobs.ts";
 import { operationIdentity } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
+import { isAlwaysNewAgain, isSuccess } from "./responses.ts";
 
 export interface Acknowledged {
   /** The first acknowledgement of each operation that must have taken effect on its own. */

@@ -5,9 +5,9 @@
 import { isFreeze } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { AFTERMATH_MS, SLOW_MS } from "../../model/run/tolerances.ts";
-import { isSuccess } from "./answers.ts";
 import { isErrorOrTimeout } from "./errors.ts";
 import { oncePerHistory } from "./once.ts";
+import { isSuccess } from "./responses.ts";
 import { lastTouching, type Span } from "./spans.ts";
 
 interface Queue extends Span {

@@ -5,11 +5,11 @@ import { cutsConnections, natureOf } from "../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { type CallSite, movesMoney, type OutboundCall, siteOf, standingCalls } from "../../model/run/outbound.ts";
-import { hasOutlivedLease } from "../../model/run/patience.ts";
-import { isServerError, isSuccess } from "./answers.ts";
+import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import { wasDeclined } from "./declines.ts";
 import { oncePerHistory } from "./once.ts";
 import { type ReferenceUse, rememberedReferences } from "./reference-use.ts";
+import { isServerError, isSuccess } from "./responses.ts";
 
 export interface CallFinding {
   /**

@@ -4,8 +4,8 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import { type Proof, type Violation, violation } from "../../model/run/invariant.ts";
 import { mayBeSafe, safeLine, siteOf } from "../../model/run/outbound.ts";
 import { excerpt } from "../../model/target/operation.ts";
-import { name } from "./answers.ts";
 import { type CallFinding, callFindings, isLockedOut } from "./call-findings.ts";
+import { name } from "./responses.ts";
 
 const NAMED_MAX = 8;
 const VERBS: Readonly<Record<string, string>> = { charge: "charged", refund: "refunded", capture: "captured" };

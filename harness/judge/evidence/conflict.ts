@@ -3,6 +3,8 @@
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { undocumented, type Verdict } from "../../model/run/invariant.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { keyText, requestOf } from "./key-scope.ts";
+import { oncePerHistory } from "./once.ts";
 import {
   type Answered,
   isAlwaysNewAgain,
@@ -11,9 +13,7 @@ import {
   isSuccess,
   isValidationError,
   withinRetention,
-} from "./answers.ts";
-import { keyText, requestOf } from "./key-scope.ts";
-import { oncePerHistory } from "./once.ts";
+} from "./responses.ts";
 
 /** Everything sent with one key, by whomever and wherever: more than the target may confuse, on purpose. */
 export interface KeyUse {

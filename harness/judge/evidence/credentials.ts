@@ -1,7 +1,7 @@
 /** Callers whose credentials stopped working during the run, such as a token that expired. */
 import type { History } from "../../model/run/history.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { isConflict, isMismatch, isServerError } from "./answers.ts";
+import { isConflict, isMismatch, isServerError } from "./responses.ts";
 
 /** When the credentials of a caller stopped working: every later request got 401. Null: they always worked. */
 export function credentialsLostAt(history: History): { readonly caller: string; readonly at: Micros } | null {

@@ -6,10 +6,10 @@ import { connectionsOf, cutsConnections } from "../../model/run/fault-nature.ts"
 import type { History, Recorded } from "../../model/run/history.ts";
 import { DEAD_CONNECTION_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { isAnswered, isServerError } from "./answers.ts";
 import { isUnpromisedError, refusedByStore, repeatedErrors } from "./errors.ts";
 import { faultReach } from "./fault-reach.ts";
 import { isReconnecting } from "./reconnecting.ts";
+import { hasResponse, isServerError } from "./responses.ts";
 
 /** The scenarios of an environment share its pools, so they share one count. */
 const known = new WeakMap<History["environment"], ReadonlySet<string>>();
@@ -62,7 +62,7 @@ function lastWorkedAt(environment: readonly History[]): ReadonlyMap<number, Micr
   const workedAt = new Map<number, Micros>();
   for (const one of environment.flatMap(({ attempts }) => attempts)) {
     const { attempt, invokedAt } = one;
-    if (isServerError(one) || !isAnswered(one)) continue;
+    if (isServerError(one) || !hasResponse(one)) continue;
     workedAt.set(attempt.replica, Math.max(invokedAt, workedAt.get(attempt.replica) ?? 0));
   }
   return workedAt;

@@ -1,8 +1,8 @@
 /** The outcomes that need an explanation: server errors that the contract does not promise, and timeouts. */
 import type { History, Recorded } from "../../model/run/history.ts";
-import { isAnswered, isConflict, isKeyRefused, isMismatch, isServerError } from "./answers.ts";
 import { operationIdentity } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
+import { hasResponse, isConflict, isKeyRefused, isMismatch, isServerError } from "./responses.ts";
 
 export function isErrorOrTimeout(history: History, recorded: Recorded): boolean {
   return isTimeout(recorded) || isUnpromisedError(history, recorded);
@@ -25,7 +25,7 @@ export const repeatedErrors = oncePerHistory((history): ReadonlyMap<Recorded, Re
   if (failedBeforeEffect !== "undocumented" && !failedBeforeEffect.includes("stored")) return repeated;
   const last = new Map<string, Recorded>();
   for (const one of history.attempts) {
-    if (!isAnswered(one) || !isUnpromisedError(history, one)) continue;
+    if (!hasResponse(one) || !isUnpromisedError(history, one)) continue;
     const error = `${operationIdentity(history.contract, one.attempt)} ${one.outcome.status} ${one.outcome.body.text}`;
     const before = last.get(error);
     if (before !== undefined) repeated.set(one, before);

@@ -3,12 +3,12 @@
  * explanations that it accepts, so a new one excuses nothing until an invariant names it.
  */
 import type { History, Recorded } from "../../model/run/history.ts";
-import { hasOutlivedLease } from "../../model/run/patience.ts";
-import { isConflict, isMismatch, isServerError } from "./answers.ts";
+import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import { mayBeOfDeadConnection } from "./dead-connections.ts";
 import { wasDeclined } from "./declines.ts";
 import { faultReach } from "./fault-reach.ts";
 import { isReconnecting } from "./reconnecting.ts";
+import { isConflict, isMismatch, isServerError } from "./responses.ts";
 import { hasLeftItsKey, mayBeOfBusyMachine, mayBeSlowness, mayHaveMissedProcessor } from "./slow-machine.ts";
 import { isThrottledForAWhile } from "./throttled.ts";
 

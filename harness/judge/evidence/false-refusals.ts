@@ -2,14 +2,14 @@
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import { isFinal } from "../../model/run/patience.ts";
-import { type Answered, firstSuccess, isAnswered, isServerError } from "./answers.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
 import { faultReach } from "./fault-reach.ts";
 import { isFinalRefusal, refusalOf, validOperations } from "./final-refusal.ts";
 import { jobOf } from "./jobs.ts";
 import { isAfter } from "./key-group.ts";
 import { oncePerHistory } from "./once.ts";
 import type { ReferenceUse } from "./reference-use.ts";
+import { type Answered, firstSuccess, hasResponse, isServerError } from "./responses.ts";
 import { heldOf } from "./took-effect.ts";
 import { totalsOf } from "./totals.ts";
 
@@ -37,7 +37,7 @@ export const falseRefusals = oncePerHistory((history): readonly FalseRefusal[] =
 function refusedBeside(history: History, use: ReferenceUse, success: Answered): FalseRefusal | null {
   const refusal = use.attempts.find(
     (one): one is Answered =>
-      isAnswered(one) &&
+      hasResponse(one) &&
       (isAfter(one, success) ? isLastWord(history, one) : isFinalRefusal(history, one)) &&
       one.completedAt > success.invokedAt &&
       !mayLackRights(one, success),
@@ -78,8 +78,8 @@ function isLastWord(history: History, last: Recorded): last is Answered {
 
 function hasFailed(history: History, recorded: Recorded): boolean {
   if (recorded.outcome.kind === "refused") return false;
-  const isStruck = recorded.attempt.condition === "fails" || faultReach(history).lastTouching(recorded) !== null;
-  return isStruck || isServerError(recorded) || !isAnswered(recorded);
+  const isFired = recorded.attempt.condition === "fails" || faultReach(history).lastTouching(recorded) !== null;
+  return isFired || isServerError(recorded) || !hasResponse(recorded);
 }
 
 function groundTruthOf(history: History, use: ReferenceUse): Pick<FalseRefusal, "extent" | "found"> {

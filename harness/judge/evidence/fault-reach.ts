@@ -36,7 +36,7 @@ function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach
 }
 
 /** It takes away the holders of its first moment. Requests that get a key later are not touched by it. */
-function strikesOnce(fault: string): boolean {
+function injectsOnce(fault: string): boolean {
   return natureOf(fault)?.strikesOnce === true;
 }
 
@@ -49,7 +49,7 @@ export function faultReach(history: History): FaultReach {
   return reach;
 }
 
-interface Struck {
+interface FiredFault {
   readonly everybody: FaultWindow[];
   readonly byReplica: Map<number, FaultWindow[]>;
   /** By the key, or the operation of attempts without one. */
@@ -66,10 +66,10 @@ function arranged(history: History): FaultReach {
       lastTouchingWaiter: () => null,
       lastHolderLostAt: () => null,
     };
-  const struck = arrangedWindows(history);
-  const excused = { everybody: spans(struck.everybody, atWork), ...mapsOf(struck, atWork) };
-  const losing = { everybody: spans(struck.everybody, takesHolders), ...mapsOf(struck, takesHolders) };
-  const lastingOn = mapOf(struck.byHeld, (window) => (strikesOnce(window.fault) ? [] : atWork(window)));
+  const fired = arrangedWindows(history);
+  const excused = { everybody: spans(fired.everybody, atWork), ...mapsOf(fired, atWork) };
+  const losing = { everybody: spans(fired.everybody, takesHolders), ...mapsOf(fired, takesHolders) };
+  const lastingOn = mapOf(fired.byHeld, (window) => (injectsOnce(window.fault) ? [] : atWork(window)));
   const hasLease = history.contract.leaseMs !== "undocumented";
   const subject = (one: Recorded): string => subjectOf(history, one.attempt);
   const lastReaching = (recorded: Recorded, held: ReadonlyMap<string, Spans>): Span | null =>
@@ -108,7 +108,7 @@ function takesHolders({ fault, from, struckAt, until, blocks = [] }: FaultWindow
   const handovers = blocks.flatMap((block) =>
     block.from > firstEnd && block.holder !== blocks[0]?.holder ? [block.from] : [],
   );
-  return [{ from, until: strikesOnce(fault) ? Math.max(struckAt, ...handovers) : until }];
+  return [{ from, until: injectsOnce(fault) ? Math.max(struckAt, ...handovers) : until }];
 }
 
 function spans(windows: readonly FaultWindow[], spanOf: SpanOf): Spans {
@@ -121,9 +121,9 @@ function mapOf<Name>(lists: ReadonlyMap<Name, readonly FaultWindow[]>, spanOf: S
   return new Map([...lists].map(([name, windows]) => [name, spans(windows, spanOf)]));
 }
 
-function mapsOf({ byReplica, bySubject, byHeld }: Struck, spanOf: SpanOf) {
+function mapsOf({ byReplica, bySubject, byHeld }: FiredFault, spanOf: SpanOf) {
   // A key that is used on a replica after that was struck is not the one that was held there.
-  const ofReplica: SpanOf = (window) => (spanOf === takesHolders && strikesOnce(window.fault) ? [] : spanOf(window));
+  const ofReplica: SpanOf = (window) => (spanOf === takesHolders && injectsOnce(window.fault) ? [] : spanOf(window));
   return {
     byReplica: mapOf(byReplica, ofReplica),
     bySubject: mapOf(bySubject, spanOf),
@@ -131,28 +131,28 @@ function mapsOf({ byReplica, bySubject, byHeld }: Struck, spanOf: SpanOf) {
   };
 }
 
-function arrangedWindows(history: History): Struck {
-  const struck: Struck = { everybody: [], byReplica: new Map(), bySubject: new Map(), byHeld: new Map() };
+function arrangedWindows(history: History): FiredFault {
+  const fired: FiredFault = { everybody: [], byReplica: new Map(), bySubject: new Map(), byHeld: new Map() };
   const operations = new Map(history.operations.map((one) => [one.operation, one]));
   for (const window of [...history.otherFaults, ...history.faults].sort((one, other) => one.from - other.from)) {
     const reach = reachOf(window);
-    if (reach === "everybody") struck.everybody.push(window);
-    if (reach === "replica" && window.replica !== null) add(struck.byReplica, window.replica, window);
+    if (reach === "everybody") fired.everybody.push(window);
+    if (reach === "replica" && window.replica !== null) add(fired.byReplica, window.replica, window);
     const own = window.operation === null ? undefined : operations.get(window.operation);
     if (reach !== "everybody" && own !== undefined) {
-      const list = strikesOnce(window.fault) ? struck.byHeld : struck.bySubject;
+      const list = injectsOnce(window.fault) ? fired.byHeld : fired.bySubject;
       for (const subject of subjectsOf(history, own)) add(list, subject, window);
     }
   }
   for (const { attempt, invokedAt, completedAt } of history.attempts) {
-    const windows = struck.byReplica.get(attempt.replica) ?? [];
+    const windows = fired.byReplica.get(attempt.replica) ?? [];
     for (let next = countUntil(windows, invokedAt, ({ struckAt }) => struckAt); next < windows.length; next += 1) {
       const window = windows[next];
       if (window === undefined || window.from >= completedAt) break;
-      add(struck.byHeld, subjectOf(history, attempt), window);
+      add(fired.byHeld, subjectOf(history, attempt), window);
     }
   }
-  return struck;
+  return fired;
 }
 
 function subjectsOf(history: History, { attempts }: OperationRecord): ReadonlySet<string> {

@@ -1,12 +1,12 @@
 /** Refusals after which a well-behaved client stops and believes that its operation did not happen. */
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type RetrySignal, retrySignalOf } from "../../model/target/retry-signal.ts";
-import { type Answered, isRejected, isTurnedAway } from "./answers.ts";
 import { wasDeclined } from "./declines.ts";
 import { refusesExpiredSignature } from "./expired-signature.ts";
 import { groupsWithOwnKey } from "./key-group.ts";
 import { oncePerHistory } from "./once.ts";
 import { type ReferenceUse, rememberedReferences } from "./reference-use.ts";
+import { type Answered, isRejected, isTurnedAway } from "./responses.ts";
 
 /** Operations that give the target no reason for a refusal: the plain request, with a key and a marker of their own. */
 export const validOperations = oncePerHistory((history): readonly ReferenceUse[] => {

@@ -4,13 +4,13 @@
  */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
-import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Attempt } from "../../model/target/operation.ts";
-import { type Answered, firstSuccess, isAnswered, withinRetention } from "./answers.ts";
 import { faultReach } from "./fault-reach.ts";
 import { keyText } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
+import { type Answered, firstSuccess, hasResponse, withinRetention } from "./responses.ts";
 
 /**
  * The owner of a key: the attempt whose success was received first, within retention. From then on the key
@@ -37,7 +37,7 @@ export function isAfter(recorded: Recorded, owner: Recorded): boolean {
  * over: nothing else explains that answer. Under a fault the target may have had to try twice, and found its own work.
  */
 export function loneFirst(history: History, { attempts: [first, second] }: KeyGroup): Answered | null {
-  if (first === undefined || !isAnswered(first) || hasOutlivedLease(history.contract, first)) return null;
+  if (first === undefined || !hasResponse(first) || hasOutlivedLease(history.contract, first)) return null;
   if (faultReach(history).lastTouching(first) !== null) return null;
   return second === undefined || isAfter(second, first) ? first : null;
 }

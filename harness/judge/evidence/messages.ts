@@ -1,8 +1,8 @@
 /** What the acknowledgement of a message or a webhook promises. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { isForOtherEndpoint } from "../../model/target/delivery.ts";
-import { isSuccess } from "./answers.ts";
 import { oncePerHistory } from "./once.ts";
+import { isSuccess } from "./responses.ts";
 
 /** A receiver rightly acknowledges a message that it can never process, for example after moving it to an error queue. */
 export function mayHaveNoEffect(history: History, { attempt }: Recorded): boolean {

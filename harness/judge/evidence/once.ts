@@ -5,8 +5,8 @@ import type { History } from "../../model/run/history.ts";
  * The function's answer of each history. It is forgotten together with the history's attempts (`putAway`), since it
  * mostly consists of them.
  */
-export function oncePerHistory<Answer>(work: (history: History) => Answer): (history: History) => Answer {
-  const known = new WeakMap<History["attempts"], { readonly history: History; readonly answer: Answer }>();
+export function oncePerHistory<Response>(work: (history: History) => Response): (history: History) => Response {
+  const known = new WeakMap<History["attempts"], { readonly history: History; readonly answer: Response }>();
   return (history) => {
     const { attempts } = history;
     const before = known.get(attempts);

@@ -2,12 +2,12 @@
 import { isFreeze } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { type Violation, violation } from "../../model/run/invariant.ts";
-import { isFinal } from "../../model/run/patience.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
 import { RESOLVE_MARGIN_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { name } from "./answers.ts";
 import { retriesDuring } from "./blocked.ts";
 import { isTimeout } from "./errors.ts";
+import { name } from "./responses.ts";
 import { mayBeSlowness } from "./slow-machine.ts";
 
 interface LongLock {

@@ -29,9 +29,9 @@ test("a constant body for duplicates is not another caller's response where each
 });
 
 test("without ground truth, a body that another key gets too proves nothing", () => {
-  expect(scopesAreIsolated.check(constant().attempt(other, 80, 90, duplicate).withoutBooks().build()).result).toBe(
-    "pass",
-  );
+  expect(
+    scopesAreIsolated.check(constant().attempt(other, 80, 90, duplicate).withoutGroundTruth().build()).result,
+  ).toBe("pass");
 });
 
 test.each([

@@ -1,8 +1,8 @@
 /** Ground truth beats similar bodies: a request that has its own effect was not taken for another one. */
 import type { History, Recorded } from "../../model/run/history.ts";
-import { saySame } from "./answer-difference.ts";
-import { type Answered, isSuccess } from "./answers.ts";
 import { carries } from "./key-group.ts";
+import { saySame } from "./response-difference.ts";
+import { type Answered, isSuccess } from "./responses.ts";
 
 /** Operations that share a marker need one effect each. False without ground truth. */
 export function hasOwnEffect(history: History, { attempt: { reference } }: Recorded): boolean {

@@ -1,13 +1,13 @@
 /** The owner of a key, and the attempts that came when its answer was already there. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
-import { otherAnswer } from "./answer-difference.ts";
-import { type Answered, isSuccess, withinRetention } from "./answers.ts";
 import { refusesExpiredSignature } from "./expired-signature.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "./explanation.ts";
 import { ownerOf } from "./key-group.ts";
 import { requestOf } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
+import { otherResponse } from "./response-difference.ts";
+import { type Answered, isSuccess, withinRetention } from "./responses.ts";
 
 /** A key whose request was acknowledged. */
 export interface OwnedKey {
@@ -67,6 +67,6 @@ export function deviation(
   later: Answered,
 ): { readonly what: string; readonly expected: string; readonly actual: string } | null {
   const isAcknowledged: boolean = isSuccess(history, later);
-  if (isAcknowledged) return otherAnswer(owner.outcome, later.outcome, history.contract);
+  if (isAcknowledged) return otherResponse(owner.outcome, later.outcome, history.contract);
   return { what: "status", expected: String(owner.outcome.status), actual: String(later.outcome.status) };
 }

@@ -3,8 +3,8 @@ import { connectionsOf, cutsConnections, natureOf } from "../../model/run/fault-
 import type { History, Recorded } from "../../model/run/history.ts";
 import { recoversWithinMs } from "../../model/run/recovery.ts";
 import { AFTERMATH_MS } from "../../model/run/tolerances.ts";
-import { isSuccess } from "./answers.ts";
 import { isErrorOrTimeout, refusedByStore } from "./errors.ts";
+import { isSuccess } from "./responses.ts";
 
 /** Clients of earlier scenarios may still be retrying, so an outage belongs to the whole environment. */
 const known = new WeakMap<History["environment"], ReadonlySet<string>>();

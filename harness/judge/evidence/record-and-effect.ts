@@ -7,10 +7,10 @@ import type { History, KeyGroup, Observation, Recorded } from "../../model/run/h
 import { LAST_STATEMENTS_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
-import { endpointOf, isServerError, isSuccess } from "./answers.ts";
 import { faultReach, killedAt } from "./fault-reach.ts";
 import { groupsWithOwnKey, keyAsTaken } from "./key-group.ts";
 import { oncePerHistory } from "./once.ts";
+import { endpointOf, isServerError, isSuccess } from "./responses.ts";
 import { hasLeftItsKey } from "./slow-machine.ts";
 import { countUntil } from "./spans.ts";
 

@@ -5,10 +5,10 @@
 
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import { withinRetention } from "./answers.ts";
 import { keyIdentity, requestOf, separatesEverything, surelyOneKey } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 import { refusesOtherPayloads, takesOnePayload } from "./other-payload.ts";
+import { withinRetention } from "./responses.ts";
 
 export interface ReferenceUse {
   readonly reference: string;

@@ -1,6 +1,6 @@
 /** Notes about the writes and commits that the database refused one after the other. They change no verdict. */
 import type { FaultWindow, History } from "../../model/run/history.ts";
-import { isSuccess } from "./answers.ts";
+import { isSuccess } from "./responses.ts";
 
 export function refusalNotes(history: History): readonly string[] {
   const refusals = history.faults.filter(({ fault, struck }) => fault === "write-refused" && struck !== undefined);

@@ -1,8 +1,8 @@
 /** Keys that were sent with several payloads, under a contract by which only one of these can take effect. */
 import type { History, KeyGroup } from "../../model/run/history.ts";
-import { withinRetention } from "./answers.ts";
 import { takesOnePayload } from "./other-payload.ts";
 import { subjectsOf } from "./record-and-effect.ts";
+import { withinRetention } from "./responses.ts";
 
 export interface SeveralPayloads {
   readonly group: KeyGroup;

@@ -22,16 +22,16 @@ const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
 export function situationOf(history: History, { key, attempts: ids }: Violation): Situation | null {
   const witnesses = history.attempts.filter(({ attempt }) => ids.includes(attempt.id));
   const attempts = key === null ? witnesses : history.attempts.filter(({ attempt }) => attempt.key === key);
-  const struck = history.faults.filter(
-    (window) => attempts.some((one) => wasStruck(window, one)) || liesBetween(window, attempts),
+  const fired = history.faults.filter(
+    (window) => attempts.some((one) => wasFired(window, one)) || liesBetween(window, attempts),
   );
-  const [fault] = struck;
+  const [fault] = fired;
   if (fault !== undefined) return SITUATION_OF_FAULT[fault.fault] ?? "after-failure";
   if (attempts.some(hasFailed)) return "after-failure";
   return attempts.some((one) => attempts.some((other) => overlap(one, other))) ? "concurrent" : null;
 }
 
-function wasStruck({ from, until, replica, operation }: FaultWindow, { attempt, invokedAt, completedAt }: Recorded) {
+function wasFired({ from, until, replica, operation }: FaultWindow, { attempt, invokedAt, completedAt }: Recorded) {
   const isThere =
     operation === null ? replica === null || replica === attempt.replica : operation === attempt.operation;
   return isThere && from <= completedAt && until >= invokedAt;

@@ -4,7 +4,7 @@
  */
 
 import type { History, Recorded } from "../../model/run/history.ts";
-import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import {
   BUSY_SHARE,
   OWN_TIMEOUT_MS,
@@ -15,10 +15,10 @@ import {
 } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { endpointOf, isConflict, isServerError, isTurnedAway } from "./answers.ts";
 import { faultReach } from "./fault-reach.ts";
 import { operationIdentity } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
+import { endpointOf, isConflict, isServerError, isTurnedAway } from "./responses.ts";
 
 type Times = Pick<Recorded, "invokedAt" | "completedAt">;
 

@@ -6,8 +6,8 @@
 import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { type Answered, isConflict, isMismatch, isSuccess, withinRetention } from "./answers.ts";
 import { ownGroups, requestOf } from "./key-scope.ts";
+import { type Answered, isConflict, isMismatch, isSuccess, withinRetention } from "./responses.ts";
 import { countUntil } from "./spans.ts";
 
 export interface Takeover {

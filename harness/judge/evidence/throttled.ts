@@ -4,10 +4,10 @@
  * anything else, the target has stored the refusal as the answer to these keys.
  */
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
-import { isFinal, isThrottled } from "../../model/run/patience.ts";
+import { isFinal, isThrottled } from "../../model/run/retry-policy.ts";
 import { THROTTLED_TRIES_MIN } from "../../model/run/tolerances.ts";
-import { isSuccess, withinRetention } from "./answers.ts";
 import { oncePerHistory } from "./once.ts";
+import { isSuccess, withinRetention } from "./responses.ts";
 
 /** Was it told to wait by a limit that ends? Then the answer says nothing of its key. */
 export function isThrottledForAWhile(history: History, { attempt, outcome }: Recorded): boolean {

@@ -13,8 +13,8 @@ import { hasSpoiledItem } from "../../model/target/invalid-item.ts";
 import type { Attempt, Payload } from "../../model/target/operation.ts";
 import { formValue } from "../../model/target/payload-form.ts";
 import type { VariationName } from "../../model/target/payload-variation.ts";
-import { isAnswered, isSuccess } from "./answers.ts";
 import { oncePerHistory } from "./once.ts";
+import { hasResponse, isSuccess } from "./responses.ts";
 
 /** No service that takes these for the plain value executes what its client asked for. */
 const NEVER_EQUAL: readonly VariationName[] = ["sign", "scale", "size"];
@@ -51,7 +51,7 @@ const variationsShown = oncePerHistory((history): ReadonlySet<string> => {
 
 function isShown(history: History, { reference, attempts }: OperationRecord, { payload, request }: Attempt): boolean {
   const success = attempts.find((one) => isSuccess(history, one));
-  if (success === undefined || !isAnswered(success) || payload.kind !== "changed") return false;
+  if (success === undefined || !hasResponse(success) || payload.kind !== "changed") return false;
   const written = fieldIn(request.body, payload.field) ?? formValue(request.body, payload.field);
   if (written === undefined) return false;
   // Forms and other text have no types.
@@ -87,7 +87,7 @@ function isLong({ payload }: Attempt): boolean {
 }
 
 /** Null unless the target accepted none of the texts that would have made its answers long. */
-export function withoutLongAnswers(history: History): Verdict | null {
+export function withoutLongResponses(history: History): Verdict | null {
   const { attempts } = history;
   const isTried = attempts.length > 0 && attempts.every(({ attempt }) => isLong(attempt));
   if (!isTried || attempts.some((one) => isSuccess(history, one))) return null;

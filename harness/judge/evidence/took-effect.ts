@@ -4,8 +4,8 @@
  */
 
 import type { Downstream, History, Recorded } from "../../model/run/history.ts";
-import { endpointOf } from "./answers.ts";
 import { callFindings } from "./call-findings.ts";
+import { endpointOf } from "./responses.ts";
 
 export interface Held {
   readonly what: "effect" | "charge";

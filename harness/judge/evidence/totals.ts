@@ -2,10 +2,10 @@
 import type { PlainTotals } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import { requestWithoutNames } from "../../model/target/operation.ts";
-import { isRejected, isSuccess } from "./answers.ts";
 import { faultReach } from "./fault-reach.ts";
 import { promisesEffect } from "./jobs.ts";
 import type { ReferenceUse } from "./reference-use.ts";
+import { isRejected, isSuccess } from "./responses.ts";
 
 export interface ComparedTotal {
   readonly column: string;

@@ -18,7 +18,7 @@ export function summaryOf(
   const judged = all.filter(({ part }) => JUDGED.includes(part.role)).map(({ part }) => part);
   const unjudged = rules.count.filter((name) => !judged.some((part) => isListed([name], part)));
   const failed = new Set(deviations.filter(({ isProved }) => isProved).map(({ part }) => part.name));
-  const doubts = deviations.filter(({ part }) => !failed.has(part.name));
+  const warnings = deviations.filter(({ part }) => !failed.has(part.name));
   return {
     // A run that can only warn has watched nothing that could fail it.
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
@@ -31,7 +31,7 @@ export function summaryOf(
       role: part.role,
       seen: `${amountInWords(part, part.unit)} for each ${part.isPerAttempt ? "attempt" : "operation"}`,
     })),
-    warnings: [...grouped(doubts, ({ part }) => part.name)].map(([name, same]) => ({
+    warnings: [...grouped(warnings, ({ part }) => part.name)].map(([name, same]) => ({
       message: messageOf(same),
       choices: [
         { when: "if it is an effect", line: lineFor("count", rules, name) },

@@ -53,7 +53,7 @@ function judged(
     ...more,
   };
   const events = sketch
-    .withoutBooks()
+    .withoutGroundTruth()
     .events()
     .map((event): Event => {
       const create = event.type === "run" ? event.run.endpoints["create"] : undefined;

@@ -3,10 +3,10 @@ import { requestShape } from "../../model/run/footprint.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Sample, Write } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
-import { isAnswered, isRejected, isServerError, isSuccess } from "../evidence/answers.ts";
 import { validOperations } from "../evidence/final-refusal.ts";
 import { promisesEffect } from "../evidence/jobs.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
+import { hasResponse, isRejected, isServerError, isSuccess } from "../evidence/responses.ts";
 
 export interface WrittenUse extends ReferenceUse {
   readonly scenario: string;
@@ -47,7 +47,7 @@ export function writtenUses(
       endpoints.length === 1 &&
       (kinds.every(isLikeSamples) || attempts.every((one) => isRejected(history, one) || isLikeSamples(one.attempt)));
     const hasFailed = attempts.some(
-      (one) => !isAnswered(one) || one.attempt.condition === "fails" || isServerError(one),
+      (one) => !hasResponse(one) || one.attempt.condition === "fails" || isServerError(one),
     );
     return {
       ...use,

@@ -44,7 +44,7 @@ test("an acknowledged operation that calls the processor has a charge there", ()
 });
 
 test("of a target that names no books the processor's say what was lost", () => {
-  const sketch = (endpoint: string) => new HistorySketch().withoutBooks().attempt({ endpoint }, 0, 5).books([]);
+  const sketch = (endpoint: string) => new HistorySketch().withoutGroundTruth().attempt({ endpoint }, 0, 5).books([]);
   expect(check(sketch("charge").account([{ result: "failed" }]))).toMatchObject({
     result: "fail",
     violations: [{ expected: "1 charge" }],
@@ -147,7 +147,7 @@ test("what was not acknowledged may be missing", () => {
 
 test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20);
-  expect(check(sketch().withoutBooks())).toMatchObject({ result: "skip", excused: true });
+  expect(check(sketch().withoutGroundTruth())).toMatchObject({ result: "skip", excused: true });
   expect(check(sketch().books([], { quiet: false })).result).toBe("inconclusive");
   expect(check(sketch()).result).toBe("inconclusive");
 });

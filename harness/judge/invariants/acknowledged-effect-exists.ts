@@ -4,9 +4,9 @@
  */
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
-import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
-import { name } from "../evidence/answers.ts";
+import { name } from "../evidence/responses.ts";
 import { heldOf } from "../evidence/took-effect.ts";
 
 export const acknowledgedEffectExists = {
@@ -16,7 +16,7 @@ export const acknowledgedEffectExists = {
 
   check(history: History) {
     const { effects } = history;
-    if (!effects.known && !effects.absent) return withoutBooks(effects);
+    if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const violations: Violation[] = [];
     let checked = 0;
     for (const [reference, { witnesses, references }] of acknowledgementsByReference(history)) {
@@ -35,7 +35,7 @@ export const acknowledgedEffectExists = {
         }),
       );
     }
-    if (checked === 0 && !effects.known) return withoutBooks(effects);
+    if (checked === 0 && !effects.known) return withoutGroundTruth(effects);
     return verdictOf(checked, violations, "no operation was acknowledged");
   },
 } as const satisfies Invariant;

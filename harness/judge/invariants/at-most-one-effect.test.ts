@@ -142,7 +142,7 @@ test.each([
 
 test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20);
-  expect(atMostOneEffect.check(sketch().withoutBooks().build()).result).toBe("skip");
+  expect(atMostOneEffect.check(sketch().withoutGroundTruth().build()).result).toBe("skip");
   expect(atMostOneEffect.check(sketch().books([], { quiet: false }).build()).result).toBe("inconclusive");
 });
 

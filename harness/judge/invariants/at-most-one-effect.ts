@@ -7,15 +7,15 @@ import {
   type Violation,
   verdictOf,
   violation,
-  withoutBooks,
+  withoutGroundTruth,
 } from "../../model/run/invariant.ts";
-import { isServerError, isSuccess, name } from "../evidence/answers.ts";
 import {
   forgottenReferences,
   nothingRemembered,
   type ReferenceUse,
   rememberedReferences,
 } from "../evidence/reference-use.ts";
+import { isServerError, isSuccess, name } from "../evidence/responses.ts";
 import { severalPayloads } from "../evidence/several-payloads.ts";
 
 export const atMostOneEffect = {
@@ -24,7 +24,7 @@ export const atMostOneEffect = {
   statement: "An operation takes effect at most once, however often it is attempted",
 
   check(history: History) {
-    if (!history.effects.known) return withoutBooks(history.effects);
+    if (!history.effects.known) return withoutGroundTruth(history.effects);
     const effects = history.effects.value;
     const violations: Violation[] = [];
     let checked = 0;
@@ -35,7 +35,7 @@ export const atMostOneEffect = {
       violations.push(
         violation(attempts, {
           harm: "twice",
-          message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${mostTelling(history, attempts).map(name).join(", ")}`,
+          message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
           expected: `at most ${counted(requests, "effect")}`,
           actual: `${found} effects in the books`,
         }),
@@ -73,7 +73,7 @@ function perKey(
 ): Violation {
   return violation(attempts, {
     harm: "twice",
-    message: `${found} effects of ${references.join(" and ")}, which were all sent with the key ${key}: ${mostTelling(history, attempts).map(name).join(", ")}`,
+    message: `${found} effects of ${references.join(" and ")}, which were all sent with the key ${key}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
     expected: "at most 1 effect under the key",
     actual: `${found} effects in the books`,
   });
@@ -82,7 +82,7 @@ function perKey(
 const NAMED_MAX = 8;
 
 /** In their order, those that can have taken effect before those that were told that they have not. */
-function mostTelling(history: History, attempts: readonly Recorded[]): readonly Recorded[] {
+function mostRelevant(history: History, attempts: readonly Recorded[]): readonly Recorded[] {
   const rankOf = (one: Recorded): number => {
     if (isSuccess(history, one)) return 0;
     return one.outcome.kind !== "responded" || isServerError(one) ? 1 : 2;

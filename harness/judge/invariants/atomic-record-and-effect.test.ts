@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
 import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { groupOf, hasKeyToItself, resultOf, statusOf, succeeded } from "../../dev/testing/naive.ts";
-import { outlasted, toldToWait, underFault } from "../../dev/testing/naive-answers.ts";
+import { outlasted, toldToWait, underFault } from "../../dev/testing/naive-responses.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import { atomicRecordAndEffect } from "./atomic-record-and-effect.ts";
@@ -124,7 +124,7 @@ test("the store may keep a key in lower case where the contract is silent on cas
 });
 
 test("without both books it is skipped and excused, without a reading it is skipped", () => {
-  expect(check(new HistorySketch().withoutBooks().attempt({}, 0, 10))).toEqual({
+  expect(check(new HistorySketch().withoutGroundTruth().attempt({}, 0, 10))).toEqual({
     result: "skip",
     reason: "the target file names no key records",
     excused: true,

@@ -6,7 +6,6 @@
 import { counted } from "../../core/counted.ts";
 import type { History, KeyGroup } from "../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { name } from "../evidence/answers.ts";
 import {
   endedBefore,
   lastReading,
@@ -17,6 +16,7 @@ import {
   sightOf,
   subjectsOf,
 } from "../evidence/record-and-effect.ts";
+import { name } from "../evidence/responses.ts";
 
 export const atomicRecordAndEffect = {
   id: "atomic-record-and-effect",

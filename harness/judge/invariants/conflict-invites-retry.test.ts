@@ -11,7 +11,7 @@ import {
   statusOf,
   toldOtherPayload,
   toldToWait,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import { conflictInvitesRetry } from "./conflict-invites-retry.ts";
 
 const optional = { answers: [{ status: 409 }], retryAfter: "optional" } as const;

@@ -13,7 +13,7 @@ import {
   succeeded,
   toldOtherPayload,
   toldToWait,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import { conflictOnlyWhileInFlight } from "./conflict-only-while-in-flight.ts";
 

@@ -3,14 +3,14 @@
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import { LEASE_MARGIN_MS } from "../../model/run/tolerances.ts";
 import { type Contract, patternsText } from "../../model/target/contract.ts";
-import { type Answered, endpointOf, isMismatch, isServerError, isSuccess, name } from "../evidence/answers.ts";
 import { isRefusedAsInvalid, type KeyUse, keyUses, withoutConflicts } from "../evidence/conflict.ts";
 import { explanationOf } from "../evidence/explanation.ts";
 import { faultReach, killedAt } from "../evidence/fault-reach.ts";
 import { requestOf } from "../evidence/key-scope.ts";
+import { type Answered, endpointOf, isMismatch, isServerError, isSuccess, name } from "../evidence/responses.ts";
 import { delayMicros, mayHaveMissedProcessor } from "../evidence/slow-machine.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
 

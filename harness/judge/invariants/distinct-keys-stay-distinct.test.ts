@@ -13,7 +13,7 @@ import {
   statusOf,
   succeeded,
 } from "../../dev/testing/naive.ts";
-import { wasUndisturbed } from "../../dev/testing/naive-answers.ts";
+import { wasUndisturbed } from "../../dev/testing/naive-responses.ts";
 import { isBorrowed } from "../../dev/testing/naive-telling.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { distinctKeysStayDistinct } from "./distinct-keys-stay-distinct.ts";

@@ -3,10 +3,13 @@
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { describe, excerpt, excerptAround } from "../../model/target/operation.ts";
-import { saySame } from "../evidence/answer-difference.ts";
+import { wasDeclined } from "../evidence/declines.ts";
+import { carries, groupsWithOwnKey, loneFirst } from "../evidence/key-group.ts";
+import { showsResponseOf } from "../evidence/own-effect.ts";
+import { saySame } from "../evidence/response-difference.ts";
 import {
   type Answered,
-  isAnswered,
+  hasResponse,
   isConflict,
   isMarkedReplay,
   isMismatch,
@@ -14,10 +17,7 @@ import {
   isValidationError,
   name,
   withinRetention,
-} from "../evidence/answers.ts";
-import { wasDeclined } from "../evidence/declines.ts";
-import { carries, groupsWithOwnKey, loneFirst } from "../evidence/key-group.ts";
-import { showsResponseOf } from "../evidence/own-effect.ts";
+} from "../evidence/responses.ts";
 
 export const distinctKeysStayDistinct = {
   id: "distinct-keys-stay-distinct",
@@ -31,7 +31,7 @@ export const distinctKeysStayDistinct = {
     let checked = 0;
     // With one key alone there is none that it could be taken for.
     for (const group of groups.length < 2 ? [] : groups) {
-      if (!group.attempts.some(isAnswered)) continue;
+      if (!group.attempts.some(hasResponse)) continue;
       checked += 1;
       const found = mistaken(history, group) ?? unearned(history, group) ?? foreign(history, group, references);
       if (found) violations.push(found);

@@ -19,7 +19,7 @@ import {
   toldOtherPayload,
   toldToWait,
   underFault,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";

@@ -4,11 +4,11 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { SLOW_ERRORS_MAX, SLOW_ERRORS_SHARE_MAX } from "../../model/run/tolerances.ts";
 import { excerpt } from "../../model/target/operation.ts";
-import { endpointOf, isAnswered, name } from "../evidence/answers.ts";
 import { isTimeout } from "../evidence/errors.ts";
 import { excusedCounts, excusesOf } from "../evidence/excuses.ts";
 import { explanationOf } from "../evidence/explanation.ts";
 import { operationIdentity } from "../evidence/key-scope.ts";
+import { endpointOf, hasResponse, name } from "../evidence/responses.ts";
 
 const WITNESSES_MAX = 5;
 const KEYLESS_TOO =
@@ -30,7 +30,7 @@ export const duplicatesCauseNoServerError = {
       if (recorded.attempt.condition === "fails" || explanationOf(history, recorded, ["fault"]) !== null) continue;
       const excuse = excuses.get(recorded);
       if (excuse === undefined) {
-        if (isAnswered(recorded)) checked += 1;
+        if (hasResponse(recorded)) checked += 1;
       } else if (endpointOf(history, recorded).isBaseline) {
         isKeylessHung ||= isTimeout(recorded);
       } else if (excuse === null && !probes.has(recorded.attempt.id)) {
@@ -42,14 +42,14 @@ export const duplicatesCauseNoServerError = {
       }
     }
     if (failed.size > 0 && isKeylessHung) return { result: "inconclusive", reason: KEYLESS_TOO };
-    const doubt = failed.size === 0 ? doubtOf(history) : null;
-    if (doubt !== null) return { result: "inconclusive", reason: doubt };
+    const warning = failed.size === 0 ? warningOf(history) : null;
+    if (warning !== null) return { result: "inconclusive", reason: warning };
     return verdictOf(checked, [...failed.values()].map(accuse), "no attempt was answered that no fault reached");
   },
 } as const satisfies Invariant;
 
 /** Why the errors that slowness explains leave the verdict open, or null. */
-function doubtOf(history: History): string | null {
+function warningOf(history: History): string | null {
   const slow = [...excusesOf(history)].flatMap(([one, excuse]) =>
     excuse === "slow-machine" && !endpointOf(history, one).isBaseline ? [one] : [],
   );
@@ -66,7 +66,7 @@ function accuse(failed: readonly Recorded[]): Violation {
   const witnesses = failed.slice(0, WITNESSES_MAX);
   const more = failed.length > WITNESSES_MAX ? ` and ${failed.length - WITNESSES_MAX} more` : "";
   const hung = failed.filter(isTimeout).length;
-  const said = failed.find(isAnswered)?.outcome;
+  const said = failed.find(hasResponse)?.outcome;
   return violation(witnesses, {
     message: `${counted(failed.length, "attempt")} of ${what(failed)} failed, and no fault explains it: ${witnesses.map(name).join(", ")}${more}`,
     expected: "an answer below 500",

@@ -11,7 +11,7 @@ import {
   succeeded,
   toldToWait,
   turnedAway,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import { duplicatesGetAPromisedAnswer } from "./duplicates-get-a-promised-answer.ts";
 
 const check = (sketch: HistorySketch) => duplicatesGetAPromisedAnswer.check(sketch.build());

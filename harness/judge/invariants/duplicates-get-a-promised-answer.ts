@@ -3,18 +3,18 @@
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { type Contract, patternsText } from "../../model/target/contract.ts";
+import { ABOUT_THE_CALLER, type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { ownGroups, requestOf } from "../evidence/key-scope.ts";
 import {
   type Answered,
   endpointOf,
-  isAnswered,
+  hasResponse,
   isConflict,
   isServerError,
   isSuccess,
   name,
   withinRetention,
-} from "../evidence/answers.ts";
-import { ABOUT_THE_CALLER, type Explanation, explanationOf } from "../evidence/explanation.ts";
-import { ownGroups, requestOf } from "../evidence/key-scope.ts";
+} from "../evidence/responses.ts";
 
 const ACCEPTED: readonly Explanation[] = [...ABOUT_THE_CALLER, "decline"];
 
@@ -76,7 +76,7 @@ function isRefusedForItself(history: History, { attempts }: KeyGroup): boolean {
 }
 
 function isRefusal(recorded: Recorded): boolean {
-  return isAnswered(recorded) && recorded.outcome.status >= 400 && !isServerError(recorded);
+  return hasResponse(recorded) && recorded.outcome.status >= 400 && !isServerError(recorded);
 }
 
 function duplicatesOf(contract: Contract, group: KeyGroup): readonly Answered[] {
@@ -87,7 +87,7 @@ function duplicatesOf(contract: Contract, group: KeyGroup): readonly Answered[] 
     const { payload, condition, forged } = one.attempt;
     const isPlain = payload.kind === "original" || payload.kind === "spelling";
     const isJudged = isPlain && condition !== "fails" && !forged && !(startedAlone && one === first);
-    return isJudged && isAnswered(one) && !isServerError(one);
+    return isJudged && hasResponse(one) && !isServerError(one);
   });
 }
 

@@ -161,7 +161,7 @@ test("answers that never show what the books hold are the target's right, unless
 
 test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20);
-  expect(check(sketch().withoutBooks())).toMatchObject({ result: "skip", excused: true });
+  expect(check(sketch().withoutGroundTruth())).toMatchObject({ result: "skip", excused: true });
   expect(check(sketch().books([], { quiet: false })).result).toBe("inconclusive");
 });
 

@@ -8,9 +8,9 @@ import { fieldIn, isPattern } from "../../core/field.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
-import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
-import { endpointOf, isSuccess, name } from "../evidence/answers.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { mayShowOthers, nothingRemembered, rememberedReferences } from "../evidence/reference-use.ts";
+import { endpointOf, isSuccess, name } from "../evidence/responses.ts";
 
 export const effectMatchesAnswer = {
   id: "effect-matches-answer",
@@ -18,7 +18,7 @@ export const effectMatchesAnswer = {
   statement: "The values in the answer to an operation are those of its effect in the books",
 
   check(history: History) {
-    if (!history.effects.known) return withoutBooks(history.effects);
+    if (!history.effects.known) return withoutGroundTruth(history.effects);
     if (history.footprints?.areEffects) {
       return { result: "skip", reason: "only a query shows the values of an effect (effects.sql)", excused: true };
     }

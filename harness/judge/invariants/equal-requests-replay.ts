@@ -3,18 +3,18 @@
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { describe, type Payload } from "../../model/target/operation.ts";
-import { otherAnswer } from "../evidence/answer-difference.ts";
+import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
+import { otherResponse } from "../evidence/response-difference.ts";
 import {
   type Answered,
-  isAnswered,
+  hasResponse,
   isConflict,
   isServerError,
   isSuccess,
   isTurnedAway,
   name,
   withinRetention,
-} from "../evidence/answers.ts";
-import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
+} from "../evidence/responses.ts";
 
 export const equalRequestsReplay = {
   id: "equal-requests-replay",
@@ -52,7 +52,7 @@ function judged(
   for (const later of withinRetention(history.contract, group)) {
     if (later.attempt.fingerprint !== owner.attempt.fingerprint || !isAfter(later, owner)) continue;
     if (spellingOf(later.attempt.payload) === spellingOf(owner.attempt.payload)) continue;
-    if (!isAnswered(later) || isConflict(history.contract, later)) continue;
+    if (!hasResponse(later) || isConflict(history.contract, later)) continue;
     if (isServerError(later) || isTurnedAway(later)) continue;
     checked += 1;
     const proof = faultOf(history, owner, later);
@@ -70,7 +70,7 @@ function faultOf(history: History, owner: Answered, later: Recorded): Parameters
       actual: describe(later.outcome),
     };
   }
-  const found = otherAnswer(owner.outcome, later.outcome, history.contract);
+  const found = otherResponse(owner.outcome, later.outcome, history.contract);
   if (found === null) return null;
   return {
     message: `${sentence} and was answered with another ${found.what}`,

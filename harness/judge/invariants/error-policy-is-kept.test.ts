@@ -15,7 +15,7 @@ import {
   toldToWait,
   turnedAway,
   underFault,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { errorPolicyIsKept } from "./error-policy-is-kept.ts";

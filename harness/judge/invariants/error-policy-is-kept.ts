@@ -11,7 +11,12 @@ import {
 } from "../../model/run/invariant.ts";
 import type { Contract, Storage } from "../../model/target/contract.ts";
 import { describe } from "../../model/target/operation.ts";
-import { difference } from "../evidence/answer-difference.ts";
+import { outboundCallsOf } from "../evidence/call-findings.ts";
+import { isRefusedAsInvalid } from "../evidence/conflict.ts";
+import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { ownGroups, requestOf } from "../evidence/key-scope.ts";
+import { isAboutItsKey } from "../evidence/owner.ts";
+import { difference } from "../evidence/response-difference.ts";
 import {
   type Answered,
   firstSuccess,
@@ -21,12 +26,7 @@ import {
   isSuccess,
   name,
   withinRetention,
-} from "../evidence/answers.ts";
-import { outboundCallsOf } from "../evidence/call-findings.ts";
-import { isRefusedAsInvalid } from "../evidence/conflict.ts";
-import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
-import { ownGroups, requestOf } from "../evidence/key-scope.ts";
-import { isAboutItsKey } from "../evidence/owner.ts";
+} from "../evidence/responses.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
 
 export const errorPolicyIsKept = {
@@ -143,7 +143,7 @@ function afterInvalid(history: History, group: KeyGroup, policy: Policy | null):
   // The promise is about the invalid body of the target file. Another layer may refuse an item that we spoiled.
   if (policy === null || !group.kinds.some(({ payload }) => payload.kind === "invalid" && !payload.item)) return null;
   const attempts = withinRetention(contract, group);
-  const error = firstCompleted(attempts, (one): one is Answered => isInvalidAnswer(history, one));
+  const error = firstCompleted(attempts, (one): one is Answered => isInvalidResponse(history, one));
   if (error === null || !ownsItsKey(contract, group, error)) return null;
   const later = attempts.filter((one): one is Answered => isLater(one, error) && isAboutItsKey(history, one));
   const isSame = (one: Recorded): boolean => asksTheSame(contract, one, error);
@@ -157,7 +157,7 @@ function afterInvalid(history: History, group: KeyGroup, policy: Policy | null):
 }
 
 /** A validation error that cannot be a conflict as well. */
-function isInvalidAnswer(history: History, recorded: Recorded): recorded is Answered {
+function isInvalidResponse(history: History, recorded: Recorded): recorded is Answered {
   return isRefusedAsInvalid(history, recorded) && !isConflict(history.contract, recorded);
 }
 
@@ -190,7 +190,7 @@ function executed(history: History, group: KeyGroup, error: Answered, corrected:
 /** For how long a rival may have the key. The invalid request leaves it free again; any other may have won it. */
 function claimOf(history: History, rival: Recorded, error: Answered): readonly Span[] {
   if (rival.outcome.kind === "refused") return [];
-  const leavesItFree = asksTheSame(history.contract, rival, error) && isInvalidAnswer(history, rival);
+  const leavesItFree = asksTheSame(history.contract, rival, error) && isInvalidResponse(history, rival);
   return [{ from: rival.invokedAt, until: leavesItFree ? rival.completedAt : Infinity }];
 }
 
@@ -246,7 +246,7 @@ function afterDecline(history: History, group: KeyGroup, policy: Policy | null):
     return null;
   }
   const attempts = withinRetention(contract, group);
-  const error = firstCompleted(attempts, (one): one is Answered => isDeclineAnswer(history, one));
+  const error = firstCompleted(attempts, (one): one is Answered => isDeclineResponse(history, one));
   if (error === null || !ownsItsKey(contract, group, error)) return null;
   return {
     error,
@@ -265,7 +265,7 @@ function wasDeclined({ downstream }: History, reference: string): boolean {
   return calls.find(({ result }) => result === "charged" || result === "declined")?.result === "declined";
 }
 
-function isDeclineAnswer(history: History, one: Recorded): one is Answered {
+function isDeclineResponse(history: History, one: Recorded): one is Answered {
   const { contract } = history;
   return (
     isAboutItsKey(history, one) &&

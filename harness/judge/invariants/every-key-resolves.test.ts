@@ -10,9 +10,9 @@ import {
   toldOtherPayload,
   toldToWait,
   waitsUnderFault,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
-import { resolvesWithinMs } from "../../model/run/patience.ts";
+import { resolvesWithinMs } from "../../model/run/retry-policy.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { everyKeyResolves } from "./every-key-resolves.ts";
 

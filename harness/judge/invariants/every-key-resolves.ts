@@ -10,15 +10,15 @@ import {
   verdictOf,
   violation,
 } from "../../model/run/invariant.ts";
-import { isFinal, isThrottled, isToldToWait, resolvesWithinMs, wasItsOwnTurn } from "../../model/run/patience.ts";
+import { isFinal, isThrottled, isToldToWait, resolvesWithinMs, wasItsOwnTurn } from "../../model/run/retry-policy.ts";
 import { OWN_TURNS_MAX, PATIENCE_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { describe, type Micros, sameBody } from "../../model/target/operation.ts";
-import { endpointOf, isConflict, isServerError, name } from "../evidence/answers.ts";
 import { explanationOf } from "../evidence/explanation.ts";
 import { type FaultReach, faultReach } from "../evidence/fault-reach.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { outlastedLeases } from "../evidence/outlasted-lease.ts";
+import { endpointOf, isConflict, isServerError, name } from "../evidence/responses.ts";
 import { throttledForGood } from "../evidence/throttled.ts";
 
 export const everyKeyResolves = {

@@ -12,18 +12,18 @@ import {
   verdictOf,
   violation,
 } from "../../model/run/invariant.ts";
-import { type AnswerPattern, patternsText } from "../../model/target/contract.ts";
+import { patternsText, type ResponsePattern } from "../../model/target/contract.ts";
 import { excerpt, type Payload } from "../../model/target/operation.ts";
+import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
 import {
   type Answered,
-  isAnswered,
+  hasResponse,
   isMismatch,
   isSuccess,
   isValidationError,
   name,
   withinRetention,
-} from "../evidence/answers.ts";
-import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
+} from "../evidence/responses.ts";
 import { isToldApart, isVariation } from "../evidence/told-apart.ts";
 
 export const everyOutcomeFieldIsFingerprinted = {
@@ -66,15 +66,15 @@ interface Tries {
 
 type Change = Pick<Tries, "what" | "advice" | "isLookAlike">;
 
-function triesOf(history: History, mismatch: readonly AnswerPattern[]): readonly Tries[] {
+function triesOf(history: History, mismatch: readonly ResponsePattern[]): readonly Tries[] {
   const byWhat = new Map<string, Tries>();
   for (const group of history.groups) {
     // Attempts of one kind differ in no field.
     const owner = group.kinds.length > 1 && hasOrdinaryKey(group) ? ownerOf(history, group) : null;
     if (owner === null) continue;
     for (const later of withinRetention(history.contract, group)) {
-      const change = isAfter(later, owner) && isAnswered(later) ? changeBetween(owner, later) : null;
-      if (change === null || !isAnswered(later) || !isToldApart(history, later)) continue;
+      const change = isAfter(later, owner) && hasResponse(later) ? changeBetween(owner, later) : null;
+      if (change === null || !hasResponse(later) || !isToldApart(history, later)) continue;
       const what = `${change.what} of ${group.endpoint}`;
       const tries = byWhat.get(what) ?? { ...change, judged: 0, open: 0, violation: null };
       byWhat.set(what, tries);
@@ -116,7 +116,7 @@ function count(
   tries: Tries,
   owner: Answered,
   later: Recorded,
-  mismatch: readonly AnswerPattern[],
+  mismatch: readonly ResponsePattern[],
 ): void {
   if (isMismatch(history.contract, later)) tries.judged += 1;
   else if (isSuccess(history, later)) {

@@ -3,7 +3,7 @@ import { strict } from "../../contracts/strict.ts";
 import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
 import { type AttemptSketch, answer, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { groupOf, hasKeyToItself, marked, resultOf, statusOf, succeeded } from "../../dev/testing/naive.ts";
-import { wasUndisturbed } from "../../dev/testing/naive-answers.ts";
+import { wasUndisturbed } from "../../dev/testing/naive-responses.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { internalMarkersAreInert } from "./internal-markers-are-inert.ts";
 

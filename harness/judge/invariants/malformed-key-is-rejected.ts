@@ -2,11 +2,11 @@
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { type AnswerPattern, type Contract, matchesAny, patternsText } from "../../model/target/contract.ts";
+import { type Contract, matchesAny, patternsText, type ResponsePattern } from "../../model/target/contract.ts";
 import type { Attempt } from "../../model/target/operation.ts";
-import { type Answered, isAnswered, isTurnedAway, name } from "../evidence/answers.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "../evidence/explanation.ts";
 import { attemptsOfKind } from "../evidence/kind.ts";
+import { type Answered, hasResponse, isTurnedAway, name } from "../evidence/responses.ts";
 
 type Malformed = NonNullable<Attempt["malformed"]>;
 
@@ -28,7 +28,7 @@ export const malformedKeyIsRejected = {
     let checked = 0;
     for (const recorded of attemptsOfKind(history, ({ malformed }) => malformed !== null)) {
       const { malformed, endpoint, key } = recorded.attempt;
-      if (malformed === null || key === null || !isAnswered(recorded)) continue;
+      if (malformed === null || key === null || !hasResponse(recorded)) continue;
       const allowed = allowedFor(malformed, promised, history.contract);
       const isRight = matchesAny(allowed, recorded.outcome);
       if (!isRight && isOtherwiseRefused(history, recorded)) continue;
@@ -49,9 +49,9 @@ export const malformedKeyIsRejected = {
 /** An empty key may be refused as a missing one: a header without a value is hard to tell from none. */
 function allowedFor(
   malformed: Malformed,
-  promised: readonly AnswerPattern[],
+  promised: readonly ResponsePattern[],
   { key }: Contract,
-): readonly AnswerPattern[] {
+): readonly ResponsePattern[] {
   return malformed === "empty" && typeof key.missing !== "string" ? [...promised, ...key.missing] : promised;
 }
 

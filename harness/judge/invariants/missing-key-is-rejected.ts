@@ -3,9 +3,9 @@
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { matchesAny, patternsText } from "../../model/target/contract.ts";
-import { endpointOf, isAnswered, isTurnedAway, name } from "../evidence/answers.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "../evidence/explanation.ts";
 import { attemptsOfKind } from "../evidence/kind.ts";
+import { endpointOf, hasResponse, isTurnedAway, name } from "../evidence/responses.ts";
 
 export const missingKeyIsRejected = {
   id: "missing-key-is-rejected",
@@ -22,7 +22,7 @@ export const missingKeyIsRejected = {
     let checked = 0;
     for (const recorded of attemptsOfKind(history, ({ key }) => key === null)) {
       const { endpoint, payload } = recorded.attempt;
-      if (!isAnswered(recorded) || endpointOf(history, recorded).isBaseline) continue;
+      if (!hasResponse(recorded) || endpointOf(history, recorded).isBaseline) continue;
       const isRight = matchesAny(missing, recorded.outcome);
       // A limit, a gateway, or a request that is invalid for another reason too.
       const isAboutTheCaller = explanationOf(history, recorded, ABOUT_THE_CALLER) !== null;

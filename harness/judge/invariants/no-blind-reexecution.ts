@@ -11,11 +11,11 @@
  */
 import type { Call } from "../../model/run/account.ts";
 import type { History } from "../../model/run/history.ts";
-import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import { name } from "../evidence/answers.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
 import { nothingRemembered, rememberedReferences } from "../evidence/reference-use.ts";
+import { name } from "../evidence/responses.ts";
 
 export const noBlindReexecution = {
   id: "no-blind-reexecution",
@@ -23,7 +23,7 @@ export const noBlindReexecution = {
   statement: "Between two calls to the processor for one operation it was asked what became of the first",
 
   check(history: History) {
-    if (!history.downstream.known) return withoutBooks(history.downstream);
+    if (!history.downstream.known) return withoutGroundTruth(history.downstream);
     if (history.contract.levels["no-blind-reexecution"] === undefined) {
       return {
         result: "skip",

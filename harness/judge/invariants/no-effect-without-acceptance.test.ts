@@ -3,7 +3,7 @@ import { strict } from "../../contracts/strict.ts";
 import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
 import { type AttemptSketch, answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { inTime, resultOf, statusOf } from "../../dev/testing/naive.ts";
-import { sameRequest, toldToWait, wasUndisturbed } from "../../dev/testing/naive-answers.ts";
+import { sameRequest, toldToWait, wasUndisturbed } from "../../dev/testing/naive-responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -158,7 +158,7 @@ test("after retention, and without an ordinary key, each attempt may have had it
 
 test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20, answer(422));
-  expect(check(sketch().withoutBooks())).toMatchObject({ result: "skip", excused: true });
+  expect(check(sketch().withoutGroundTruth())).toMatchObject({ result: "skip", excused: true });
   expect(check(sketch().books([], { quiet: false })).result).toBe("inconclusive");
 });
 
@@ -170,7 +170,7 @@ test("who was refused and charged all the same is a ghost too, also where the ta
     violations: [{ expected: "at most 0 charges", actual: "1 charge in the processor's books" }],
   });
   expect(refused(new HistorySketch(), "declined")).toEqual({ result: "pass", checked: 1 });
-  expect(refused(new HistorySketch().withoutBooks(), "charged").result).toBe("fail");
+  expect(refused(new HistorySketch().withoutGroundTruth(), "charged").result).toBe("fail");
 });
 
 test("who is told to come back after a lease may have left its operation to another process", () => {

@@ -2,11 +2,11 @@
 
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
-import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { acceptanceByReference } from "../evidence/acceptance.ts";
-import { name } from "../evidence/answers.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { withoutPromisedRejection } from "../evidence/other-payload.ts";
+import { name } from "../evidence/responses.ts";
 import { heldOf } from "../evidence/took-effect.ts";
 
 export const noEffectWithoutAcceptance = {
@@ -16,7 +16,7 @@ export const noEffectWithoutAcceptance = {
 
   check(history: History) {
     const { effects } = history;
-    if (!effects.known && !effects.absent) return withoutBooks(effects);
+    if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const violations: Violation[] = [];
     let checked = 0;
     for (const [reference, { allowed, rejections }] of acceptanceByReference(history)) {
@@ -35,7 +35,7 @@ export const noEffectWithoutAcceptance = {
         }),
       );
     }
-    if (checked === 0 && !effects.known) return withoutBooks(effects);
+    if (checked === 0 && !effects.known) return withoutGroundTruth(effects);
     const excuse = checked === 0 ? withoutPromisedRejection(history) : null;
     return excuse ?? verdictOf(checked, violations, "no operation was rejected in all its attempts");
   },

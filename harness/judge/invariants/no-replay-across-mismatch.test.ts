@@ -15,7 +15,7 @@ import {
   statusOf,
   succeeded,
 } from "../../dev/testing/naive.ts";
-import { areTelling } from "../../dev/testing/naive-telling.ts";
+import { areDistinguishable } from "../../dev/testing/naive-telling.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { noReplayAcrossMismatch } from "./no-replay-across-mismatch.ts";
@@ -176,7 +176,7 @@ function bruteForce(history: History): string {
     const isUnknown = history.contract.fingerprint === "undocumented" && !isOther;
     if (isSilent) {
       const isLate = x.invokedAt > owner.completedAt && succeeded(x) && !isUnknown;
-      const isOwners = marked(x) || (saidIn(x) === saidIn(owner) && areTelling(history, owner));
+      const isOwners = marked(x) || (saidIn(x) === saidIn(owner) && areDistinguishable(history, owner));
       if (isLate && isOwners) [checked, violated] = [checked + 1, violated + 1];
       continue;
     }

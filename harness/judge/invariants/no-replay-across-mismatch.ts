@@ -11,10 +11,12 @@ import {
 } from "../../model/run/invariant.ts";
 import { type Contract, matchesAny, patternsText } from "../../model/target/contract.ts";
 import { excerpt, excerptAround } from "../../model/target/operation.ts";
-import { saySame } from "../evidence/answer-difference.ts";
+import { DistinguishableBodies } from "../evidence/distinguishable-bodies.ts";
+import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
+import { saySame } from "../evidence/response-difference.ts";
 import {
   type Answered,
-  isAnswered,
+  hasResponse,
   isConflict,
   isMarkedReplay,
   isMismatch,
@@ -24,9 +26,7 @@ import {
   isValidationError,
   name,
   withinRetention,
-} from "../evidence/answers.ts";
-import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
-import { TellingBodies } from "../evidence/telling-bodies.ts";
+} from "../evidence/responses.ts";
 import { isToldApart } from "../evidence/told-apart.ts";
 
 export const noReplayAcrossMismatch = {
@@ -39,7 +39,7 @@ export const noReplayAcrossMismatch = {
     if (fingerprint === "none") {
       return { result: "skip", reason: "by the contract only the key counts, not the payload", excused: true };
     }
-    const telling = new TellingBodies(history);
+    const telling = new DistinguishableBodies(history);
     const violations: Violation[] = [];
     let checked = 0;
     for (const group of history.groups) {
@@ -61,11 +61,11 @@ function judged(
   history: History,
   group: KeyGroup,
   owner: Answered,
-  telling: TellingBodies,
+  telling: DistinguishableBodies,
 ): { readonly checked: number; readonly violation: Violation | null } {
   let checked = 0;
   for (const other of withinRetention(history.contract, group)) {
-    if (other.attempt.fingerprint === owner.attempt.fingerprint || !isAnswered(other)) continue;
+    if (other.attempt.fingerprint === owner.attempt.fingerprint || !hasResponse(other)) continue;
     const found = leak(history, owner, other) ?? treatment(history, owner, other, telling);
     if (found === "unjudged") continue;
     checked += 1;
@@ -91,12 +91,12 @@ function treatment(
   history: History,
   owner: Answered,
   other: Answered,
-  telling: TellingBodies,
+  telling: DistinguishableBodies,
 ): "right" | "unjudged" | Proof {
   const { contract } = history;
   if (mayBeTheSame(contract, owner, other) || !isToldApart(history, other)) return "unjudged";
   if (isAccepted(history, other)) {
-    if (isOwnersAnswer(history, owner, other, telling)) return wrongAnswer(owner, other);
+    if (isOwnersResponse(history, owner, other, telling)) return wrongResponse(owner, other);
     return contract.mismatch === "undocumented" ? "unjudged" : notRefused(history, owner, other, "was a success");
   }
   if (contract.mismatch === "undocumented") return "unjudged";
@@ -107,13 +107,13 @@ function treatment(
 }
 
 /** Did the other payload get the answer to the first one, instead of one of its own? */
-function isOwnersAnswer(history: History, owner: Answered, other: Answered, telling: TellingBodies): boolean {
+function isOwnersResponse(history: History, owner: Answered, other: Answered, telling: DistinguishableBodies): boolean {
   if (!isAfter(other, owner)) return false;
   if (isMarkedReplay(history.contract, other) === true) return true;
   return telling.tellsExecutionsApart(owner) && saySame(owner.outcome.body, other.outcome.body);
 }
 
-function wrongAnswer(owner: Answered, other: Answered): Proof {
+function wrongResponse(owner: Answered, other: Answered): Proof {
   return {
     harm: "wrong-answer",
     permit: "contract.fingerprint: none",

@@ -7,11 +7,11 @@ import {
   earliestSuccess,
   remembered,
   resultOf,
-  sameAnswer,
   sameRequest,
+  sameResponse,
   statusOf,
   turnedAway,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import { onceCompletedAlwaysCompleted } from "./once-completed-always-completed.ts";
 
 const check = (sketch: HistorySketch) => onceCompletedAlwaysCompleted.check(sketch.build());
@@ -107,7 +107,7 @@ test("agrees with a brute-force checker", () => {
           const status = statusOf(later);
           if (status === 0 || status >= 500 || turnedAway(contract, later)) continue;
           checked += 1;
-          if (!sameAnswer(contract, owner, later)) violated += 1;
+          if (!sameResponse(contract, owner, later)) violated += 1;
         }
       }
       return resultOf(checked, violated);

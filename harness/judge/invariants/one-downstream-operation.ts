@@ -6,8 +6,7 @@
 import { counted } from "../../core/counted.ts";
 import type { Call } from "../../model/run/account.ts";
 import type { Downstream, History } from "../../model/run/history.ts";
-import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
-import { endpointOf, firstSuccess, isSuccess, name, withinRetention } from "../evidence/answers.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { callFindings } from "../evidence/call-findings.ts";
 import { callViolations } from "../evidence/call-violations.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
@@ -17,6 +16,7 @@ import {
   type ReferenceUse,
   rememberedReferences,
 } from "../evidence/reference-use.ts";
+import { endpointOf, firstSuccess, isSuccess, name, withinRetention } from "../evidence/responses.ts";
 import { chargesOf } from "../evidence/took-effect.ts";
 
 export const oneDownstreamOperation = {
@@ -25,7 +25,7 @@ export const oneDownstreamOperation = {
   statement: "All calls to the processor for one operation carry the same key, and it is charged at most once",
 
   check(history: History) {
-    if (!history.downstream.known) return withoutBooks(history.downstream);
+    if (!history.downstream.known) return withoutGroundTruth(history.downstream);
     const violations = [...callViolations(history)];
     let { checked } = callFindings(history);
     for (const use of rememberedReferences(history)) {

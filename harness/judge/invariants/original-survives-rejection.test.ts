@@ -7,11 +7,11 @@ import {
   earliestSuccess,
   remembered,
   resultOf,
-  sameAnswer,
   sameRequest,
+  sameResponse,
   statusOf,
   turnedAway,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import { originalSurvivesRejection } from "./original-survives-rejection.ts";
 
 const check = (sketch: HistorySketch) => originalSurvivesRejection.check(sketch.build());
@@ -139,7 +139,7 @@ test("agrees with a brute-force checker", () => {
           );
           if (!isAfterRejection || owner.completedAt >= original.invokedAt) continue;
           checked += 1;
-          if (!sameAnswer(contract, owner, original)) violated += 1;
+          if (!sameResponse(contract, owner, original)) violated += 1;
         }
       }
       return resultOf(checked, violated);

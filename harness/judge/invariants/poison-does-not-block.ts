@@ -4,8 +4,8 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { isPoison } from "../../model/target/delivery.ts";
 import { describe } from "../../model/target/operation.ts";
-import { isSuccess, name } from "../evidence/answers.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { isSuccess, name } from "../evidence/responses.ts";
 
 const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "slow-machine", "throttled", "credentials"];
 const NO_POISON = "no message was sent that always fails";

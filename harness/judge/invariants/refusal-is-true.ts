@@ -1,12 +1,12 @@
 /** After a final refusal a client believes that nothing happened, and that its request was at fault. */
 
 import type { History } from "../../model/run/history.ts";
-import { type Invariant, type Violation, verdictOf, violation, withoutBooks } from "../../model/run/invariant.ts";
+import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { errorCodeOf } from "../../model/target/error-code.ts";
 import { excerpt } from "../../model/target/operation.ts";
-import { isConflict, name } from "../evidence/answers.ts";
 import { type FalseRefusal, falseRefusals } from "../evidence/false-refusals.ts";
 import { validOperations } from "../evidence/final-refusal.ts";
+import { isConflict, name } from "../evidence/responses.ts";
 
 export const refusalIsTrue = {
   id: "refusal-is-true",
@@ -16,7 +16,7 @@ export const refusalIsTrue = {
   check(history: History) {
     const { effects, run } = history;
     if (run.isReceiver) return { result: "skip", reason: "a sender delivers again after any refusal", excused: true };
-    if (!effects.known && !effects.absent) return withoutBooks(effects);
+    if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const violations = falseRefusals(history).map((found) => accuse(history, found));
     const retried = validOperations(history).filter(({ attempts }) => attempts.length > 1);
     return verdictOf(Math.max(retried.length, violations.length), violations, "no valid request was sent twice");

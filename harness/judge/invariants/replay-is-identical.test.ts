@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { agreesWith, oneKeyHistory } from "../../dev/testing/arbitrary-history.ts";
 import { answer, HistorySketch, lost, respelled } from "../../dev/testing/history-builder.ts";
 import { bodyOf, groupOf, inTime, resultOf, succeeded } from "../../dev/testing/naive.ts";
-import { sameRequest } from "../../dev/testing/naive-answers.ts";
+import { sameRequest } from "../../dev/testing/naive-responses.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { replayIsIdentical } from "./replay-is-identical.ts";

@@ -3,21 +3,21 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { linkPlace } from "../../model/target/job.ts";
-import { type Difference, difference } from "../evidence/answer-difference.ts";
+import { areTwoJobs, jobOf } from "../evidence/jobs.ts";
+import { ownerOf } from "../evidence/key-group.ts";
+import { requestOf } from "../evidence/key-scope.ts";
+import { type Difference, difference } from "../evidence/response-difference.ts";
 import {
   type Answered,
   endpointOf,
-  isAnswered,
+  hasResponse,
   isConflict,
   isMismatch,
   isSuccess,
   name,
   withinRetention,
-} from "../evidence/answers.ts";
-import { areTwoJobs, jobOf } from "../evidence/jobs.ts";
-import { ownerOf } from "../evidence/key-group.ts";
-import { requestOf } from "../evidence/key-scope.ts";
-import { withoutLongAnswers } from "../evidence/told-apart.ts";
+} from "../evidence/responses.ts";
+import { withoutLongResponses } from "../evidence/told-apart.ts";
 
 export const replayIsIdentical = {
   id: "replay-is-identical",
@@ -51,7 +51,7 @@ export const replayIsIdentical = {
         break;
       }
     }
-    const excuse = checked === 0 ? withoutLongAnswers(history) : null;
+    const excuse = checked === 0 ? withoutLongResponses(history) : null;
     return excuse ?? verdictOf(checked, violations, "no key was answered with success twice");
   },
 } as const satisfies Invariant;
@@ -63,7 +63,7 @@ export const replayIsIdentical = {
 function isDone(history: History, first: Answered, recorded: Recorded): recorded is Answered {
   if (isSuccess(history, recorded)) return true;
   if (recorded.invokedAt <= first.completedAt) return false;
-  const isOfThatKind = isAnswered(recorded) && recorded.outcome.status >= 200 && recorded.outcome.status < 300;
+  const isOfThatKind = hasResponse(recorded) && recorded.outcome.status >= 200 && recorded.outcome.status < 300;
   return isOfThatKind && !isConflict(history.contract, recorded) && !isMismatch(history.contract, recorded);
 }
 

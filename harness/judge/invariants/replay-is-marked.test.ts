@@ -9,11 +9,11 @@ import {
   headerOf,
   remembered,
   resultOf,
-  sameAnswer,
   sameRequest,
+  sameResponse,
   succeeded,
   wasUndisturbed,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import { replayIsMarked } from "./replay-is-marked.ts";
 
 const marked = answer(201, { id: 1 }, { "idempotency-replayed": "true" });
@@ -127,7 +127,7 @@ test("agrees with a brute-force checker", () => {
         for (const later of within) {
           if (!succeeded(later) || later.invokedAt <= owner.completedAt || later.attempt.condition === "fails")
             continue;
-          if (!sameRequest(contract, owner, later) || !sameAnswer(contract, owner, later)) continue;
+          if (!sameRequest(contract, owner, later) || !sameResponse(contract, owner, later)) continue;
           checked += 1;
           if (!isMarked(later)) violated += 1;
         }

@@ -2,10 +2,10 @@
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { type Answered, isMarkedReplay, isSuccess, name } from "../evidence/answers.ts";
 import { loneFirst } from "../evidence/key-group.ts";
 import { ownGroups } from "../evidence/key-scope.ts";
 import { deviation, ownedKey } from "../evidence/owner.ts";
+import { type Answered, isMarkedReplay, isSuccess, name } from "../evidence/responses.ts";
 
 export const replayIsMarked = {
   id: "replay-is-marked",

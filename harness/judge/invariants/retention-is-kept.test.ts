@@ -11,13 +11,13 @@ import {
   outlasted,
   resultOf,
   saidIn,
-  sameAnswer,
   sameRequest,
+  sameResponse,
   statusOf,
   succeeded,
   toldOtherPayload,
   turnedAway,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -229,14 +229,14 @@ test("agrees with a brute-force checker", () => {
               sameRequest(contract, other, original) &&
               other.attempt.condition !== "fails" &&
               speaksOfKey(other) &&
-              !sameAnswer(contract, original, other),
+              !sameResponse(contract, original, other),
           );
           if (
             wasLost ||
             history.faults.some(({ from, until }) => meet(from, until, original.invokedAt, one.completedAt))
           )
             continue;
-          judge(sameAnswer(contract, original, one));
+          judge(sameResponse(contract, original, one));
         }
         for (const operation of new Set(attempts.map(({ attempt }) => attempt.operation))) {
           if (operation === original.attempt.operation || afterRetention === "undocumented") continue;

@@ -2,13 +2,13 @@
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { hasOutlivedLease } from "../../model/run/patience.ts";
+import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import { AFTER_RETENTION_MS } from "../../model/run/tolerances.ts";
 import { excerptAround, type Micros } from "../../model/target/operation.ts";
-import { saySame } from "../evidence/answer-difference.ts";
-import { type Answered, firstSuccess, isMarkedReplay, isMismatch, isSuccess, name } from "../evidence/answers.ts";
 import { ownGroups, requestOf } from "../evidence/key-scope.ts";
 import { deviation, isAboutItsKey } from "../evidence/owner.ts";
+import { saySame } from "../evidence/response-difference.ts";
+import { type Answered, firstSuccess, isMarkedReplay, isMismatch, isSuccess, name } from "../evidence/responses.ts";
 import { lastTouching, type Spans, spansOf } from "../evidence/spans.ts";
 
 export const retentionIsKept = {
@@ -129,7 +129,7 @@ function laterOperations(
   for (const uses of usesOf(group, pause)) {
     const [first] = uses;
     const isNew = first !== undefined && first.invokedAt > original.completedAt && !seen.has(first.attempt.operation);
-    const found = isNew ? firstAnswer(history, first, uses) : null;
+    const found = isNew ? firstResponse(history, first, uses) : null;
     if (found !== null) later.push(found);
     for (const { attempt } of uses) seen.add(attempt.operation);
   }
@@ -166,7 +166,7 @@ function useEndOf({ outcome, completedAt }: Recorded): Micros {
   return outcome.kind === "responded" ? completedAt : Infinity;
 }
 
-function firstAnswer(history: History, first: Recorded, uses: readonly Recorded[]): LaterOperation | null {
+function firstResponse(history: History, first: Recorded, uses: readonly Recorded[]): LaterOperation | null {
   const own = uses.filter(({ attempt }) => attempt.operation === first.attempt.operation);
   const answer = own.reduce((one, other) => (other.completedAt < one.completedAt ? other : one), first);
   const { payload, condition } = answer.attempt;
@@ -179,7 +179,7 @@ function firstAnswer(history: History, first: Recorded, uses: readonly Recorded[
 
 function firstWronglyTreated(history: History, original: Answered, later: readonly LaterOperation[]): Violation | null {
   for (const { answer, isAlone } of later) {
-    const isOld = isOldAnswer(history, original, answer, isAlone);
+    const isOld = isOldResponse(history, original, answer, isAlone);
     if (isPromised(history, answer, isOld)) continue;
     return violation([original, answer], {
       message: `${name(answer)} used the key of ${name(original)} after its retention${isOld ? ", and got the old answer" : ""}`,
@@ -203,7 +203,7 @@ function isPromised(history: History, answer: Answered, isOld: boolean): boolean
 }
 
 /** It says that it is a replay, which it has nothing of its own to be of; or it names the first operation. */
-function isOldAnswer({ contract }: History, original: Answered, answer: Answered, isAlone: boolean): boolean {
+function isOldResponse({ contract }: History, original: Answered, answer: Answered, isAlone: boolean): boolean {
   if (isAlone && isMarkedReplay(contract, answer) === true) return true;
   const { reference } = original.attempt;
   const { body } = answer.outcome;

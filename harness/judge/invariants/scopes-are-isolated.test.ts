@@ -15,8 +15,8 @@ import {
   statusOf,
   succeeded,
 } from "../../dev/testing/naive.ts";
-import { toldToWait, wasUndisturbed } from "../../dev/testing/naive-answers.ts";
-import { areTelling, isBorrowed, tookEffect } from "../../dev/testing/naive-telling.ts";
+import { toldToWait, wasUndisturbed } from "../../dev/testing/naive-responses.ts";
+import { areDistinguishable, isBorrowed, tookEffect } from "../../dev/testing/naive-telling.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Treatment } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -337,7 +337,7 @@ function judged(history: History, b: Recorded): "right" | "wrong" | null {
       bodyOf(b).includes(reference) && b.attempt.reference !== reference && !b.attempt.request.body.includes(reference);
     return (isShown && isBorrowed(history, b)) ||
       (isLone && marked(b)) ||
-      (saidIn(b) === saidIn(owner) && areTelling(history, owner) && !tookEffect(history, b))
+      (saidIn(b) === saidIn(owner) && areDistinguishable(history, owner) && !tookEffect(history, b))
       ? "wrong"
       : "right";
   }

@@ -14,10 +14,14 @@ import {
 } from "../../model/run/invariant.ts";
 import { type Contract, patternsText, type Treatment } from "../../model/target/contract.ts";
 import { excerpt, excerptAround, OTHER_RESOURCE } from "../../model/target/operation.ts";
-import { saySame } from "../evidence/answer-difference.ts";
+import { DistinguishableBodies } from "../evidence/distinguishable-bodies.ts";
+import { promisesEffect } from "../evidence/jobs.ts";
+import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/key-group.ts";
+import { hasOwnEffect, showsResponseOf } from "../evidence/own-effect.ts";
+import { saySame } from "../evidence/response-difference.ts";
 import {
   type Answered,
-  isAnswered,
+  hasResponse,
   isConflict,
   isMarkedReplay,
   isMismatch,
@@ -26,11 +30,7 @@ import {
   isTurnedAway,
   name,
   withinRetention,
-} from "../evidence/answers.ts";
-import { promisesEffect } from "../evidence/jobs.ts";
-import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/key-group.ts";
-import { hasOwnEffect, showsResponseOf } from "../evidence/own-effect.ts";
-import { TellingBodies } from "../evidence/telling-bodies.ts";
+} from "../evidence/responses.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;
 type Dimension = (typeof DIMENSIONS)[number];
@@ -49,7 +49,7 @@ export const scopesAreIsolated = {
     const { scope } = history.contract;
     const shared = [...groupsByKey(history).values()].filter(({ length }) => length > 1);
     const tried = dimensionsTried(shared);
-    const telling = new TellingBodies(history);
+    const telling = new DistinguishableBodies(history);
     const violations: Violation[] = [];
     let checked = 0;
     for (const pair of pairsOf(history, shared)) {
@@ -165,14 +165,14 @@ function isSeparate({ scope }: Contract, one: KeyGroup, other: KeyGroup): boolea
 function judged(
   history: History,
   pair: Pair,
-  telling: TellingBodies,
+  telling: DistinguishableBodies,
 ): { readonly checked: number; readonly violation: Violation | null } {
   const { first, other, owner } = pair;
   // The retention that counts is the owner's, and it began with the first attempt of the owner's group.
   const attempts = withinRetention(history.contract, { attempts: [...first.attempts.slice(0, 1), ...other.attempts] });
   let checked = 0;
   for (const recorded of attempts) {
-    if (!isAnswered(recorded) || saysNothing(recorded)) continue;
+    if (!hasResponse(recorded) || saysNothing(recorded)) continue;
     if (pair.isSilent && !isAccepted(history, recorded)) {
       if (isOnTwoResources(pair)) checked += 1;
       continue;
@@ -213,7 +213,12 @@ function isAccepted(history: History, answered: Recorded): boolean {
 
 type Fault = Pick<Proof, "message" | "actual" | "harm" | "permit">;
 
-function successFault(history: History, pair: Pair, answered: Answered, telling: TellingBodies): "right" | Fault {
+function successFault(
+  history: History,
+  pair: Pair,
+  answered: Answered,
+  telling: DistinguishableBodies,
+): "right" | Fault {
   if (pair.allowed.includes("shared")) return "right";
   const actual = `${answered.outcome.status} ${excerptAround(answered.outcome.body.text, pair.owner.attempt.reference)}`;
   const sentence = sentenceOf(pair, answered);
@@ -229,7 +234,7 @@ function signOfReplay(
   history: History,
   { owner, lone, ...groups }: Pair,
   answered: Answered,
-  telling: TellingBodies,
+  telling: DistinguishableBodies,
 ): string | null {
   const { reference } = owner.attempt;
   if (showsResponseOf(history, answered, reference)) {

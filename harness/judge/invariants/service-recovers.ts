@@ -1,12 +1,12 @@
 /** A fault may cause errors for a while. After that, every replica must serve new operations again. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { isFinal } from "../../model/run/patience.ts";
 import { isAboutTheCaller, lateFailures, type RecoveryCheck, recoversWithinMs } from "../../model/run/recovery.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
 import { LATE_FAILURES_MIN } from "../../model/run/tolerances.ts";
 import { describe } from "../../model/target/operation.ts";
-import { isSuccess, name } from "../evidence/answers.ts";
 import { type Explanation, explanationOf } from "../evidence/explanation.ts";
+import { isSuccess, name } from "../evidence/responses.ts";
 
 const ACCEPTED: readonly Explanation[] = ["fault", "slow-machine"];
 
@@ -17,7 +17,7 @@ export const serviceRecovers = {
 
   check(history: History) {
     const violations: Violation[] = [];
-    let doubt: string | null = null;
+    let warning: string | null = null;
     let checked = 0;
     for (const check of history.recoveries) {
       const ids = new Set(check.attempts);
@@ -29,10 +29,10 @@ export const serviceRecovers = {
       const actual = `${failed.length} of ${sent.length} fresh operations failed (${outcomes})`;
       const proofs = proofsAmong(history, check, failed);
       if (proofs.length >= LATE_FAILURES_MIN) violations.push(accuse(history, check, proofs, actual));
-      else doubt = `replica ${check.replica} was not seen to recover: ${actual}`;
+      else warning = `replica ${check.replica} was not seen to recover: ${actual}`;
     }
-    if (violations.length === 0 && doubt !== null) {
-      return { result: "inconclusive", reason: `${doubt}; a used-up quota or a slow machine can cause that too` };
+    if (violations.length === 0 && warning !== null) {
+      return { result: "inconclusive", reason: `${warning}; a used-up quota or a slow machine can cause that too` };
     }
     return verdictOf(checked, violations, "no fresh operation was sent after a fault");
   },

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
 import { anyTakeover } from "../../dev/testing/arbitrary-takeover.ts";
 import { answer, effect, HistorySketch, lost, respelled } from "../../dev/testing/history-builder.ts";
-import { headerOf, resultOf, saidIn } from "../../dev/testing/naive-answers.ts";
+import { headerOf, resultOf, saidIn } from "../../dev/testing/naive-responses.ts";
 import { naiveTakeovers } from "../../dev/testing/naive-takeover.ts";
 import { singleTakeover } from "./single-takeover.ts";
 

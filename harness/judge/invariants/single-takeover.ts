@@ -2,10 +2,10 @@
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { bodyDifference, sayOther } from "../evidence/answer-difference.ts";
-import { type Answered, isAnswered, isMarkedReplay, name } from "../evidence/answers.ts";
 import { withoutConflicts } from "../evidence/conflict.ts";
 import { referenceUses } from "../evidence/reference-use.ts";
+import { bodyDifference, sayOther } from "../evidence/response-difference.ts";
+import { type Answered, hasResponse, isMarkedReplay, name } from "../evidence/responses.ts";
 import { isRemembered, leaveNothing, type Takeover, takeoversOf } from "../evidence/takeover.ts";
 
 export const singleTakeover = {
@@ -26,10 +26,11 @@ export const singleTakeover = {
     let checked = 0;
     const takeovers = takeoversOf(history);
     for (const takeover of takeovers) {
-      const readsBooks = takeover.observed !== null && isRemembered(history, takeover);
-      if (!readsBooks && !(canCompare && takeover.successes.length > 1)) continue;
+      const readsGroundTruth = takeover.observed !== null && isRemembered(history, takeover);
+      if (!readsGroundTruth && !(canCompare && takeover.successes.length > 1)) continue;
       checked += 1;
-      const found = (readsBooks ? twoEffects(takeover, requests) : null) ?? twoAnswers(history, takeover, marksReplays);
+      const found =
+        (readsGroundTruth ? twoEffects(takeover, requests) : null) ?? twoResponses(history, takeover, marksReplays);
       if (found !== null) violations.push(found);
     }
     if (checked === 0 && leaveNothing(history)) {
@@ -72,7 +73,7 @@ function twoEffects(
  * Two answers that say different things, or that say of themselves that they are first ones. That a marker is missing is
  * evidence only where this target does mark replays.
  */
-function twoAnswers(
+function twoResponses(
   { contract }: History,
   { taker, successes, kind }: Takeover,
   marksReplays: boolean,
@@ -89,7 +90,7 @@ function twoAnswers(
 }
 
 function hasMarkedReplay({ contract, attempts }: History): boolean {
-  return attempts.some((one) => isAnswered(one) && isMarkedReplay(contract, one) === true);
+  return attempts.some((one) => hasResponse(one) && isMarkedReplay(contract, one) === true);
 }
 
 function accuse(kind: Takeover["kind"], one: Answered, other: Answered, expected: string, actual: string): Violation {

@@ -8,11 +8,11 @@ import {
   type Violation,
   verdictOf,
   violation,
-  withoutBooks,
+  withoutGroundTruth,
 } from "../../model/run/invariant.ts";
 import type { Harm } from "../../model/target/harm.ts";
-import { name } from "../evidence/answers.ts";
 import { type ReferenceUse, rememberedReferences } from "../evidence/reference-use.ts";
+import { name } from "../evidence/responses.ts";
 import { totalsOf, type WrongTotal, wrongTotalOf } from "../evidence/totals.ts";
 
 const NAMED_MAX = 8;
@@ -24,7 +24,7 @@ export const totalsCountOnce = {
 
   check(history: History) {
     const { totals, footprints } = history;
-    if (!totals.known && !(totals.absent && footprints)) return withoutBooks(totals);
+    if (!totals.known && !(totals.absent && footprints)) return withoutGroundTruth(totals);
     const violations: Violation[] = [];
     let checked = 0;
     for (const use of rememberedReferences(history)) {
@@ -33,7 +33,7 @@ export const totalsCountOnce = {
       if (wrong !== null) violations.push(accuse(use, wrong, wrong.harm));
       if (wrong !== null || (use.attempts.length > 1 && totalsOf(history, use) !== null)) checked += 1;
     }
-    if (checked === 0 && !totals.known) return withoutBooks(totals);
+    if (checked === 0 && !totals.known) return withoutGroundTruth(totals);
     return verdictOf(checked, violations, "no operation with a known total was delivered more than once");
   },
 } as const satisfies Invariant;

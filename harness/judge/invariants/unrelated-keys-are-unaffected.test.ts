@@ -11,7 +11,7 @@ import {
   toldToWait,
   turnedAway,
   underFault,
-} from "../../dev/testing/naive-answers.ts";
+} from "../../dev/testing/naive-responses.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { unrelatedKeysAreUnaffected } from "./unrelated-keys-are-unaffected.ts";
 
@@ -83,15 +83,15 @@ test("a fault of another kind may be felt everywhere", () => {
 
 test("a fault of one operation, a kill and a cut link leave others alone too", () => {
   for (const fault of ["hang", "throw", "delay", "processor"]) {
-    const struck = () => new HistorySketch().fault(fault, { replica: 0, operation: "struck" }, 100, 200);
-    expect(check(struck().attempt({}, 150, 160, answer(503))).result, fault).toBe("fail");
-    expect(check(struck().attempt({}, 150, 160)).result, fault).toBe("pass");
-    expect(check(struck().attempt({ operation: "struck" }, 150, 160, answer(503))).result, fault).toBe("skip");
+    const fired = () => new HistorySketch().fault(fault, { replica: 0, operation: "struck" }, 100, 200);
+    expect(check(fired().attempt({}, 150, 160, answer(503))).result, fault).toBe("fail");
+    expect(check(fired().attempt({}, 150, 160)).result, fault).toBe("pass");
+    expect(check(fired().attempt({ operation: "struck" }, 150, 160, answer(503))).result, fault).toBe("skip");
   }
   for (const fault of ["kill-replica", "link-down", "latency"]) {
-    const struck = () => new HistorySketch().fault(fault, { replica: 0 }, 100, 200);
-    expect(check(struck().attempt(elsewhere, 150, 160, answer(503))).result, fault).toBe("fail");
-    expect(check(struck().attempt({}, 150, 160, answer(503))).result, fault).toBe("skip");
+    const fired = () => new HistorySketch().fault(fault, { replica: 0 }, 100, 200);
+    expect(check(fired().attempt(elsewhere, 150, 160, answer(503))).result, fault).toBe("fail");
+    expect(check(fired().attempt({}, 150, 160, answer(503))).result, fault).toBe("skip");
   }
 });
 

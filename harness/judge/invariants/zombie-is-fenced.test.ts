@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { agreesWith } from "../../dev/testing/arbitrary-history.ts";
 import { anyTakeover } from "../../dev/testing/arbitrary-takeover.ts";
 import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
-import { headerOf, resultOf, sameAnswer, statusOf, succeeded } from "../../dev/testing/naive-answers.ts";
+import { headerOf, resultOf, sameResponse, statusOf, succeeded } from "../../dev/testing/naive-responses.ts";
 import { naiveTakeovers } from "../../dev/testing/naive-takeover.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { zombieIsFenced } from "./zombie-is-fenced.ts";
@@ -85,7 +85,7 @@ test("the taker's own effect may appear after a reading that began before it", (
 });
 
 test("without an answer of the holder and without books nothing was seen", () => {
-  expect(check(woken(lost).withoutBooks())).toMatchObject({ result: "skip", excused: false });
+  expect(check(woken(lost).withoutGroundTruth())).toMatchObject({ result: "skip", excused: false });
   expect(check(woken(lost).books([effect("op"), effect("op")])).result).toBe("skip");
   const inFlight = new HistorySketch().paused(0, 10, 300).attempt({}, 0, 310, answer(201, { id: 2 }));
   expect(check(inFlight.attempt(elsewhere, 150, 170, taken)).result).toBe("skip");
@@ -152,10 +152,10 @@ test("agrees with a brute-force checker", () => {
             !holders.includes(one) &&
             succeeded(one) &&
             !(contract.replay.marker !== null && headerOf(one, contract.replay.marker.header) === "true") &&
-            !sameAnswer(contract, taker, one),
+            !sameResponse(contract, taker, one),
         ).length;
-        const answersOtherwise = holders.some((one) => succeeded(one) && !sameAnswer(contract, taker, one));
-        if (answersOtherwise || (canRead && after > before + executedAgain)) violated += 1;
+        const respondsOtherwise = holders.some((one) => succeeded(one) && !sameResponse(contract, taker, one));
+        if (respondsOtherwise || (canRead && after > before + executedAgain)) violated += 1;
       }
       return resultOf(checked, violated);
     },

@@ -2,9 +2,9 @@
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { otherAnswer } from "../evidence/answer-difference.ts";
-import { isAnswered, isMarkedReplay, isSuccess, name } from "../evidence/answers.ts";
 import { withoutConflicts } from "../evidence/conflict.ts";
+import { otherResponse } from "../evidence/response-difference.ts";
+import { hasResponse, isMarkedReplay, isSuccess, name } from "../evidence/responses.ts";
 import { isRemembered, type Takeover, takeoversOf } from "../evidence/takeover.ts";
 
 export const zombieIsFenced = {
@@ -21,9 +21,9 @@ export const zombieIsFenced = {
     for (const takeover of takeoversOf(history)) {
       if (takeover.kind !== "paused" && takeover.kind !== "delayed") continue;
       const counts = effectsOf(history, takeover);
-      if (counts === null && !takeover.holders.some(isAnswered)) continue;
+      if (counts === null && !takeover.holders.some(hasResponse)) continue;
       checked += 1;
-      const found = answeredOtherwise(history, takeover) ?? lateEffect(takeover, counts);
+      const found = respondedOtherwise(history, takeover) ?? lateEffect(takeover, counts);
       if (found !== null) violations.push(found);
     }
     return verdictOf(checked, violations, "no holder of a lease that was taken over was seen to wake up");
@@ -61,14 +61,14 @@ function isExecuted(history: History, { holders, taker }: Takeover, one: Recorde
     !holders.includes(one) &&
     isSuccess(history, one) &&
     isMarkedReplay(history.contract, one) !== true &&
-    otherAnswer(taker.outcome, one.outcome, history.contract) !== null
+    otherResponse(taker.outcome, one.outcome, history.contract) !== null
   );
 }
 
-function answeredOtherwise(history: History, { holders, taker, kind }: Takeover): Violation | null {
+function respondedOtherwise(history: History, { holders, taker, kind }: Takeover): Violation | null {
   for (const holder of holders) {
     if (!isSuccess(history, holder)) continue;
-    const found = otherAnswer(taker.outcome, holder.outcome, history.contract);
+    const found = otherResponse(taker.outcome, holder.outcome, history.contract);
     if (found === null) continue;
     return violation([taker, holder], {
       message: `${name(holder)} was ${kind} and lost its key to ${name(taker)}, and when it woke up it answered with another ${found.what}`,

@@ -5,7 +5,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { ClientRequest, Round } from "./client-history.ts";
-import type { Mishap } from "./mishap.ts";
+import type { ResponseFault } from "./response-fault.ts";
 
 /** The waits between the attempts of one operation, in milliseconds. */
 export type Waits = readonly number[];
@@ -30,7 +30,7 @@ const BUSY_NOISE_MS = 10;
 const AT_ONCE_MS = 25;
 
 /** For each round and route: the requests that met the mishap, and the retry after the last of them. */
-export function chainsOf(rounds: readonly Round[], mishap: Mishap): readonly (readonly ClientRequest[])[] {
+export function chainsOf(rounds: readonly Round[], mishap: ResponseFault): readonly (readonly ClientRequest[])[] {
   return rounds.flatMap(({ requests }) =>
     [...grouped(requests, ({ route }) => route).values()].flatMap((sent) => {
       const failed = sent.filter(({ disturbance }) => disturbance === mishap);

@@ -4,13 +4,13 @@ import { grouped } from "../../core/grouped.ts";
 import type { Contract } from "../target/contract.ts";
 import type { Micros } from "../target/operation.ts";
 import type { ClientFile, Place, Told } from "./client.ts";
-import type { AnswerKind, Mishap } from "./mishap.ts";
+import type { ResponseFault, ResponseKind } from "./response-fault.ts";
 
 /** The scenario that every run plays first. It shows what the client does when nothing fails. */
 export const UNDISTURBED = "undisturbed";
 
 /** What a run does to one request. `kill-*` kills the client while it waits. Only `stutter` sends copies. */
-export type Disturbance = Mishap | "kill-before-effect" | "kill-after-effect" | "copy-later" | "copy-at-once";
+export type PlacedFault = ResponseFault | "kill-before-effect" | "kill-after-effect" | "copy-later" | "copy-at-once";
 
 export interface ClientScenarioFacts {
   readonly id: string;
@@ -38,10 +38,10 @@ export interface ClientFacts {
 }
 
 /** What the real API behind `stutter` answered. */
-export interface ApiAnswer {
+export interface ApiResponse {
   /** Null: no answer. */
   readonly status: number | null;
-  readonly kind: AnswerKind;
+  readonly kind: ResponseKind;
   readonly digest: string;
   /** The digest of the field `id`, if there is one. */
   readonly id?: string;
@@ -66,13 +66,13 @@ export interface ClientRequest {
   readonly fingerprint: string;
   /** Digests of the first fields of the body, by their pointers. */
   readonly fields: Readonly<Record<string, string>>;
-  readonly disturbance: Disturbance | null;
-  readonly answer: AnswerKind;
+  readonly disturbance: PlacedFault | null;
+  readonly answer: ResponseKind;
   readonly status: number | null;
   readonly retryAfterMs: number | null;
   readonly hasEffect: boolean;
   /** The answers of the real API to this request and to its copies. */
-  readonly apiAnswers?: readonly ApiAnswer[];
+  readonly apiAnswers?: readonly ApiResponse[];
 }
 
 export interface RoundEnd {

@@ -60,9 +60,9 @@ export type Place = z.output<typeof place>;
 
 const content = z.strictObject({ headers: headers.optional(), body: json.optional() });
 const answer = content.extend({ status: status.min(200).optional() }).meta({ title: "a map of status, headers, body" });
-const errorAnswer = content.meta({ title: "a map of headers, body" });
+const errorResponse = content.meta({ title: "a map of headers, body" });
 
-export type ScriptedAnswer = z.output<typeof answer>;
+export type ScriptedResponse = z.output<typeof answer>;
 
 export const clientSchema = z.strictObject({
   name: z.string().min(1).optional().describe("The name in reports. Default: the command"),
@@ -113,8 +113,8 @@ export const clientSchema = z.strictObject({
   answers: z
     .strictObject({
       success: answer.optional().describe("Default: the fields of the request, an `id`, and `status: succeeded`"),
-      error: errorAnswer.optional().describe("Every answer that is not a success"),
-      conflict: errorAnswer.optional().describe('Replaces `error` for "still in progress"'),
+      error: errorResponse.optional().describe("Every answer that is not a success"),
+      conflict: errorResponse.optional().describe('Replaces `error` for "still in progress"'),
       refusal: answer.optional().describe("Replaces `error` for a final refusal"),
     })
     .default({})

@@ -2,17 +2,17 @@
  * One line of `history.ndjson`. Verdicts rest on events alone, so everything that the judge needs is one, even the books.
  */
 
-import type { AnswerPattern, Contract, Statuses } from "../target/contract.ts";
+import type { Contract, ResponsePattern, Statuses } from "../target/contract.ts";
 import type { Limit } from "../target/harm.ts";
 import type { Job, Pending } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { Account } from "./account.ts";
+import type { InterleavingStart, Side } from "./interleaving.ts";
 import type { Block } from "./lock-wait.ts";
-import type { OrderStart, Side } from "./order.ts";
 import type { DependencyFacts, MainCall, Outbound } from "./outbound.ts";
 import type { PlainWrite } from "./plain-write.ts";
-import type { Recipe } from "./recipe.ts";
 import type { RecoveryCheck } from "./recovery.ts";
+import type { ReplaySettings } from "./replay-settings.ts";
 import type { Batch } from "./sequence.ts";
 import type { TableReading } from "./writes.ts";
 
@@ -26,7 +26,7 @@ export interface RunFacts {
   /** The command line that repeats this run. */
   readonly command: string;
   /** What `replay` needs. Left out if the run was not started from the command line, and by early versions. */
-  readonly recipe?: Recipe;
+  readonly recipe?: ReplaySettings;
   readonly urls: readonly string[];
   readonly callers: readonly string[];
   /** The names of each caller's headers, for curl lines. Their values are secrets. */
@@ -58,7 +58,7 @@ export interface EndpointFacts {
   readonly success: readonly number[];
   readonly invalidStatus: Statuses;
   /** Answers that refuse the request although their status is one of `success`. */
-  readonly refused?: readonly AnswerPattern[];
+  readonly refused?: readonly ResponsePattern[];
   /** Left out if the operation is done when it is answered. */
   readonly pending?: Pending;
   /** Columns of the effects that share only their name with a value of the answer. */
@@ -101,13 +101,13 @@ export interface KeyRecord {
   readonly isEndless?: true;
 }
 
-export type Gate = "last-body-byte" | "last-header-byte" | "http2" | "none";
+export type StoreProxy = "last-body-byte" | "last-header-byte" | "http2" | "none";
 
 /** Shows whether the requests of a burst overlapped. */
 export interface RaceReceipt {
   readonly scenario: string;
   readonly attempts: readonly string[];
-  readonly gate: Gate;
+  readonly gate: StoreProxy;
   /** From the first to the last write that released a request. */
   readonly releaseSpreadMicros: number;
   /** From the first to the last arrival. Null: the target does not say when requests arrived. */
@@ -121,7 +121,7 @@ export interface RaceReceipt {
 }
 
 /** What one reading of the books showed. */
-export interface Books {
+export interface GroundTruthReader {
   /** Null: the target has no such books. */
   readonly effects: readonly Effect[] | null;
   readonly records: readonly KeyRecord[] | null;
@@ -263,7 +263,7 @@ export type Event =
       readonly at: Micros;
       readonly scenario: string;
       readonly endpoint: string;
-      readonly start: OrderStart;
+      readonly start: InterleavingStart;
       /** From 1, among the orders with this endpoint and this start. */
       readonly number: number;
       readonly switches: number;
@@ -280,7 +280,7 @@ export type Event =
       readonly at: Micros;
       readonly scenario: string;
       readonly endpoint: string;
-      readonly start: OrderStart;
+      readonly start: InterleavingStart;
       readonly played: number;
       /** Orders that are known and were not played. */
       readonly left: number;
@@ -301,7 +301,7 @@ export type Event =
       /** Null: the last reading of `stage`, which is calm by default. */
       readonly scenario: string | null;
       readonly stage?: StageName;
-      readonly books: Books;
+      readonly books: GroundTruthReader;
     }
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
   | {

@@ -2,11 +2,11 @@
  * What each fault can explain. The judge excuses an attempt only by what stands here. A new fault does not compile without
  * its entry, and a fault of an unknown name excuses nothing.
  */
-import type { Aftermath, FaultStep, OrderFault } from "./fault.ts";
+import type { Aftermath, FaultStep, InterleavingFault } from "./fault.ts";
 import type { FaultWindow } from "./history.ts";
 import { UNCOUNTED_CONNECTIONS } from "./tolerances.ts";
 
-export type FaultName = FaultStep["fault"] | OrderFault | Aftermath;
+export type FaultName = FaultStep["fault"] | InterleavingFault | Aftermath;
 
 export interface FaultNature {
   /**

@@ -111,7 +111,7 @@ export type FaultStep = (
  * What playing an order can do to a request. `lost-holder`: every connection of the request ended after its claim.
  * `held-statement`: a time limit of the target or the database ran out while a statement was held.
  */
-export type OrderFault = "lost-holder" | "held-statement";
+export type InterleavingFault = "lost-holder" | "held-statement";
 
 /** A replica ended because of another fault, and was started again. */
 export type Aftermath = "replica-ended";

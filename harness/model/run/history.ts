@@ -99,12 +99,12 @@ export type GroundTruth<Value> =
   | { readonly known: false; readonly absent: boolean; readonly reason: string };
 
 /** One order of the statements of two requests, as it was played. */
-export type PlayedOrder = Omit<Extract<Event, { type: "order" }>, "type" | "at" | "scenario"> & {
+export type RunInterleaving = Omit<Extract<Event, { type: "order" }>, "type" | "at" | "scenario"> & {
   /** In the order in which the store got them. */
-  readonly steps: readonly OrderStep[];
+  readonly steps: readonly InterleavingStep[];
 };
 
-export type OrderStep = Omit<Extract<Event, { type: "statement" }>, "type">;
+export type InterleavingStep = Omit<Extract<Event, { type: "statement" }>, "type">;
 
 /** How many orders of one pair of requests there are, and how many were played. */
 export type Explored = Omit<Extract<Event, { type: "explored" }>, "type" | "at" | "scenario">;
@@ -146,7 +146,7 @@ export interface History {
   /** What became of the operations that finish after their answer. */
   readonly jobs: readonly Job[];
   /** Orders of statements that were played, and how many there are. */
-  readonly orders: readonly PlayedOrder[];
+  readonly orders: readonly RunInterleaving[];
   readonly explored: readonly Explored[];
   readonly faults: readonly FaultWindow[];
   /** Faults of the other scenarios on the same copy of the target. Their consequences may last for a while. */

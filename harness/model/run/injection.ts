@@ -1,6 +1,7 @@
 /** How a fault is injected into a running target, and healed. Every fault is healed, whatever happens in between. */
+
+import type { Controls, Cure, Injection, OwnWrites } from "./controls.ts";
 import type { FaultStep } from "./fault.ts";
-import type { Cure, OwnWrites, Powers, Strike } from "./powers.ts";
 
 export interface Fault<Step extends FaultStep = FaultStep> {
   readonly id: Step["fault"];
@@ -10,7 +11,7 @@ export interface Fault<Step extends FaultStep = FaultStep> {
 }
 
 export interface Surroundings {
-  readonly powers: Powers;
+  readonly powers: Controls;
   readonly replica: number;
   /** Of the request that the fault is for. Default: every write counts. */
   readonly ownWrites?: OwnWrites | undefined;
@@ -21,7 +22,7 @@ export interface Surroundings {
 export interface Injected {
   /** For the process that passes the phase. Default: it continues. */
   readonly directive?: Directive;
-  readonly heal: () => Promise<Strike>;
+  readonly heal: () => Promise<Injection>;
   /**
    * The disturbance is over, though healing changes the target once more. What is left must not affect a correct
    * target.

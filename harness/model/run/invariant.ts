@@ -115,7 +115,7 @@ export function unnamed(thing: string): Verdict {
 }
 
 /** There are no books to compare with: excused when the target has none, inconclusive when they were not read. */
-export function withoutBooks(truth: Extract<GroundTruth<unknown>, { known: false }>): Verdict {
+export function withoutGroundTruth(truth: Extract<GroundTruth<unknown>, { known: false }>): Verdict {
   return truth.absent
     ? { result: "skip", reason: truth.reason, excused: true }
     : { result: "inconclusive", reason: truth.reason };

@@ -8,11 +8,11 @@ import type { Contract } from "../target/contract.ts";
 import type { Subscriber } from "../target/fan-out.ts";
 import type { Condition, Payload, Spelling } from "../target/operation.ts";
 import type { FieldVariations } from "../target/payload.ts";
-import type { Gate } from "./event.ts";
+import type { StoreProxy } from "./event.ts";
 import type { FaultStep, LinkName } from "./fault.ts";
+import type { InterleavingLimits, InterleavingStart } from "./interleaving.ts";
 import type { InvariantId } from "./invariant.ts";
 import type { LoadLimits } from "./load.ts";
-import type { OrderLimits, OrderStart } from "./order.ts";
 import type { CallSite } from "./outbound.ts";
 import type { Batch } from "./sequence.ts";
 
@@ -80,7 +80,7 @@ export interface PlanContext extends LoadLimits {
   /** Sizes of bursts, ascending. */
   readonly bursts: readonly [number, ...number[]];
   /** Gates that can release a burst at this target, the simplest one first. */
-  readonly gates: readonly [Gate, ...Gate[]];
+  readonly gates: readonly [StoreProxy, ...StoreProxy[]];
   readonly replicas: number;
   /** The harness can freeze the target's processes and let them go on. */
   readonly canPause: boolean;
@@ -109,7 +109,7 @@ export interface PlanContext extends LoadLimits {
   /** A write that cannot be matched to its request, in words. It may hide a phase. */
   readonly unrecognisedWrite?: string | undefined;
   /** How many orders of statements to play, or why none can be played. */
-  readonly orders: OrderLimits | { readonly skip: string };
+  readonly orders: InterleavingLimits | { readonly skip: string };
   readonly callers: readonly [string, ...string[]];
   /** How many further credentials each caller has. Callers without any are left out. */
   readonly credentials: Readonly<Record<string, number>>;
@@ -191,7 +191,7 @@ export type Step =
       readonly do: "burst";
       readonly attempts: readonly AttemptPlan[];
       readonly only?: "begun";
-      readonly gate: Gate;
+      readonly gate: StoreProxy;
       /**
        * The burst is useful even if its own attempts do not overlap, for example because other attempts hold the keys.
        */
@@ -208,7 +208,7 @@ export type Step =
   /** Runs the lanes at the same time, and waits for all. `join` and `until-struck` see every lane. */
   | { readonly do: "together"; readonly lanes: readonly (readonly Step[])[] }
   /** Plays the orders of the statements of two requests, those with the fewest switches first. */
-  | { readonly do: "orders"; readonly cases: readonly OrderCase[]; readonly limits: OrderLimits }
+  | { readonly do: "orders"; readonly cases: readonly OrderCase[]; readonly limits: InterleavingLimits }
   /** Clients that retry until they have a final answer and obey Retry-After, all at the same time. */
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   | During
@@ -230,7 +230,7 @@ export type Step =
 
 /** Two requests whose statements are played in every order. */
 export interface OrderCase {
-  readonly start: OrderStart;
+  readonly start: InterleavingStart;
   /** Sent to the first and to the second replica. Their names are those of the first order; each order gets new ones. */
   readonly pair: readonly [AttemptPlan, AttemptPlan];
   /** Both requests are equal, so it does not matter which of them begins. */

@@ -191,8 +191,8 @@ export const contractSchema = z.strictObject({
 });
 
 export type Contract = z.output<typeof contractSchema>;
-export type AnswerPattern = z.output<typeof answer>;
-export type Statuses = readonly (number | AnswerPattern)[];
+export type ResponsePattern = z.output<typeof answer>;
+export type Statuses = readonly (number | ResponsePattern)[];
 export type Treatment = z.output<typeof treatment>;
 export type Storage = z.output<typeof storage>;
 
@@ -276,7 +276,7 @@ export function statusOf(pattern: Statuses[number]): number {
   return typeof pattern === "number" ? pattern : pattern.status;
 }
 
-export function matches(pattern: AnswerPattern, outcome: Responded): boolean {
+export function matches(pattern: ResponsePattern, outcome: Responded): boolean {
   if (pattern.status !== outcome.status) return false;
   if (!("pointer" in pattern) || pattern.pointer === undefined) return true;
   const found = fieldIn(outcome.body.text, pattern.pointer);

@@ -1,13 +1,13 @@
 /** Finds the error code in a response, so that a contract can tell it from other responses with the same status. */
 import { fieldText } from "../../core/field.ts";
-import type { AnswerPattern } from "./contract.ts";
+import type { ResponsePattern } from "./contract.ts";
 import type { Responded } from "./operation.ts";
 
 /** The most specific place comes first. */
 const PLACES = ["/code", "/error/code", "/errors/0/code", "/errorCode", "/error_code", "/error", "/message", "/type"];
 
 /** Null: the body has no code, or only a text that may differ for each request. */
-export function errorCodeOf({ status, body }: Responded): AnswerPattern | null {
+export function errorCodeOf({ status, body }: Responded): ResponsePattern | null {
   for (const pointer of PLACES) {
     const value = fieldText(body.text, pointer);
     if (value === null || value === String(status) || /^(bad request|conflict|unprocessable \w+)$/i.test(value))

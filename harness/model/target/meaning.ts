@@ -5,11 +5,11 @@
 
 import { parseJson } from "../../core/json.ts";
 import {
-  type AnswerPattern,
   type Contract,
   matchesAny,
   matchesByCode,
   matchesPromise,
+  type ResponsePattern,
   type Statuses,
 } from "./contract.ts";
 import type { Responded } from "./operation.ts";
@@ -32,23 +32,23 @@ export interface Meaning {
 }
 
 /** What the target file says about the answers of one operation. */
-export interface AnswerRules {
+export interface ResponseRules {
   readonly success: readonly number[];
   readonly invalidStatus: Statuses;
   /** Answers that refuse the request although their status is one of `success`. */
-  readonly refused?: readonly AnswerPattern[] | undefined;
+  readonly refused?: readonly ResponsePattern[] | undefined;
 }
 
 interface Known {
   readonly contract: Contract;
-  readonly rules: AnswerRules;
+  readonly rules: ResponseRules;
   readonly meaning: Meaning;
 }
 
 /** Equal answers of a long history are one object, so each is read once. */
 const known = new WeakMap<Responded, Known>();
 
-export function meaningOf(contract: Contract, rules: AnswerRules, answer: Responded): Meaning {
+export function meaningOf(contract: Contract, rules: ResponseRules, answer: Responded): Meaning {
   const before = known.get(answer);
   if (before?.contract === contract && before.rules === rules) return before.meaning;
   const meaning = read(contract, rules, answer);
@@ -56,7 +56,7 @@ export function meaningOf(contract: Contract, rules: AnswerRules, answer: Respon
   return meaning;
 }
 
-function read(contract: Contract, rules: AnswerRules, answer: Responded): Meaning {
+function read(contract: Contract, rules: ResponseRules, answer: Responded): Meaning {
   const { status } = answer;
   const conflict = matchesPromise(contract, contract.inFlight.answers, answer);
   const mismatch = matchesPromise(contract, contract.mismatch, answer);
@@ -79,7 +79,7 @@ function namesByBody({ inFlight, mismatch, key }: Contract, answer: Responded): 
   return [inFlight.answers, mismatch, key.missing, key.malformed].some((patterns) => matchesByCode(patterns, answer));
 }
 
-function refusesByBody({ refused = [] }: AnswerRules, answer: Responded): boolean {
+function refusesByBody({ refused = [] }: ResponseRules, answer: Responded): boolean {
   return matchesAny(refused, answer) || hasOnlyErrors(answer);
 }
 

@@ -9,9 +9,9 @@ import { caller } from "./caller.ts";
 import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
 import { field, text } from "./schema-text.ts";
-import { books } from "./target-books.ts";
 import { delivery } from "./target-delivery.ts";
 import { dependencies } from "./target-dependencies.ts";
+import { books } from "./target-ground-truth.ts";
 import { operation, operationName, type variation } from "./target-operation.ts";
 import { start, variables } from "./target-start.ts";
 
@@ -125,7 +125,7 @@ export type TargetFile = z.output<typeof targetSchema>;
 export type Delivery = z.output<typeof delivery>;
 export type TargetOperation = z.output<typeof operation>;
 export type Variation = z.output<typeof variation>;
-export type BooksSource = NonNullable<TargetFile["effects"]>;
+export type GroundTruthSource = NonNullable<TargetFile["effects"]>;
 
 /** A target ready to be started: its file, the folder of that file, and its complete contract. */
 export interface Target {

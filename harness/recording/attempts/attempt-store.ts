@@ -4,11 +4,11 @@
  */
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import type { Line } from "../lines.ts";
-import { AnswerBytes } from "./answer-bytes.ts";
 import { AttemptLines } from "./attempt-lines.ts";
 import { AttemptTable } from "./attempt-table.ts";
 import type { GroupedAttempts } from "./grouping.ts";
 import { OpenAttempts } from "./open-attempts.ts";
+import { ResponseBytes } from "./response-bytes.ts";
 
 /** The attempts of one scenario. */
 export interface ScenarioAttempts {
@@ -23,7 +23,7 @@ export class AttemptStore {
   readonly #tables = new Map<string, AttemptTable>();
   readonly #open = new OpenAttempts();
   readonly #lines = new AttemptLines(this.#open);
-  readonly #answer = new AnswerBytes();
+  readonly #response = new ResponseBytes();
   #headers: readonly string[] | null = null;
 
   /** From now on answers keep only these headers, the ones that an invariant may read. */
@@ -60,7 +60,7 @@ export class AttemptStore {
   #table(scenario: string): AttemptTable {
     const known = this.#tables.get(scenario);
     if (known !== undefined) return known;
-    const table = new AttemptTable(this.#answer);
+    const table = new AttemptTable(this.#response);
     this.#tables.set(scenario, table);
     this.#lines.expect(scenario, table);
     return table;

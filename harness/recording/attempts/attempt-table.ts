@@ -4,7 +4,6 @@
  */
 import type { Recorded } from "../../model/run/history.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
-import { AnswerBytes } from "./answer-bytes.ts";
 import { NUMBER_LIMIT, type NumberedId, numberedId } from "./attempt-id.ts";
 import type { AttemptKind } from "./attempt-kind.ts";
 import { AttemptKinds } from "./attempt-kinds.ts";
@@ -12,6 +11,7 @@ import { AttemptRow, type Times } from "./attempt-row.ts";
 import { type GroupedAttempts, grouped } from "./grouping.ts";
 import type { LineCursor } from "./line-cursor.ts";
 import { Outcomes } from "./outcomes.ts";
+import { ResponseBytes } from "./response-bytes.ts";
 
 const ROWS_AT_FIRST = 8;
 /** In `#turn`: the attempt never completed. */
@@ -42,7 +42,7 @@ export class AttemptTable {
   readonly #outcomes: Outcomes;
 
   /** `answer`: a buffer for one answer. All tables of a run may share it. */
-  constructor(answer = new AnswerBytes()) {
+  constructor(answer = new ResponseBytes()) {
     this.#outcomes = new Outcomes(answer);
   }
 

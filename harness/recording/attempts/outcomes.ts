@@ -3,14 +3,14 @@
  * invariant may read; the others, such as `date`, differ each time.
  */
 import type { Body, Outcome, Responded } from "../../model/target/operation.ts";
-import type { AnswerBytes } from "./answer-bytes.ts";
 import { ByteStore } from "./byte-store.ts";
 import type { LineCursor } from "./line-cursor.ts";
+import type { ResponseBytes } from "./response-bytes.ts";
 import { SharedTexts } from "./shared-texts.ts";
 
 const CLOSING_BRACE = 0x7d;
 /** A new answer is compared with so many earlier ones to the same kind of attempt. Rarely are there more. */
-const ANSWERS_COMPARED_MAX = 4;
+const RESPONSES_COMPARED_MAX = 4;
 
 export class Outcomes {
   readonly #bytes = new ByteStore();
@@ -21,20 +21,20 @@ export class Outcomes {
   /** The last answer of each status. Answers that do not name the operation, such as conflicts, are all equal. */
   readonly #byStatus = new Map<number, number>();
   /** Outcomes without an answer, by their JSON. */
-  readonly #withoutAnswer = new Map<string, number>();
-  readonly #answer: AnswerBytes;
+  readonly #withoutResponse = new Map<string, number>();
+  readonly #response: ResponseBytes;
 
   /** `answer`: a buffer for one answer. Several scenarios may share it. */
-  constructor(answer: AnswerBytes) {
-    this.#answer = answer;
+  constructor(answer: ResponseBytes) {
+    this.#response = answer;
   }
 
   /** The index of the outcome, which is added if it is new. `headers`: the names of those to keep; null: all. */
   indexOf(kind: number, outcome: Outcome, headers: readonly string[] | null): number {
-    if (outcome.kind !== "responded") return this.#indexWithoutAnswer(JSON.stringify(outcome));
-    this.#answer.take(withHeaders(outcome, headers));
-    const known = this.#knownAnswer(kind);
-    return known >= 0 ? known : this.#addAnswer(kind);
+    if (outcome.kind !== "responded") return this.#indexWithoutResponse(JSON.stringify(outcome));
+    this.#response.take(withHeaders(outcome, headers));
+    const known = this.#knownResponse(kind);
+    return known >= 0 ? known : this.#addResponse(kind);
   }
 
   /**
@@ -45,12 +45,12 @@ export class Outcomes {
     const { bytes, at, until } = cursor;
     // The last brace ends the event.
     if (bytes[until - 1] !== CLOSING_BRACE) return -1;
-    if (!this.#answer.takeFromLine(cursor, headers)) {
-      return this.#withoutAnswer.get(bytes.toString("utf8", at, until - 1)) ?? -1;
+    if (!this.#response.takeFromLine(cursor, headers)) {
+      return this.#withoutResponse.get(bytes.toString("utf8", at, until - 1)) ?? -1;
     }
-    const known = this.#knownAnswer(kind);
+    const known = this.#knownResponse(kind);
     if (known >= 0) return known;
-    return isBody(this.#answer.parsedBody()) ? this.#addAnswer(kind) : -1;
+    return isBody(this.#response.parsedBody()) ? this.#addResponse(kind) : -1;
   }
 
   /** All outcomes as objects, by index. */
@@ -68,28 +68,28 @@ export class Outcomes {
   close(): void {
     this.#byKind.clear();
     this.#byStatus.clear();
-    this.#withoutAnswer.clear();
+    this.#withoutResponse.clear();
     this.#bytes.trim();
   }
 
   /** The index of the answer in the buffer. -1: it is new. */
-  #knownAnswer(kind: number): number {
+  #knownResponse(kind: number): number {
     const answers = this.#byKind.get(kind) ?? NONE;
-    for (const index of answers) if (this.#isAnswer(index)) return index;
-    const last = this.#byStatus.get(this.#answer.status);
-    if (last === undefined || !this.#isAnswer(last)) return -1;
+    for (const index of answers) if (this.#isResponse(index)) return index;
+    const last = this.#byStatus.get(this.#response.status);
+    if (last === undefined || !this.#isResponse(last)) return -1;
     this.#remember(kind, last);
     return last;
   }
 
-  #isAnswer(index: number): boolean {
-    return this.#answer.isIn(this.#bytes, this.#beginOf(index), this.#ends[index] ?? 0);
+  #isResponse(index: number): boolean {
+    return this.#response.isIn(this.#bytes, this.#beginOf(index), this.#ends[index] ?? 0);
   }
 
-  #addAnswer(kind: number): number {
-    this.#answer.addTo(this.#bytes);
+  #addResponse(kind: number): number {
+    this.#response.addTo(this.#bytes);
     const index = this.#end();
-    this.#byStatus.set(this.#answer.status, index);
+    this.#byStatus.set(this.#response.status, index);
     this.#remember(kind, index);
     return index;
   }
@@ -97,15 +97,15 @@ export class Outcomes {
   #remember(kind: number, index: number): void {
     const answers = this.#byKind.get(kind);
     if (answers === undefined) this.#byKind.set(kind, [index]);
-    else if (answers.length < ANSWERS_COMPARED_MAX) answers.push(index);
+    else if (answers.length < RESPONSES_COMPARED_MAX) answers.push(index);
   }
 
-  #indexWithoutAnswer(json: string): number {
-    const known = this.#withoutAnswer.get(json);
+  #indexWithoutResponse(json: string): number {
+    const known = this.#withoutResponse.get(json);
     if (known !== undefined) return known;
     this.#bytes.add(json);
     const index = this.#end();
-    this.#withoutAnswer.set(json, index);
+    this.#withoutResponse.set(json, index);
     return index;
   }
 

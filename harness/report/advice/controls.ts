@@ -1,8 +1,8 @@
 /** What worked elsewhere in the run. A repair may blame a difference between requests only if all is well without it. */
 
 import { grouped } from "../../core/grouped.ts";
-import { isSuccess, withinRetention } from "../../judge/evidence/answers.ts";
 import { falseRefusals } from "../../judge/evidence/false-refusals.ts";
+import { isSuccess, withinRetention } from "../../judge/evidence/responses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";

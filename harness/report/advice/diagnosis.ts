@@ -2,7 +2,7 @@
 import type { Judgement } from "../../judge/judge.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import { orderOf } from "../reported-order.ts";
+import { orderOf } from "../reported-interleaving.ts";
 import type { Trigger } from "../trigger.ts";
 import { controlsOf } from "./controls.ts";
 import { faultsAround } from "./faults.ts";

@@ -1,6 +1,6 @@
 /** Which attempts made the effects of a duplicated operation, as far as the responses and the counts prove it. */
 import { grouped } from "../../core/grouped.ts";
-import { endpointOf, isAnswered, isMarkedReplay } from "../../judge/evidence/answers.ts";
+import { endpointOf, hasResponse, isMarkedReplay } from "../../judge/evidence/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import { bodyOf, isBefore, isInDoubt, overlap, statusOf } from "./attempts.ts";
 import { isDuring, triggerOfFault } from "./faults.ts";
@@ -10,7 +10,7 @@ export type Pair = readonly [Recorded, Recorded];
 
 /** Successes that are not marked as replays. */
 export function freshSuccesses({ successes, history }: Incident): readonly Recorded[] {
-  return successes.filter((one) => isAnswered(one) && isMarkedReplay(history.contract, one) !== true);
+  return successes.filter((one) => hasResponse(one) && isMarkedReplay(history.contract, one) !== true);
 }
 
 /** Words that can be ids: they have a digit, or a capital letter inside. */

@@ -1,8 +1,8 @@
 /** A violation with everything that the history recorded about its key. Repairs are chosen from this alone. */
 
 import { grouped } from "../../core/grouped.ts";
-import { isSuccess } from "../../judge/evidence/answers.ts";
 import { findingOf } from "../../judge/evidence/call-findings.ts";
+import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { Call } from "../../model/run/account.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";

@@ -1,5 +1,5 @@
 /** Chooses the few attempts that prove a violation which has no repair, and names the trigger of any violation. */
-import { isRejected } from "../../judge/evidence/answers.ts";
+import { isRejected } from "../../judge/evidence/responses.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
 import { hasOtherCredential, isInDoubt, isInvalid, isSameRequest, overlap } from "./attempts.ts";

@@ -1,5 +1,5 @@
 /** Whether a fault-free request writes its key in the transaction of its effect. */
-import { endpointOf } from "../../judge/evidence/answers.ts";
+import { endpointOf } from "../../judge/evidence/responses.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { Incident } from "./incident.ts";
 

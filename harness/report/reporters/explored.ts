@@ -2,7 +2,7 @@
 import pc from "picocolors";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
-import { caseText, playedText } from "./order-text.ts";
+import { caseText, scenariosRunText } from "./interleaving-text.ts";
 import { printable } from "./printable.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { failures, type TerminalOptions } from "./terminal.ts";
@@ -27,7 +27,7 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
       return [
         colors.bold(title),
         ...(verdict === "skip" || verdict === "inconclusive" ? reasons.map((reason) => `  ${reason}`) : []),
-        ...played.filter((one) => !isLeftOut(one)).map((one) => `  ${playedText(one)}`),
+        ...played.filter((one) => !isLeftOut(one)).map((one) => `  ${scenariosRunText(one)}`),
         ...leftOut(played),
         "",
       ];

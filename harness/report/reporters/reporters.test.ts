@@ -68,7 +68,7 @@ test("every violation has a unique id, and a command that replays it if the run 
 });
 
 test("a run without books says so in the second line", () => {
-  const report = reportOn(new HistorySketch().withoutBooks().attempt({}, 0, 20));
+  const report = reportOn(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20));
   const [, second] = terminalReport(report, { color: false, callerHeaders: {} }).split("\n");
   expect(second).toBe("watched no effects: this run judged responses only, so it can miss a duplicate effect");
 });
@@ -139,7 +139,7 @@ test("what became of the keys is shown as one line of counts and one line for ea
 });
 
 test("a run without books says that its keys were not reconciled", () => {
-  const report = reportOn(new HistorySketch().withoutBooks().attempt({}, 0, 20));
+  const report = reportOn(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20));
   expect(terminalReport(report, { color: false, callerHeaders: {} })).toContain(
     "\nkeys: not reconciled: the target file names no books (effects)\n",
   );

@@ -6,7 +6,7 @@ import type { Story } from "../story.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { headlineOf } from "./html/headline.ts";
-import { orderTitle, sideBySide } from "./order-text.ts";
+import { interleavingTitle, sideBySide } from "./interleaving-text.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
 import { limitText, permitText, plainHeadline, standingText, type ToldCause } from "./told-causes.ts";
 
@@ -77,7 +77,7 @@ function failure(violation: ReportedViolation, colors: Colors): string[] {
     ...(violation.order === undefined
       ? []
       : [
-          `    ${orderTitle(violation.order)}`,
+          `    ${interleavingTitle(violation.order)}`,
           "",
           ...sideBySide(violation.order, COLUMN_CHARACTERS).map((line) => `      ${line}`),
           "",

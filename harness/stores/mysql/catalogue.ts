@@ -1,5 +1,5 @@
 /** Reads from MySQL or MariaDB which tables a statement can use without naming them. */
-import type { Catalogue, TableLink } from "../../gate/catalogue.ts";
+import type { Catalogue, TableLink } from "../../store-proxy/catalogue.ts";
 import type { MysqlSession } from "./session.ts";
 
 const OWN = "not in ('mysql', 'sys', 'information_schema', 'performance_schema')";

@@ -3,20 +3,20 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { MysqlCostMeter } from "./costs.ts";
 import { startMysql } from "./mysql.ts";
 import { MysqlSession } from "./session.ts";
 
-const keeper = new Keeper();
+const reaper = new Reaper();
 let folder = "";
 let url = "";
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-mysql-costs-"));
-  ({ url } = await startMysql(keeper, folder, { secrets: [], signal: new AbortController().signal }));
+  ({ url } = await startMysql(reaper, folder, { secrets: [], signal: new AbortController().signal }));
 });
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 

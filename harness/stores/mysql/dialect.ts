@@ -3,13 +3,13 @@
  * committed: the proxy puts `begin` and `commit` around it. Where that would change its meaning, the write stays whole.
  */
 
-import { isStep, together, wholeOf } from "../../gate/batch.ts";
-import type { Command, Dialect, Part } from "../../gate/dialect.ts";
-import type { StepResult } from "../../gate/held-session.ts";
-import { lockedBy, type Statement } from "../../gate/statement.ts";
-import type { Wire } from "../../gate/wire.ts";
+import { isStep, together, wholeOf } from "../../store-proxy/batch.ts";
+import type { Command, Dialect, Part } from "../../store-proxy/dialect.ts";
+import type { StepResult } from "../../store-proxy/held-session.ts";
+import { lockedBy, type Statement } from "../../store-proxy/statement.ts";
+import type { Wire } from "../../store-proxy/wire.ts";
 import { errorPacket, type Packet, PacketReader, packet, plainGreeting, queryPacket } from "./packets.ts";
-import { type AnswerKind, AnswerReader } from "./response.ts";
+import { type ResponseKind, ResponseReader } from "./response.ts";
 import {
   batchParts,
   hasTableLocksAfter,
@@ -43,7 +43,7 @@ interface Request {
   readonly statements: readonly Statement[];
   readonly identity: string;
   /** Null: the server does not answer it. */
-  readonly kind: AnswerKind | null;
+  readonly kind: ResponseKind | null;
   /** The text of a statement that this command prepares. */
   readonly prepares?: string;
   /** For a statement of a split batch. The client must get one response with consecutive packets. */
@@ -51,7 +51,7 @@ interface Request {
 }
 
 interface Expected {
-  readonly answer: AnswerReader;
+  readonly answer: ResponseReader;
   /** The client has not sent this command. */
   readonly isOwn: boolean;
   readonly prepares: string | undefined;
@@ -79,7 +79,7 @@ export class MysqlDialect implements Dialect {
   #seesWrites = false;
   #hasTableLocks = false;
   /** The response to the client's last statement, if the proxy's `commit` or `rollback` came after it. */
-  #splitResponse: AnswerReader | null = null;
+  #splitResponse: ResponseReader | null = null;
 
   constructor(wire: Wire) {
     this.#wire = wire;
@@ -225,7 +225,7 @@ export class MysqlDialect implements Dialect {
     }
     if (kind !== null) {
       const isSplit = this.splitCommit !== null;
-      const answer = new AnswerReader(kind, isSplit, batch?.hasMore);
+      const answer = new ResponseReader(kind, isSplit, batch?.hasMore);
       this.#splitResponse = isSplit ? answer : null;
       this.#expected.push({ answer, isOwn: false, prepares, batch, resolve });
     }
@@ -233,7 +233,7 @@ export class MysqlDialect implements Dialect {
   }
 
   #sendOwn(sql: string, resolve: Expected["resolve"]): void {
-    this.#expected.push({ answer: new AnswerReader("results"), isOwn: true, prepares: undefined, resolve });
+    this.#expected.push({ answer: new ResponseReader("results"), isOwn: true, prepares: undefined, resolve });
     this.#wire.toStore(queryPacket(sql));
   }
 

@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Keeper, ownEnvironment } from "../../lab/process/keeper.ts";
-import type { ServerOptions } from "../../lab/server.ts";
+import { ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
+import type { ServerOptions } from "../../environment/server.ts";
 import { MysqlSession, mysqlPlaceOf } from "./session.ts";
 
 /** Tells the process that drops the database the URL of the server. Other users could read it in an argument. */
@@ -12,14 +12,14 @@ export const SERVER_VARIABLE = "IDEMPROOF_DROP_AT";
 /** Returns the URL of the new database. */
 export async function databaseOnServer(
   url: string,
-  keeper: Keeper,
+  reaper: Reaper,
   logs: string,
   { signal }: ServerOptions,
 ): Promise<string> {
   const name = `idemproof_${randomBytes(8).toString("hex")}`;
   await using session = await MysqlSession.open(url, { signal });
   // First, so that a harness that is killed at any moment leaves no database behind.
-  await keeper.runAtEnd({
+  await reaper.runAtEnd({
     file: process.execPath,
     args: [fileURLToPath(new URL("./drop-database-process.js", import.meta.url)), name],
     env: { ...ownEnvironment(), [SERVER_VARIABLE]: url },

@@ -1,11 +1,11 @@
 /** A server of the run's own: MariaDB or MySQL of this machine, with its data in a temporary directory. */
 import { delimiter, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { unlessAborted } from "../../lab/abort.ts";
-import { ClusterTemplate } from "../../lab/cluster-template.ts";
-import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "../../lab/process/keeper.ts";
-import { outputOf } from "../../lab/program.ts";
-import type { ServerOptions } from "../../lab/server.ts";
+import { unlessAborted } from "../../environment/abort.ts";
+import { ClusterTemplate } from "../../environment/cluster-template.ts";
+import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
+import { outputOf } from "../../environment/program.ts";
+import type { ServerOptions } from "../../environment/server.ts";
 
 /** Debian puts servers into the `sbin` beside a `bin`, where the PATH of ordinary users does not lead. */
 function foldersToSearch(): readonly string[] {
@@ -59,20 +59,20 @@ interface InstalledServer {
 
 /** Null if this machine has none. */
 export async function installedServer(
-  keeper: Keeper,
+  reaper: Reaper,
   log: string,
   { secrets, signal }: ServerOptions,
 ): Promise<InstalledServer | null> {
   const found = await findServer();
   if (found === null) return null;
   const { flavour, folder, version } = found;
-  const directory = await keeper.makeDirectory("idemproof-mysql-");
+  const directory = await reaper.makeDirectory("idemproof-mysql-");
   const data = join(directory, "data");
   const asRoot = process.getuid?.() === 0 ? ["--user=root"] : [];
   // A server that starts deletes the temporary tables in its folder, also those of another server.
   const env = { ...ownEnvironment(), TMPDIR: directory };
   const run = (file: string, args: readonly string[]): Promise<KeptProcess> =>
-    keeper.start({ file, args, env, directory, log, secrets, stopSignal: "SIGKILL" });
+    reaper.start({ file, args, env, directory, log, secrets, stopSignal: "SIGKILL" });
   const initialise = async (): Promise<void> => {
     const { file, args } = flavour.initialise(data);
     const { exited } = await run(file === flavour.file ? `${folder}${file}` : file, [...args, ...asRoot]);
@@ -82,7 +82,7 @@ export async function installedServer(
   };
   const madeFrom = [version, flavour.initialise("")];
   const tar = (args: readonly string[]) => run("tar", args);
-  await unlessAborted(signal, new ClusterTemplate().fill({ keeper, data, madeFrom, initialise, tar }));
+  await unlessAborted(signal, new ClusterTemplate().fill({ reaper, data, madeFrom, initialise, tar }));
   // The length of the socket's path is limited, so it is relative to the data.
   const settings = [...SETTINGS, ...flavour.settings, ...asRoot, `--datadir=${data}`, "--socket=socket"];
   return {

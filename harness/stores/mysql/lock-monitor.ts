@@ -1,5 +1,5 @@
 /** Reads which session of a MySQL or MariaDB database waits for which. It needs the PROCESS privilege. */
-import type { LockMonitor } from "../../lab/store.ts";
+import type { LockMonitor } from "../../environment/store.ts";
 import { type LockWait, UNNAMED_SESSION } from "../../model/run/lock-wait.ts";
 import { readCatalogue } from "./catalogue.ts";
 import { MysqlSession } from "./session.ts";

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { type Connection, createConnection } from "mysql2/promise";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { floorOf } from "../../dev/testing/scheduling.ts";
-import { Gate } from "../../gate/gate.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { MysqlDialect } from "./dialect.ts";
 import { openLockMonitor } from "./lock-monitor.ts";
 import { startMysql } from "./mysql.ts";
@@ -14,35 +14,35 @@ import { MysqlSession } from "./session.ts";
 
 let folder = "";
 let url = "";
-const keeper = new Keeper();
+const reaper = new Reaper();
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-mysql-gate-"));
-  ({ url } = await startMysql(keeper, folder, { secrets: [], signal: new AbortController().signal }));
+  ({ url } = await startMysql(reaper, folder, { secrets: [], signal: new AbortController().signal }));
 });
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 
-async function untilHeld(gate: Gate) {
+async function untilHeld(gate: StoreProxy) {
   await expect.poll(() => gate.held.length).toBe(1);
   const [step] = gate.held;
   if (step === undefined) throw new Error("a step was held");
   return step;
 }
 
-async function urlThrough(gate: Gate): Promise<URL> {
-  const gated = new URL(url);
-  gated.host = `127.0.0.1:${await gate.addDoor({ name: "mysql", dialect: MysqlDialect, upstream: { host: "127.0.0.1", port: Number(gated.port) } })}`;
-  return gated;
+async function urlThrough(gate: StoreProxy): Promise<URL> {
+  const proxied = new URL(url);
+  proxied.host = `127.0.0.1:${await gate.addListener({ name: "mysql", dialect: MysqlDialect, upstream: { host: "127.0.0.1", port: Number(proxied.port) } })}`;
+  return proxied;
 }
 
 test("the gate holds a write of MySQL twice: before it is executed, and before it is committed", async () => {
-  await using gate = new Gate();
-  const gated = await urlThrough(gate);
+  await using gate = new StoreProxy();
+  const proxied = await urlThrough(gate);
   await using beside = await MysqlSession.open(url);
   await beside.query("create table `keys` (name varchar(10) primary key)");
-  await using session = await MysqlSession.open(gated.href);
+  await using session = await MysqlSession.open(proxied.href);
   const count = async () => (await beside.query("select count(*) as n from `keys`")).rows[0]?.["n"];
 
   gate.close();
@@ -68,10 +68,10 @@ test("the gate holds a write of MySQL twice: before it is executed, and before i
 });
 
 test("a session that MySQL ends while a statement is held is not taken for one that its client has closed", async () => {
-  await using gate = new Gate();
-  const gated = await urlThrough(gate);
+  await using gate = new StoreProxy();
+  const proxied = await urlThrough(gate);
   const isEmpty = () => expect.poll(() => [...gate.sessions].length).toBe(0);
-  const closed = await MysqlSession.open(gated.href);
+  const closed = await MysqlSession.open(proxied.href);
   gate.close();
   await closed[Symbol.asyncDispose]();
   await isEmpty();
@@ -80,7 +80,7 @@ test("a session that MySQL ends while a statement is held is not taken for one t
   gate.reopen();
   await using beside = await MysqlSession.open(url);
   await beside.query("create table lost (id int)");
-  const session = await MysqlSession.open(gated.href);
+  const session = await MysqlSession.open(proxied.href);
   const id = (await session.query("select connection_id() as id")).rows[0]?.["id"];
   gate.close();
   const lost = expect(session.query("insert into lost values (1)")).rejects.toThrow();
@@ -92,7 +92,7 @@ test("a session that MySQL ends while a statement is held is not taken for one t
 });
 
 test("the gate commits nothing for a client that has switched autocommit off", async () => {
-  await using gate = new Gate();
+  await using gate = new StoreProxy();
   await using session = await MysqlSession.open((await urlThrough(gate)).href);
   await session.query("create table undone (id int)");
   await session.query("set autocommit = 0");
@@ -130,14 +130,14 @@ test.each(
     "row_count() in a write": ["insert into a values (1), (2)", "insert into b select row_count()", "select * from b"],
   }),
 )("the proxy does not change %s", async (_, statements) => {
-  await using gate = new Gate();
+  await using gate = new StoreProxy();
   const { href } = await urlThrough(gate);
   gate.watch((step) => void step.session.release().then(() => step.session.deliver()));
   expect(await resultsOf(href, statements)).toEqual(await resultsOf(url, statements));
 });
 
 test("a request whose statements are refused can still unlock its tables", async () => {
-  await using gate = new Gate();
+  await using gate = new StoreProxy();
   await using session = await MysqlSession.open((await urlThrough(gate)).href);
   for (const table of ["locked", "other"]) await session.query(`create table ${table} (id int)`);
   await session.query("lock tables locked write");
@@ -158,9 +158,10 @@ async function floor(handler: Handler, { isOnce = false, multipleStatements = tr
   await beside.query("create or replace view done as select name from claims");
   await beside.query("create or replace procedure claim(wanted text) insert ignore into claims values (wanted)");
   await using monitor = await openLockMonitor(url, new AbortController().signal);
-  await using one = new Gate();
-  await using other = new Gate();
-  const connect = async (gate: Gate) => createConnection({ uri: (await urlThrough(gate)).href, multipleStatements });
+  await using one = new StoreProxy();
+  await using other = new StoreProxy();
+  const connect = async (gate: StoreProxy) =>
+    createConnection({ uri: (await urlThrough(gate)).href, multipleStatements });
   const clients = [await connect(one), await connect(other)] as const;
   for (const client of clients) client.on("error", () => undefined);
   return await floorOf({

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
-import { accepts } from "../../lab/port.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { accepts } from "../../environment/port.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { startMysql } from "./mysql.ts";
 import { readMysql } from "./query.ts";
 import { MysqlSession } from "./session.ts";
@@ -13,13 +13,13 @@ import { MysqlSession } from "./session.ts";
 const OPTIONS = { secrets: [], signal: new AbortController().signal };
 
 let folder = "";
-let keeper: Keeper;
+let reaper: Reaper;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-mysql-"));
-  keeper = new Keeper();
+  reaper = new Reaper();
 });
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -31,7 +31,7 @@ async function rowsOf(url: string, sql: string): Promise<readonly object[]> {
 test("a server of this machine is started with an empty database, and ends with the run", {
   tags: "mysql",
 }, async () => {
-  const own = new Keeper();
+  const own = new Reaper();
   const { url, ended } = await startMysql(own, folder, OPTIONS);
   expect(await rowsOf(url, "select database() as name")).toEqual([{ name: "idemproof" }]);
   expect(await rowsOf(url, "show tables")).toEqual([]);
@@ -41,9 +41,9 @@ test("a server of this machine is started with an empty database, and ends with 
 });
 
 test("on a server that runs already, each lab has a database of its own, and drops it", { tags: "mysql" }, async () => {
-  const { url } = await startMysql(keeper, folder, OPTIONS);
+  const { url } = await startMysql(reaper, folder, OPTIONS);
   process.env["IDEMPROOF_MYSQL_URL"] = url;
-  const own = new Keeper();
+  const own = new Reaper();
   try {
     const given = await startMysql(own, folder, OPTIONS);
     const [found] = await rowsOf(given.url, "select database() as name");
@@ -56,7 +56,7 @@ test("on a server that runs already, each lab has a database of its own, and dro
 });
 
 test("books in MySQL are read exactly, as of one moment, and cannot be changed", { tags: "mysql" }, async () => {
-  const { url } = await startMysql(keeper, folder, OPTIONS);
+  const { url } = await startMysql(reaper, folder, OPTIONS);
   await rowsOf(url, "create table ledger (id bigint, amount decimal(30))");
   await rowsOf(url, "insert into ledger values (9007199254740993, 900719925474099312345)");
   const read = (...queries: readonly string[]) => readMysql(url, queries, OPTIONS.signal, 5_000);

@@ -1,14 +1,14 @@
 /** MySQL or MariaDB for targets that name it: the server of a URL, a program of this machine, or a container. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { dockerRun } from "../../lab/docker-run.ts";
-import { givenUrl } from "../../lab/given-server.ts";
-import { type Keeper, type KeptProcess, ownEnvironment } from "../../lab/process/keeper.ts";
-import { outputOf } from "../../lab/program.ts";
-import { restartable } from "../../lab/restartable.ts";
-import type { RunningServer, ServerOptions } from "../../lab/server.ts";
-import { folderSnapshots } from "../../lab/snapshots.ts";
-import { startOnFreePort } from "../../lab/start-on-free-port.ts";
+import { dockerRun } from "../../environment/docker-run.ts";
+import { givenUrl } from "../../environment/given-server.ts";
+import { type KeptProcess, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
+import { outputOf } from "../../environment/program.ts";
+import { restartable } from "../../environment/restartable.ts";
+import type { RunningServer, ServerOptions } from "../../environment/server.ts";
+import { folderSnapshots } from "../../environment/snapshots.ts";
+import { startOnFreePort } from "../../environment/start-on-free-port.ts";
 import { databaseOnServer } from "./existing-server.ts";
 import { installedServer } from "./installed.ts";
 import { MysqlSession } from "./session.ts";
@@ -20,12 +20,12 @@ const VARIABLE = "IDEMPROOF_MYSQL_URL";
 const DATABASE = "idemproof";
 
 /** `logs` is the folder for the server's log. */
-export async function startMysql(keeper: Keeper, logs: string, options: ServerOptions): Promise<RunningServer> {
+export async function startMysql(reaper: Reaper, logs: string, options: ServerOptions): Promise<RunningServer> {
   const url = await givenUrl({ variable: VARIABLE, title: "MySQL", protocols: ["mysql"], port: 3306 });
-  if (url !== null) return { url: await databaseOnServer(url, keeper, logs, options), ended: () => null };
+  if (url !== null) return { url: await databaseOnServer(url, reaper, logs, options), ended: () => null };
   const log = join(logs, "mysql.log");
-  const installed = await installedServer(keeper, log, options);
-  const run = installed?.run ?? (await containerStarter(keeper, logs, log, options));
+  const installed = await installedServer(reaper, log, options);
+  const run = installed?.run ?? (await containerStarter(reaper, logs, log, options));
   const { port, process } = await startOnFreePort({
     name: "MySQL",
     start: async (port) => ({ port, process: await run(port) }),
@@ -42,7 +42,7 @@ export async function startMysql(keeper: Keeper, logs: string, options: ServerOp
     signal: options.signal,
   });
   const snapshots =
-    installed && folderSnapshots(keeper, { ...installed, log, whileStopped: (work) => whileStopped("SIGTERM", work) });
+    installed && folderSnapshots(reaper, { ...installed, log, whileStopped: (work) => whileStopped("SIGTERM", work) });
   return {
     url: `mysql://root@127.0.0.1:${port}/${DATABASE}`,
     ended,
@@ -53,9 +53,9 @@ export async function startMysql(keeper: Keeper, logs: string, options: ServerOp
 
 type Run = (port: number) => Promise<KeptProcess>;
 
-async function containerStarter(keeper: Keeper, logs: string, log: string, options: ServerOptions): Promise<Run> {
+async function containerStarter(reaper: Reaper, logs: string, log: string, options: ServerOptions): Promise<Run> {
   if ((await outputOf("docker", ["image", "inspect", IMAGE])) !== null) {
-    return (port) => startContainer(keeper, port, logs, log, options);
+    return (port) => startContainer(reaper, port, logs, log, options);
   }
   throw new Failure(
     "unavailable",
@@ -64,7 +64,7 @@ async function containerStarter(keeper: Keeper, logs: string, log: string, optio
 }
 
 async function startContainer(
-  keeper: Keeper,
+  reaper: Reaper,
   port: number,
   logs: string,
   log: string,
@@ -72,8 +72,8 @@ async function startContainer(
 ): Promise<KeptProcess> {
   const env = ownEnvironment();
   const args = ["--publish", `127.0.0.1:${port}:3306`, "--env", "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD=1", IMAGE];
-  const command = await dockerRun(keeper, { server: "mysql", env, logs }, args);
-  return keeper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
+  const command = await dockerRun(reaper, { server: "mysql", env, logs }, args);
+  return reaper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
 }
 
 async function createDatabase(port: number, signal: AbortSignal): Promise<void> {

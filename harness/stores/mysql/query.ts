@@ -1,7 +1,7 @@
 /** Reads the target's books from MySQL or MariaDB. */
 
 import { QueryFailed } from "../../probes/query-failed.ts";
-import { BOOKS_CHARACTERS_MAX, BOOKS_ROWS_MAX, type Reading, tooManyRows } from "../../probes/reading.ts";
+import { GROUND_TRUTH_CHARACTERS_MAX, GROUND_TRUTH_ROWS_MAX, type Reading, tooManyRows } from "../../probes/reading.ts";
 import { MysqlSession } from "./session.ts";
 
 /** Reads the results of all queries as of one moment, in a transaction that cannot write. */
@@ -20,7 +20,7 @@ export async function readMysql(
     try {
       const reading = await session.query(sql, (row, rows) => {
         characters += JSON.stringify(row).length;
-        if (rows > BOOKS_ROWS_MAX || characters > BOOKS_CHARACTERS_MAX) throw tooManyRows();
+        if (rows > GROUND_TRUTH_ROWS_MAX || characters > GROUND_TRUTH_CHARACTERS_MAX) throw tooManyRows();
       });
       readings.push(reading);
     } catch (error) {

@@ -1,8 +1,8 @@
 /** Finds the end of an answer of MySQL or MariaDB, without the flag DEPRECATE_EOF, and says what it was. */
-import type { StepResult } from "../../gate/held-session.ts";
+import type { StepResult } from "../../store-proxy/held-session.ts";
 import { lengthAt, type Packet } from "./packets.ts";
 
-export type AnswerKind =
+export type ResponseKind =
   /** One packet. */
   | "single"
   /** Any number of results. */
@@ -18,12 +18,12 @@ const LOCAL_FILE = 0xfb;
 
 const STATUS = { inTransaction: 0x0001, autocommit: 0x0002, moreResults: 0x0008, cursor: 0x0040 };
 
-export class AnswerReader {
+export class ResponseReader {
   #stage: "first" | "columns" | "rows" | "definitions";
   #groups = 0;
   #rows = 0;
   #status: number | null = null;
-  readonly #kind: AnswerKind;
+  readonly #kind: ResponseKind;
   readonly #hidesTransaction: boolean;
   readonly #announcesMore: boolean;
   /** What `row_count()` gives after this response. */
@@ -36,7 +36,7 @@ export class AnswerReader {
    * `hidesTransaction`: the transaction is the proxy's, so `add` clears its flag in the packets. Drivers act on that flag.
    * `announcesMore`: further statements of a split batch follow, so `add` sets the flag that says so.
    */
-  constructor(kind: AnswerKind, hidesTransaction = false, announcesMore = false) {
+  constructor(kind: ResponseKind, hidesTransaction = false, announcesMore = false) {
     this.#announcesMore = announcesMore;
     this.#hidesTransaction = hidesTransaction;
     this.#kind = kind;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { together } from "../../gate/batch.ts";
+import { together } from "../../store-proxy/batch.ts";
 import { hasTableLocksAfter, isSplittable, mysqlStatements } from "./statements.ts";
 
 test.each([

@@ -1,6 +1,6 @@
 /** Reads the SQL of MySQL and MariaDB, and says where the proxy can add a transaction without changing its meaning. */
-import { statementsIn, together } from "../../gate/batch.ts";
-import { readStatement, type Statement } from "../../gate/statement.ts";
+import { statementsIn, together } from "../../store-proxy/batch.ts";
+import { readStatement, type Statement } from "../../store-proxy/statement.ts";
 
 /** Functions that read nothing but the clock. They get a name that the reader of statements knows. */
 const CLOCK =

@@ -1,6 +1,6 @@
 /** Divides a batch or a pipeline into parts that the proxy can send one by one without changing what they mean. */
-import { isStep, stepGroups, together } from "../../gate/batch.ts";
-import { isEnd, type Statement } from "../../gate/statement.ts";
+import { isStep, stepGroups, together } from "../../store-proxy/batch.ts";
+import { isEnd, type Statement } from "../../store-proxy/statement.ts";
 import type { Group } from "./group.ts";
 import { message } from "./messages.ts";
 import { DATA_STATEMENTS, type SqlStatement } from "./statements.ts";

@@ -6,8 +6,8 @@ import { userInfo } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Failure, messageOf } from "../../core/fail.ts";
-import { isOpenToAll } from "../../lab/open-to-all.ts";
-import type { Owner } from "../../lab/process/keeper-messages.ts";
+import { isOpenToAll } from "../../environment/open-to-all.ts";
+import type { Owner } from "../../environment/process/reaper-messages.ts";
 
 /** PostgreSQL refuses to run as root. For root, this is another user that the system already has. */
 export function postgresOwner(): Owner | undefined {

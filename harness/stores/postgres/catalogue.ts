@@ -1,8 +1,8 @@
 /** Reads from PostgreSQL which tables a statement can use without naming them. */
-import type { Catalogue, TableLink } from "../../gate/catalogue.ts";
-import { isPlainFunction } from "../../gate/sql-builtins.ts";
-import { sqlNames } from "../../gate/sql-names.ts";
-import { plainText } from "../../gate/statement.ts";
+import type { Catalogue, TableLink } from "../../store-proxy/catalogue.ts";
+import { isPlainFunction } from "../../store-proxy/sql-builtins.ts";
+import { sqlNames } from "../../store-proxy/sql-names.ts";
+import { plainText } from "../../store-proxy/statement.ts";
 import type { PostgresSession } from "./session.ts";
 
 /** Objects from this number on were not created by `initdb`. */

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { openChangeLog } from "./change-log.ts";
 import { startPostgres } from "./postgres.ts";
@@ -10,15 +10,15 @@ import type { PostgresServer } from "./postgres-server.ts";
 import { PostgresSession } from "./session.ts";
 
 const { signal } = new AbortController();
-const keeper = new Keeper();
+const reaper = new Reaper();
 let folder = "";
 let server: PostgresServer;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-change-log-"));
-  server = await startPostgres(keeper, folder, { secrets: [], signal, showsChanges: true });
+  server = await startPostgres(reaper, folder, { secrets: [], signal, showsChanges: true });
 }, 60_000);
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 

@@ -2,10 +2,10 @@
  * Asks whether an open transaction has changed or locked a row: PostgreSQL gives it an id only then. A claim that lost
  * has done neither, so its commit is no step, and two of them need not be tried both ways.
  */
-import { rowsIn, type StepResult } from "../../gate/held-session.ts";
-import type { Statement } from "../../gate/statement.ts";
+import { rowsIn, type StepResult } from "../../store-proxy/held-session.ts";
+import type { Statement } from "../../store-proxy/statement.ts";
 import { type Message, message } from "./messages.ts";
-import { PostgresAnswer } from "./response.ts";
+import { PostgresResponse } from "./response.ts";
 
 /** A name of its own leaves the client's unnamed statement and portal as they are. */
 const NAME = "idemproof_probe\0";
@@ -42,7 +42,7 @@ export function hasOnlyLocked({ text }: Statement, { result }: StepResult): bool
   return changes.length === 1 && /^(INSERT 0|UPDATE|DELETE) 0$/.test(result);
 }
 
-export class ProbeResponse extends PostgresAnswer {
+export class ProbeResponse extends PostgresResponse {
   #closes = 0;
 
   override add(one: Message): { readonly isOwn: boolean; readonly isLast: boolean } {

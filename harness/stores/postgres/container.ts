@@ -4,9 +4,9 @@
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { startContainer } from "../../lab/container.ts";
-import type { Keeper } from "../../lab/process/keeper.ts";
-import type { ServerOptions } from "../../lab/server.ts";
+import { startContainer } from "../../environment/container.ts";
+import type { Reaper } from "../../environment/process/reaper.ts";
+import type { ServerOptions } from "../../environment/server.ts";
 import type { PostgresServer } from "./postgres-server.ts";
 import { argumentsFor, type Settings } from "./settings.ts";
 
@@ -15,7 +15,7 @@ const IMAGE_VARIABLE = "IDEMPROOF_POSTGRES_IMAGE";
 
 export async function postgresInContainer(
   settings: Settings,
-  keeper: Keeper,
+  reaper: Reaper,
   logs: string,
   { secrets, signal }: ServerOptions,
 ): Promise<PostgresServer> {
@@ -29,7 +29,7 @@ export async function postgresInContainer(
     // By TCP: the image prepares its data with a server that listens on a socket only.
     readyCommand: "pg_isready --host=127.0.0.1 --username=postgres --dbname=idemproof",
   };
-  const { host, port } = await startContainer(keeper, logs, server, {
+  const { host, port } = await startContainer(reaper, logs, server, {
     option: "--database",
     log: join(logs, "postgres.log"),
     secrets: [...secrets, password],

@@ -2,25 +2,25 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { DatabaseCostMeter, isDurable } from "./costs.ts";
 import { startPostgres } from "./postgres.ts";
 import { PostgresSession } from "./session.ts";
 
 let logs = "";
-let keeper: Keeper;
+let reaper: Reaper;
 let url = "";
 let client: PostgresSession;
 beforeAll(async () => {
   logs = await mkdtemp(join(tmpdir(), "idemproof-costs-"));
-  keeper = new Keeper();
-  ({ url } = await startPostgres(keeper, logs, { secrets: [], signal: new AbortController().signal, isBench: true }));
+  reaper = new Reaper();
+  ({ url } = await startPostgres(reaper, logs, { secrets: [], signal: new AbortController().signal, isBench: true }));
   client = await PostgresSession.open(url);
   await client.query("create table orders (id int primary key, note text)");
 });
 afterAll(async () => {
   await client.end();
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(logs, { recursive: true, force: true });
 });
 

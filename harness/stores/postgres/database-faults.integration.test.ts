@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../../lab/process/keeper.ts";
-import type { DatabaseError, DatabasePowers } from "../../model/run/powers.ts";
-import { databasePowers } from "./database-faults.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import type { DatabaseControls, DatabaseError } from "../../model/run/controls.ts";
+import { databaseControls } from "./database-faults.ts";
 import { startPostgres } from "./postgres.ts";
 
 const CONFLICT: DatabaseError = { sqlState: "40001", message: "could not serialize access" };
@@ -16,15 +16,15 @@ const errors: [string, DatabaseError][] = [
 ];
 
 let folder = "";
-let keeper: Keeper;
+let reaper: Reaper;
 /** The connections of the target. */
 let pool: pg.Pool;
-let powers: DatabasePowers;
+let controls: DatabaseControls;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-database-faults-"));
-  keeper = new Keeper();
-  const postgres = await startPostgres(keeper, folder);
-  powers = databasePowers(postgres);
+  reaper = new Reaper();
+  const postgres = await startPostgres(reaper, folder);
+  controls = databaseControls(postgres);
   pool = new pg.Pool({ connectionString: postgres.url, max: 20 });
   await pool.query(`
     create table "Orders" (name text);
@@ -33,7 +33,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await pool.end();
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -51,9 +51,9 @@ async function leftBehind(): Promise<unknown[]> {
 
 test.each(errors)("%s strikes the next write, once, and its transaction has no effect", async (_, error) => {
   await pool.query('truncate "Orders"');
-  const takeBack = await powers.readyToFail(error);
+  const takeBack = await controls.readyToFail(error);
   await write("before");
-  const heal = await powers.failOnce();
+  const heal = await controls.failOnce();
   await expect(write("struck")).rejects.toMatchObject({ code: error.sqlState, message: error.message });
   await write("after");
   expect(await heal()).toEqual({ hasStruck: true, place: expect.stringMatching(/^(an insert|a commit)/) });
@@ -63,11 +63,11 @@ test.each(errors)("%s strikes the next write, once, and its transaction has no e
 
 test("a transaction can fail at its commit, after all of its writes", async () => {
   await pool.query('truncate "Orders"');
-  const takeBack = await powers.readyToFail(CONFLICT);
+  const takeBack = await controls.readyToFail(CONFLICT);
   const client = await pool.connect();
   await client.query("begin isolation level repeatable read");
   await client.query(`insert into "Orders" values ('written')`);
-  const heal = await powers.failOnce();
+  const heal = await controls.failOnce();
   await expect(client.query("commit")).rejects.toMatchObject({ code: CONFLICT.sqlState });
   client.release();
   expect(await heal()).toEqual({ hasStruck: true, place: expect.stringMatching(/^(an insert|a commit)/) });
@@ -77,8 +77,8 @@ test("a transaction can fail at its commit, after all of its writes", async () =
 
 test("one of many writers at once fails, in tables and in partitions", async () => {
   await pool.query('truncate "Orders", keys');
-  const takeBack = await powers.readyToFail(CONFLICT);
-  const heal = await powers.failOnce();
+  const takeBack = await controls.readyToFail(CONFLICT);
+  const heal = await controls.failOnce();
   const writers = Array.from({ length: 20 }, (_, number) => write(`${number}`, number % 2 ? "keys" : '"Orders"'));
   const settled = await Promise.allSettled(writers);
   expect(settled.filter(({ status }) => status === "rejected")).toHaveLength(1);
@@ -88,8 +88,8 @@ test("one of many writers at once fails, in tables and in partitions", async () 
 });
 
 test("an error that struck nothing says so, strikes nothing later, and leaves no trigger behind", async () => {
-  const takeBack = await powers.readyToFail(CONFLICT);
-  const heal = await powers.failOnce();
+  const takeBack = await controls.readyToFail(CONFLICT);
+  const heal = await controls.failOnce();
   await pool.query('select from "Orders"');
   expect(await heal()).toEqual({ hasStruck: false });
   await write("later");
@@ -128,8 +128,8 @@ test.each(MOMENTS)(
   "moment %d of an operation is %s, and its transaction has no effect",
   async (moment, place, keys) => {
     await pool.query('truncate "Orders", keys');
-    const takeBack = await powers.readyToFail(CONFLICT);
-    const heal = await powers.failOnce(moment);
+    const takeBack = await controls.readyToFail(CONFLICT);
+    const heal = await controls.failOnce(moment);
     await expect(operate("of")).rejects.toMatchObject({ code: CONFLICT.sqlState });
     expect(await heal()).toEqual({ hasStruck: true, place: place });
     expect([await namesIn("keys"), await namesIn('"Orders"')]).toEqual([keys, []]);
@@ -143,8 +143,8 @@ test.each(MOMENTS)(
 
 test("an operation has no further moments, and a delete is not one", async () => {
   await pool.query('truncate "Orders", keys');
-  const takeBack = await powers.readyToFail(CONFLICT);
-  const heal = await powers.failOnce(MOMENTS.length + 1);
+  const takeBack = await controls.readyToFail(CONFLICT);
+  const heal = await controls.failOnce(MOMENTS.length + 1);
   await operate("of");
   await pool.query("delete from keys");
   expect(await heal()).toEqual({ hasStruck: false });
@@ -152,8 +152,8 @@ test("an operation has no further moments, and a delete is not one", async () =>
 });
 
 test("a write a moment after the answer is struck too", async () => {
-  const takeBack = await powers.readyToFail(CONFLICT);
-  const heal = await powers.failOnce();
+  const takeBack = await controls.readyToFail(CONFLICT);
+  const heal = await controls.failOnce();
   const healed = heal();
   await new Promise((resolve) => setTimeout(resolve, 20));
   await expect(write("late")).rejects.toMatchObject({ code: CONFLICT.sqlState });
@@ -181,7 +181,7 @@ test("partitions may be made and dropped while triggers are", { timeout: 60_000 
   const partitions = Promise.all(["one", "other", "third"].map(stubborn));
   try {
     for (let round = 0; round < 10; round += 1) {
-      const takeBack = await powers.readyToFail(CONFLICT);
+      const takeBack = await controls.readyToFail(CONFLICT);
       await takeBack();
     }
   } finally {
@@ -193,9 +193,9 @@ test("partitions may be made and dropped while triggers are", { timeout: 60_000 
 
 test("a table that becomes a partition while it has triggers can still be written", async () => {
   await pool.query("truncate keys; create table early (like keys)");
-  const takeBack = await powers.readyToFail(CONFLICT);
+  const takeBack = await controls.readyToFail(CONFLICT);
   await pool.query("alter table keys attach partition early for values in ('early')");
-  const heal = await powers.failOnce();
+  const heal = await controls.failOnce();
   await expect(write("early", "keys")).rejects.toMatchObject({ code: CONFLICT.sqlState });
   expect(await heal()).toEqual({ hasStruck: true, place: "an insert into early" });
   await takeBack();
@@ -205,7 +205,7 @@ test("a table that becomes a partition while it has triggers can still be writte
 });
 
 test("the wait for a transaction that never ends is limited", { timeout: 20_000 }, async () => {
-  const takeBack = await powers.readyToFail(CONFLICT);
+  const takeBack = await controls.readyToFail(CONFLICT);
   const client = await pool.connect();
   await client.query("begin");
   await client.query(`insert into "Orders" values ('forgotten')`);
@@ -217,7 +217,7 @@ test("the wait for a transaction that never ends is limited", { timeout: 20_000 
 });
 
 test("statements wait while the tables are locked, and continue afterwards", async () => {
-  const heal = await powers.lockTables();
+  const heal = await controls.lockTables();
   let isDone = false;
   const waiting = write("waited").then(() => {
     isDone = true;
@@ -230,7 +230,7 @@ test("statements wait while the tables are locked, and continue afterwards", asy
 });
 
 test("a lock that no statement waited for says so", async () => {
-  const heal = await powers.lockTables();
+  const heal = await controls.lockTables();
   await pool.query("select 1");
   expect(await heal()).toEqual({ hasStruck: false });
   await write("free");

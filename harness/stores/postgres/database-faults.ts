@@ -1,6 +1,6 @@
 /** What faults can do to a PostgreSQL database while a target uses it. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { DatabasePowers } from "../../model/run/powers.ts";
+import type { DatabaseControls } from "../../model/run/controls.ts";
 import { failOnce, readyToFail } from "./failing-write.ts";
 import type { PostgresServer } from "./postgres-server.ts";
 import { PostgresSession } from "./session.ts";
@@ -9,7 +9,7 @@ import { lockTables } from "./table-locks.ts";
 const RECOVERY_MS = 10_000;
 const BETWEEN_LOOKS_MS = 20;
 
-export function databasePowers({ url, mayBeKilled }: Pick<PostgresServer, "url" | "mayBeKilled">): DatabasePowers {
+export function databaseControls({ url, mayBeKilled }: Pick<PostgresServer, "url" | "mayBeKilled">): DatabaseControls {
   return {
     endSessions: () => endSessions(url),
     readyToFail: (error, own) => readyToFail(url, error, own),

@@ -2,16 +2,16 @@
  * The protocol of PostgreSQL. Outside of a transaction a write is two steps, executed and committed: its Sync is sent
  * later, or, for a simple query, the proxy puts `begin` and `commit` around it. A batch is split in the same way.
  */
-import { wholeOf } from "../../gate/batch.ts";
-import type { Command, Dialect, Part } from "../../gate/dialect.ts";
-import type { StepResult } from "../../gate/held-session.ts";
-import { COMMIT, isEnd, lockedBy, NOTHING, type Statement } from "../../gate/statement.ts";
-import type { Wire } from "../../gate/wire.ts";
+import { wholeOf } from "../../store-proxy/batch.ts";
+import type { Command, Dialect, Part } from "../../store-proxy/dialect.ts";
+import type { StepResult } from "../../store-proxy/held-session.ts";
+import { COMMIT, isEnd, lockedBy, NOTHING, type Statement } from "../../store-proxy/statement.ts";
+import type { Wire } from "../../store-proxy/wire.ts";
 import { type Batch, batchOf } from "./batch.ts";
 import { CHANGE_PROBE, hasOnlyLocked, mayBeUnchanged, ProbeResponse } from "./change-probe.ts";
 import { bytesOf, type Group, GroupReader, SYNC, withoutCommit } from "./group.ts";
 import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
-import { type Expectation, PostgresAnswer } from "./response.ts";
+import { type Expectation, PostgresResponse } from "./response.ts";
 import { DATA_STATEMENTS } from "./statements.ts";
 
 const SSL_REQUEST = 80_877_103;
@@ -45,7 +45,7 @@ export class PostgresDialect implements Dialect {
   #hasFlushed = false;
   /** Groups that were passed on and have no ReadyForQuery yet. */
   #outstanding = 0;
-  #awaited: { readonly answer: PostgresAnswer; readonly resolve: (result: StepResult) => void } | null = null;
+  #awaited: { readonly answer: PostgresResponse; readonly resolve: (result: StepResult) => void } | null = null;
   #hasSessionLock = false;
   #isCopying = false;
 
@@ -245,9 +245,9 @@ export class PostgresDialect implements Dialect {
     return this.#ask([DISK_FULL, message("Q", "rollback")], { own: ["Z", "C"] });
   }
 
-  #ask(messages: readonly Buffer[], expectation: Expectation | PostgresAnswer): Promise<StepResult> {
+  #ask(messages: readonly Buffer[], expectation: Expectation | PostgresResponse): Promise<StepResult> {
     return new Promise((resolve) => {
-      const answer = expectation instanceof PostgresAnswer ? expectation : new PostgresAnswer(expectation);
+      const answer = expectation instanceof PostgresResponse ? expectation : new PostgresResponse(expectation);
       this.#awaited = { answer, resolve };
       this.#wire.toStore(Buffer.concat(messages));
     });

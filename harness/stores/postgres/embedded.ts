@@ -6,14 +6,14 @@
  */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { unlessAborted } from "../../lab/abort.ts";
-import { type ClusterMaker, ClusterTemplate } from "../../lab/cluster-template.ts";
-import { checkPostgres } from "../../lab/platform.ts";
-import { type Keeper, type KeptProcess, lastLines, ownEnvironment } from "../../lab/process/keeper.ts";
-import type { Owner } from "../../lab/process/keeper-messages.ts";
-import { restartable } from "../../lab/restartable.ts";
-import { folderSnapshots } from "../../lab/snapshots.ts";
-import { startOnFreePort } from "../../lab/start-on-free-port.ts";
+import { unlessAborted } from "../../environment/abort.ts";
+import { type ClusterMaker, ClusterTemplate } from "../../environment/cluster-template.ts";
+import { checkPostgres } from "../../environment/platform.ts";
+import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
+import type { Owner } from "../../environment/process/reaper-messages.ts";
+import { restartable } from "../../environment/restartable.ts";
+import { folderSnapshots } from "../../environment/snapshots.ts";
+import { startOnFreePort } from "../../environment/start-on-free-port.ts";
 import { postgresBinaries, postgresOwner } from "./binaries.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 import { PostgresSession } from "./session.ts";
@@ -32,11 +32,11 @@ const EMBEDDED_SETTINGS = { listen_addresses: "127.0.0.1", unix_socket_directori
 
 export async function embeddedPostgres(
   settings: Settings,
-  keeper: Keeper,
+  reaper: Reaper,
   logs: string,
   { secrets, signal, template = new ClusterTemplate() }: PostgresOptions,
 ): Promise<PostgresServer> {
-  const cluster = await unlessAborted(signal, prepareCluster(keeper, logs, secrets));
+  const cluster = await unlessAborted(signal, prepareCluster(reaper, logs, secrets));
   await unlessAborted(signal, template.fill({ ...cluster, initialise: () => initialise(cluster, signal) }));
   const args = ["-D", cluster.data, ...argumentsFor({ ...EMBEDDED_SETTINGS, ...settings })];
   const run = (port: number): Promise<KeptProcess> => cluster.run("postgres", [...args, "-p", String(port)]);
@@ -53,19 +53,19 @@ export async function embeddedPostgres(
     check: () => createDatabase(port, cluster),
   });
   // SIGINT is the fast shutdown: it ends the sessions and writes a checkpoint.
-  const snapshots = folderSnapshots(keeper, { ...cluster, whileStopped: (work) => whileStopped("SIGINT", work) });
+  const snapshots = folderSnapshots(reaper, { ...cluster, whileStopped: (work) => whileStopped("SIGINT", work) });
   const url = `postgres://postgres@127.0.0.1:${port}/idemproof`;
   return { url, password: "unused", mayBeKilled: true, ended, snapshots };
 }
 
-async function prepareCluster(keeper: Keeper, logs: string, secrets: readonly string[]): Promise<Cluster> {
+async function prepareCluster(reaper: Reaper, logs: string, secrets: readonly string[]): Promise<Cluster> {
   checkPostgres();
   const owner = postgresOwner();
-  const directory = await keeper.makeDirectory("idemproof-postgres-", owner);
+  const directory = await reaper.makeDirectory("idemproof-postgres-", owner);
   const { native, version } = await postgresBinaries(directory, owner);
   const log = join(logs, "postgres.log");
   const start = (file: string, args: readonly string[], as?: Owner): Promise<KeptProcess> =>
-    keeper.start({
+    reaper.start({
       file,
       args,
       env: { ...ownEnvironment(), LC_ALL: "C" },
@@ -77,7 +77,7 @@ async function prepareCluster(keeper: Keeper, logs: string, secrets: readonly st
       owner: as,
     });
   return {
-    keeper,
+    reaper,
     data: join(directory, "data"),
     // `initdb` writes the time zone of the machine into the settings.
     madeFrom: [version, INITDB, owner, Intl.DateTimeFormat().resolvedOptions().timeZone],

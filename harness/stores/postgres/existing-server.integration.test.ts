@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { idemproof, killedRun } from "../../dev/testing/command.ts";
-import { freePort } from "../../lab/port.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { freePort } from "../../environment/port.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { checkVersion } from "./existing-server.ts";
 import { startPostgres } from "./postgres.ts";
 import { PostgresSession } from "./session.ts";
@@ -16,15 +16,15 @@ const GONE_WITHIN_MS = 5_000;
 
 let folder = "";
 let logs = "";
-let keeper: Keeper;
+let reaper: Reaper;
 /** The URL of a running server, for a user with a password who may create databases. */
 let server = "";
 let admin: PostgresSession;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-postgres-url-"));
-  keeper = new Keeper();
-  const { url } = await startPostgres(keeper, folder);
+  reaper = new Reaper();
+  const { url } = await startPostgres(reaper, folder);
   admin = await PostgresSession.open(url);
   await admin.query("create role owner login createdb password 'very-secret-word'");
   await admin.query("create role guest login");
@@ -35,7 +35,7 @@ beforeEach(async () => {
 });
 afterAll(async () => {
   await admin.end();
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -46,13 +46,13 @@ async function databases(): Promise<readonly string[]> {
   return rows.map(({ datname }) => datname);
 }
 
-function onServer(url: string, of: Keeper): Promise<{ readonly url: string }> {
+function onServer(url: string, of: Reaper): Promise<{ readonly url: string }> {
   const signal = new AbortController().signal;
   return startPostgres(of, logs, { secrets: [], signal, database: { kind: "url", url } });
 }
 
 test("each run has a database of its own, which is dropped even while it has sessions", async () => {
-  const keepers = [new Keeper(), new Keeper()];
+  const keepers = [new Reaper(), new Reaper()];
   const urls = await Promise.all(keepers.map(async (one) => (await onServer(server, one)).url));
   expect(new Set(urls).size).toBe(2);
   expect((await databases()).map((name) => urls.some((url) => url.endsWith(`/${name}`)))).toEqual([true, true]);
@@ -62,7 +62,7 @@ test("each run has a database of its own, which is dropped even while it has ses
 });
 
 test("only the run's own server may be killed", async () => {
-  await using one = new Keeper();
+  await using one = new Reaper();
   expect(await onServer(server, one)).toMatchObject({ mayBeKilled: false });
   expect(await startPostgres(one, logs)).toMatchObject({ mayBeKilled: true });
 });
@@ -75,7 +75,7 @@ test("a server older than PostgreSQL 13 is refused by its version", () => {
 });
 
 test("the rest of the URL is kept", async () => {
-  await using one = new Keeper();
+  await using one = new Reaper();
   const { url } = await onServer(`${server}postgres?options=-c%20statement_timeout%3D7s`, one);
   await using session = await PostgresSession.open(url);
   expect((await session.query("show statement_timeout")).rows).toEqual([{ statement_timeout: "7s" }]);
@@ -103,7 +103,7 @@ test.each([0, 30, 100, 300, 1000])("a harness that is killed leaves no database:
 });
 
 test("a database that cannot be dropped is named, with the command that drops it", async () => {
-  const one = new Keeper();
+  const one = new Reaper();
   const { url } = await onServer(server, one);
   const name = new URL(url).pathname.slice(1);
   await admin.query(`alter database ${name} owner to postgres`);

@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Failure, messageOf } from "../../core/fail.ts";
-import { type Keeper, ownEnvironment } from "../../lab/process/keeper.ts";
+import { ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
 import { placeOf } from "../../probes/address.ts";
 import { watchConnections } from "./connection-watch.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
@@ -22,7 +22,7 @@ export const SERVER_VARIABLE = "IDEMPROOF_DROP_AT";
 
 export async function postgresOnServer(
   url: string,
-  keeper: Keeper,
+  reaper: Reaper,
   logs: string,
   { signal, isBench }: PostgresOptions,
 ): Promise<PostgresServer> {
@@ -35,7 +35,7 @@ export async function postgresOnServer(
       (await session.query<{ server_version: string }>("show server_version")).rows[0]?.server_version ?? "",
     );
     // First, so that a harness that is killed at any moment leaves no database behind.
-    await keeper.runAtEnd({
+    await reaper.runAtEnd({
       file: process.execPath,
       args: [fileURLToPath(new URL("./drop-database-process.js", import.meta.url)), name],
       env: { ...ownEnvironment(), [SERVER_VARIABLE]: url },

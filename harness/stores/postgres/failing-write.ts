@@ -14,7 +14,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
-import type { Cure, DatabaseError, OwnWrites, Strike } from "../../model/run/powers.ts";
+import type { Cure, DatabaseError, Injection, OwnWrites } from "../../model/run/controls.ts";
 import { isOwnFunction } from "./own-writes.ts";
 import { PostgresSession } from "./session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, LOCK_MS, sqlStateOf, type Table, tryAgainOn, userTables } from "./user-tables.ts";
@@ -128,7 +128,7 @@ async function changeTable(session: PostgresSession, statements: string): Promis
 }
 
 /** The target may write a moment after its answer. */
-const AFTER_ANSWER_MS = 150;
+const AFTER_RESPONSE_MS = 150;
 const BETWEEN_LOOKS_MS = 20;
 const DISARM = `
   with at as (select last_value as moments from idemproof_faults.moments)
@@ -139,23 +139,23 @@ const PLACE = `
   from idemproof_faults.place`;
 
 /** Needs the triggers of `readyToFail`. The cure says which write or commit failed, if any. */
-export async function failOnce(url: string, moment = 1, own?: OwnWrites): Promise<() => Promise<Strike>> {
+export async function failOnce(url: string, moment = 1, own?: OwnWrites): Promise<() => Promise<Injection>> {
   await using session = await PostgresSession.open(url);
   if (own !== undefined) await session.query(isOwnFunction(own));
   await session.query("select setval('idemproof_faults.moments', $1)", [moment]);
   return () => failedWrite(url);
 }
 
-async function failedWrite(url: string): Promise<Strike> {
+async function failedWrite(url: string): Promise<Injection> {
   await using session = await PostgresSession.open(url);
-  await waitForStrike(session, performance.now() + AFTER_ANSWER_MS);
+  await waitForInjection(session, performance.now() + AFTER_RESPONSE_MS);
   const { rows } = await session.query<{ struck: boolean }>(DISARM);
   if (!rows[0]?.struck) return { hasStruck: false };
   const found = await session.query<{ place: string }>(PLACE);
   return { hasStruck: true, place: found.rows[0]?.place ?? "a write" };
 }
 
-async function waitForStrike(session: PostgresSession, end: number): Promise<void> {
+async function waitForInjection(session: PostgresSession, end: number): Promise<void> {
   while (performance.now() < end) {
     const { rows } = await session.query("select from idemproof_faults.moments where last_value <= 0");
     if (rows.length > 0) return;

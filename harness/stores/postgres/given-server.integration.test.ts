@@ -4,21 +4,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { Keeper } from "../../lab/process/keeper.ts";
-import { databasePowers } from "./database-faults.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import { databaseControls } from "./database-faults.ts";
 import { startPostgres } from "./postgres.ts";
 import { PostgresSession } from "./session.ts";
 
 let folder = "";
 let logs = "";
-let keeper: Keeper;
+let reaper: Reaper;
 /** The URL of a running server, for a user who may create databases and nothing else. */
 let server = "";
 let ofSuperuser = "";
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-given-"));
-  keeper = new Keeper();
-  const { url } = await startPostgres(keeper, folder);
+  reaper = new Reaper();
+  const { url } = await startPostgres(reaper, folder);
   await using admin = await PostgresSession.open(url);
   await admin.query("create role owner login createdb");
   ofSuperuser = url.replace(/idemproof$/, "");
@@ -28,11 +28,11 @@ beforeEach(async () => {
   logs = await mkdtemp(join(folder, "logs-"));
 });
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 
-function onServer(url: string, of: Keeper): ReturnType<typeof startPostgres> {
+function onServer(url: string, of: Reaper): ReturnType<typeof startPostgres> {
   const signal = new AbortController().signal;
   return startPostgres(of, logs, { secrets: [], signal, database: { kind: "url", url } });
 }
@@ -43,17 +43,17 @@ function monitoring(url: string): Promise<PostgresSession> {
 }
 
 test("a fault ends the target's sessions and leaves a superuser's monitoring alone", async () => {
-  await using one = new Keeper();
+  await using one = new Reaper();
   const { url } = await onServer(server, one);
   await using watching = await monitoring(url);
   const ofTarget = await PostgresSession.open(url);
-  await databasePowers({ url, mayBeKilled: false }).endSessions();
+  await databaseControls({ url, mayBeKilled: false }).endSessions();
   await expect(ofTarget.query("select 1")).rejects.toThrow();
   expect((await watching.query("select 1")).rowCount).toBe(1);
 });
 
 test("the run's database is dropped as soon as a superuser's session has left it", async () => {
-  const one = new Keeper();
+  const one = new Reaper();
   const { url } = await onServer(server, one);
   const watching = await monitoring(url);
   const ending = one[Symbol.asyncDispose]();
@@ -65,7 +65,7 @@ test("the run's database is dropped as soon as a superuser's session has left it
 });
 
 test("a superuser's session that stays is named beside the database that it keeps", async () => {
-  const one = new Keeper();
+  const one = new Reaper();
   const { url } = await onServer(server, one);
   await using watching = await monitoring(url);
   await one[Symbol.asyncDispose]();
@@ -81,7 +81,7 @@ test("a server without a database called postgres is used all the same", async (
   await using admin = await PostgresSession.open(`${ofSuperuser}template1`);
   await admin.query("alter database postgres rename to other");
   try {
-    await using one = new Keeper();
+    await using one = new Reaper();
     const { url } = await onServer(server, one);
     await using session = await PostgresSession.open(url);
     expect((await session.query("select 1")).rowCount).toBe(1);
@@ -93,7 +93,7 @@ test("a server without a database called postgres is used all the same", async (
 test("a server without a free connection is a loss of the lab, which names the limit", async () => {
   await using admin = await PostgresSession.open(ofSuperuser);
   await admin.query("create role limited login createdb connection limit 8");
-  await using one = new Keeper();
+  await using one = new Reaper();
   const { url, ended } = await onServer(server.replace("owner@", "limited@"), one);
   await sleep(300);
   expect(ended()).toBeNull();
@@ -110,9 +110,9 @@ test("a server without a free connection is a loss of the lab, which names the l
 });
 
 test("locked tables are freed although no further connection is to be had", async () => {
-  await using one = new Keeper();
+  await using one = new Reaper();
   const { url } = await onServer(server, one);
-  const free = await databasePowers({ url, mayBeKilled: false }).lockTables();
+  const free = await databaseControls({ url, mayBeKilled: false }).lockTables();
   await using admin = await PostgresSession.open(ofSuperuser);
   await admin.query(`alter database ${new URL(url).pathname.slice(1)} connection limit 1`);
   expect(await free()).toEqual({ hasStruck: false });

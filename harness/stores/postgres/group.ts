@@ -3,8 +3,8 @@
  * Flush. It is the unit that the proxy holds.
  */
 
-import { together } from "../../gate/batch.ts";
-import type { Statement } from "../../gate/statement.ts";
+import { together } from "../../store-proxy/batch.ts";
+import type { Statement } from "../../store-proxy/statement.ts";
 import { boundValues } from "./bound-values.ts";
 import { BodyReader, type Message, message } from "./messages.ts";
 import { postgresStatements, type SqlStatement } from "./statements.ts";

@@ -1,6 +1,6 @@
 /** Reads which session of a PostgreSQL database waits for which. */
 
-import type { LockMonitor } from "../../lab/store.ts";
+import type { LockMonitor } from "../../environment/store.ts";
 import type { LockWait } from "../../model/run/lock-wait.ts";
 import { readCatalogue } from "./catalogue.ts";
 import { PostgresSession } from "./session.ts";

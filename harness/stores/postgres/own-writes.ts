@@ -1,5 +1,5 @@
 /** Defines the SQL function by which the triggers of a fault tell a request's writes from those of background jobs. */
-import type { OwnWrites } from "../../model/run/powers.ts";
+import type { OwnWrites } from "../../model/run/controls.ts";
 
 const ANY_MARKER = "ip[0-9a-f]{8}-[0-9a-f]{16}";
 

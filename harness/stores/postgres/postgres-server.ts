@@ -1,6 +1,6 @@
-import type { Backend } from "../../lab/backend.ts";
-import type { ClusterTemplate } from "../../lab/cluster-template.ts";
-import type { RunningServer, ServerOptions } from "../../lab/server.ts";
+import type { Backend } from "../../environment/backend.ts";
+import type { ClusterTemplate } from "../../environment/cluster-template.ts";
+import type { RunningServer, ServerOptions } from "../../environment/server.ts";
 
 /** A PostgreSQL server, wherever it runs. Its URL is that of a database that only this run uses. */
 export interface PostgresServer extends RunningServer {

@@ -7,8 +7,8 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { PROJECT, type Ran, runProcess } from "../../dev/testing/command.ts";
 import { leftAfter, TEST_RUN } from "../../dev/testing/processes.ts";
-import { accepts } from "../../lab/port.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { accepts } from "../../environment/port.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { ownerIn } from "./binaries.ts";
 import { startPostgres } from "./postgres.ts";
 import { PostgresSession } from "./session.ts";
@@ -19,24 +19,24 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-async function answerOf(url: string, sql: string): Promise<unknown> {
+async function responseOf(url: string, sql: string): Promise<unknown> {
   await using session = await PostgresSession.open(url);
   return Object.values((await session.query<Record<string, unknown>>(sql)).rows[0] ?? {})[0];
 }
 
 test("two labs at once have a server each, and leave nothing behind", async () => {
-  const keepers = [new Keeper(), new Keeper()];
-  const databases = await Promise.all(keepers.map((keeper) => startPostgres(keeper, folder)));
+  const keepers = [new Reaper(), new Reaper()];
+  const databases = await Promise.all(keepers.map((reaper) => startPostgres(reaper, folder)));
   const places = await Promise.all(
     databases.map(async ({ url }) => {
-      await answerOf(url, "create table mark (n int)");
-      return String(await answerOf(url, "show data_directory"));
+      await responseOf(url, "create table mark (n int)");
+      return String(await responseOf(url, "show data_directory"));
     }),
   );
   expect(new Set(places).size).toBe(2);
-  expect(await answerOf(databases[0]?.url ?? "", "select current_database()")).toBe("idemproof");
-  expect(await answerOf(databases[0]?.url ?? "", "show listen_addresses")).toBe("127.0.0.1");
-  await Promise.all(keepers.map((keeper) => keeper[Symbol.asyncDispose]()));
+  expect(await responseOf(databases[0]?.url ?? "", "select current_database()")).toBe("idemproof");
+  expect(await responseOf(databases[0]?.url ?? "", "show listen_addresses")).toBe("127.0.0.1");
+  await Promise.all(keepers.map((reaper) => reaper[Symbol.asyncDispose]()));
   for (const { url } of databases) expect(await accepts(Number(new URL(url).port))).toBe(false);
   const left = await readdir(tmpdir());
   for (const place of places) expect(left).not.toContain(dirname(place).split("/").at(-1));
@@ -47,8 +47,8 @@ test("the result of initdb is cached for later runs, and made again when it is d
   const kept = join(cache, "idemproof", "postgres", `${process.platform}-${process.arch}`);
   onTestFinished(() => void vi.unstubAllEnvs());
   vi.stubEnv("XDG_CACHE_HOME", cache);
-  await using keeper = new Keeper();
-  const start = async (): Promise<unknown> => answerOf((await startPostgres(keeper, folder)).url, "select 1");
+  await using reaper = new Reaper();
+  const start = async (): Promise<unknown> => responseOf((await startPostgres(reaper, folder)).url, "select 1");
   expect(await start()).toBe(1);
   const [archive = "", ...others] = await readdir(kept);
   expect(others).toEqual([]);
@@ -63,12 +63,12 @@ test("the result of initdb is cached for later runs, and made again when it is d
 });
 
 test("a run that is to stop does not wait for PostgreSQL", async () => {
-  const keeper = new Keeper();
+  const reaper = new Reaper();
   const stop = new AbortController();
-  const starting = startPostgres(keeper, folder, { secrets: [], signal: stop.signal });
+  const starting = startPostgres(reaper, folder, { secrets: [], signal: stop.signal });
   setTimeout(() => stop.abort(), 20);
   await expect(starting).rejects.toThrow("abort");
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
 });
 
 test("root runs PostgreSQL as the user postgres, or else as nobody", () => {

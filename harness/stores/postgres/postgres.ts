@@ -1,8 +1,8 @@
 /** The run's PostgreSQL: a server of its own, one in a container, or a database on a server that already runs. */
-import { EMBEDDED } from "../../lab/backend.ts";
-import type { Keeper } from "../../lab/process/keeper.ts";
+import { EMBEDDED } from "../../environment/backend.ts";
+import type { Reaper } from "../../environment/process/reaper.ts";
 import { postgresInContainer } from "./container.ts";
-import { databasePowers } from "./database-faults.ts";
+import { databaseControls } from "./database-faults.ts";
 import { embeddedPostgres } from "./embedded.ts";
 import { postgresOnServer } from "./existing-server.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
@@ -28,20 +28,20 @@ const BENCH_SETTINGS = {
 const OPTIONS: PostgresOptions = { secrets: [], signal: new AbortController().signal };
 
 /** `logs` is the folder for the server's log. */
-export async function startPostgres(keeper: Keeper, logs: string, options = OPTIONS): Promise<PostgresServer> {
-  const server = await startServer(keeper, logs, options);
-  return { ...server, powers: databasePowers(server) };
+export async function startPostgres(reaper: Reaper, logs: string, options = OPTIONS): Promise<PostgresServer> {
+  const server = await startServer(reaper, logs, options);
+  return { ...server, powers: databaseControls(server) };
 }
 
-function startServer(keeper: Keeper, logs: string, options: PostgresOptions): Promise<PostgresServer> {
+function startServer(reaper: Reaper, logs: string, options: PostgresOptions): Promise<PostgresServer> {
   const { database = EMBEDDED, isBench, showsChanges } = options;
   const settings = { ...SETTINGS, ...(isBench && BENCH_SETTINGS), ...(showsChanges && { wal_level: "logical" }) };
   switch (database.kind) {
     case "embedded":
-      return embeddedPostgres(settings, keeper, logs, options);
+      return embeddedPostgres(settings, reaper, logs, options);
     case "container":
-      return postgresInContainer(settings, keeper, logs, options);
+      return postgresInContainer(settings, reaper, logs, options);
     case "url":
-      return postgresOnServer(database.url, keeper, logs, options);
+      return postgresOnServer(database.url, reaper, logs, options);
   }
 }

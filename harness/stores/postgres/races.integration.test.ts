@@ -6,10 +6,10 @@ import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { floorOf } from "../../dev/testing/scheduling.ts";
-import { Gate } from "../../gate/gate.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
-import type { LockMonitor } from "../../lab/store.ts";
-import type { Request } from "../../play/scheduled-request.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import type { LockMonitor } from "../../environment/store.ts";
+import type { Request } from "../../runner/scheduled-request.ts";
+import { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { PostgresDialect } from "./dialect.ts";
 import { openLockMonitor } from "./lock-monitor.ts";
 import { startPostgres } from "./postgres.ts";
@@ -31,30 +31,30 @@ const SCHEMA = `
 
 type Handler = (pool: pg.Pool, key: string) => Promise<unknown>;
 
-const keeper = new Keeper();
-const replicas: { readonly gate: Gate; readonly pool: pg.Pool }[] = [];
+const reaper = new Reaper();
+const replicas: { readonly gate: StoreProxy; readonly pool: pg.Pool }[] = [];
 let folder = "";
 let beside: pg.Pool;
 let monitor: LockMonitor;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-races-"));
-  const { url } = await startPostgres(keeper, folder);
+  const { url } = await startPostgres(reaper, folder);
   beside = new pg.Pool({ connectionString: url, max: 1 });
   await beside.query(SCHEMA.replace("database postgres", `database "${new URL(url).pathname.slice(1)}"`));
   await beside.query("set search_path = public, app");
   monitor = await openLockMonitor(url, new AbortController().signal);
-  for (const gate of [new Gate(), new Gate()]) {
-    const gated = new URL(url);
-    const upstream = { host: gated.hostname, port: Number(gated.port) };
-    gated.port = String(await gate.addDoor({ name: "postgres", dialect: PostgresDialect, upstream }));
-    replicas.push({ gate, pool: new pg.Pool({ connectionString: gated.href, idleTimeoutMillis: 0 }) });
+  for (const gate of [new StoreProxy(), new StoreProxy()]) {
+    const proxied = new URL(url);
+    const upstream = { host: proxied.hostname, port: Number(proxied.port) };
+    proxied.port = String(await gate.addListener({ name: "postgres", dialect: PostgresDialect, upstream }));
+    replicas.push({ gate, pool: new pg.Pool({ connectionString: proxied.href, idleTimeoutMillis: 0 }) });
   }
 });
 afterAll(async () => {
   await Promise.all([beside.end(), monitor[Symbol.asyncDispose](), ...replicas.map(({ pool }) => pool.end())]);
   await Promise.all(replicas.map(({ gate }) => gate[Symbol.asyncDispose]()));
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 

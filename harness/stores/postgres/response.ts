@@ -1,5 +1,5 @@
 /** Finds the end of PostgreSQL's answer to one step, and says what it was. */
-import type { StepResult } from "../../gate/held-session.ts";
+import type { StepResult } from "../../store-proxy/held-session.ts";
 import { BodyReader, type Message } from "./messages.ts";
 
 export interface Expectation {
@@ -13,7 +13,7 @@ export interface Expectation {
 const EXECUTED = ["C", "s", "I"];
 const ERROR_FIELDS_MAX = 20;
 
-export class PostgresAnswer {
+export class PostgresResponse {
   readonly #own: string[];
   #executesLeft: number | null;
   #rows = 0;

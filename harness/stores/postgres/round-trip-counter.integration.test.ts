@@ -2,21 +2,21 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "./postgres.ts";
 import { RoundTripCounter } from "./round-trip-counter.ts";
 import { PostgresSession } from "./session.ts";
 
 let logs = "";
-let keeper: Keeper;
+let reaper: Reaper;
 let url = "";
 beforeAll(async () => {
   logs = await mkdtemp(join(tmpdir(), "idemproof-round-trips-"));
-  keeper = new Keeper();
-  ({ url } = await startPostgres(keeper, logs));
+  reaper = new Reaper();
+  ({ url } = await startPostgres(reaper, logs));
 });
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(logs, { recursive: true, force: true });
 });
 

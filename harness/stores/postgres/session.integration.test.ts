@@ -3,21 +3,21 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePort } from "../../lab/port.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { freePort } from "../../environment/port.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "./postgres.ts";
 import { PostgresSession, statementLimit } from "./session.ts";
 
 let folder = "";
-let keeper: Keeper;
+let reaper: Reaper;
 let url = "";
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-session-"));
-  keeper = new Keeper();
-  ({ url } = await startPostgres(keeper, folder));
+  reaper = new Reaper();
+  ({ url } = await startPostgres(reaper, folder));
 });
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 

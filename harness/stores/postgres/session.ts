@@ -12,7 +12,7 @@ const CONNECT_MS = 5_000;
 /**
  * The server may end a statement that takes too long. A server that does not answer is given up after this much longer.
  */
-const ANSWER_MS = 500;
+const RESPONSE_MS = 500;
 /** A server that hangs does not confirm the end of a session. */
 const END_MS = 1_000;
 
@@ -86,6 +86,6 @@ function configurationOf(url: string, options: SessionOptions, socket: Socket): 
     stream: () => socket,
     connectionTimeoutMillis: connectMs,
     ...(name === undefined ? {} : { application_name: name }),
-    ...(statementMs === undefined ? {} : { query_timeout: statementMs + ANSWER_MS }),
+    ...(statementMs === undefined ? {} : { query_timeout: statementMs + RESPONSE_MS }),
   };
 }

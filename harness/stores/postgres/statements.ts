@@ -1,8 +1,8 @@
 /** Reads SQL with the parser of PostgreSQL itself. A statement that is not listed here conflicts with everything. */
 import { loadModule, type Node, parseSync, type RawStmt, type TransactionStmtKind } from "libpg-query";
-import { statementsIn } from "../../gate/batch.ts";
-import type { SqlNames } from "../../gate/sql-names.ts";
-import { NOTHING, plainText, type Statement, type StatementKind, statementOf } from "../../gate/statement.ts";
+import { statementsIn } from "../../store-proxy/batch.ts";
+import type { SqlNames } from "../../store-proxy/sql-names.ts";
+import { NOTHING, plainText, type Statement, type StatementKind, statementOf } from "../../store-proxy/statement.ts";
 
 // Only the store proxy imports this file, when a target with PostgreSQL starts.
 await loadModule();

@@ -1,6 +1,6 @@
 /** Locks every table of the target, so that each statement of the target waits, and its connection with it. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Strike } from "../../model/run/powers.ts";
+import type { Injection } from "../../model/run/controls.ts";
 import { PostgresSession } from "./session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, tryAgainOn, userTables } from "./user-tables.ts";
 
@@ -12,7 +12,7 @@ const HAS_WAITERS = `
   select exists (select from pg_locks where not granted and pg_backend_pid() = any(pg_blocking_pids(pid))) as has_waiters`;
 
 /** The cure frees the tables, and says whether a statement waited for one. */
-export async function lockTables(url: string): Promise<() => Promise<Strike>> {
+export async function lockTables(url: string): Promise<() => Promise<Injection>> {
   const session = await PostgresSession.open(url);
   try {
     await lockAll(session);
@@ -33,7 +33,7 @@ async function lockAll(session: PostgresSession): Promise<void> {
 }
 
 /** The holder asks itself. Behind a pooler, another session would wait for one of the connections that wait for the holder. */
-async function freeTables(holder: PostgresSession): Promise<Strike> {
+async function freeTables(holder: PostgresSession): Promise<Injection> {
   await using session = holder;
   const end = performance.now() + FIRST_WAITER_MS;
   for (;;) {

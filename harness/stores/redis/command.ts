@@ -1,5 +1,5 @@
 /** What a Redis command does, in the same words as an SQL statement: which keys it reads and writes. */
-import { NOTHING, type Statement } from "../../gate/statement.ts";
+import { NOTHING, type Statement } from "../../store-proxy/statement.ts";
 
 /** They set up a connection, and decide nothing. */
 const SETTINGS = new Set(

@@ -3,8 +3,8 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePort } from "../../lab/port.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { freePort } from "../../environment/port.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { requestCosts } from "../request-costs.ts";
 import { RedisCounter } from "./costs.ts";
 import { startRedis } from "./redis.ts";
@@ -19,15 +19,15 @@ test("a server that cannot be reached is named with its address", async () => {
 
 describe("the commands of a request", { tags: "redis" }, () => {
   let folder = "";
-  let keeper: Keeper;
+  let reaper: Reaper;
   let url = "";
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "idemproof-redis-commands-"));
-    keeper = new Keeper();
-    ({ url } = await startRedis(keeper, folder, { secrets: [], signal: new AbortController().signal }));
+    reaper = new Reaper();
+    ({ url } = await startRedis(reaper, folder, { secrets: [], signal: new AbortController().signal }));
   });
   afterAll(async () => {
-    await keeper[Symbol.asyncDispose]();
+    await reaper[Symbol.asyncDispose]();
     await rm(folder, { recursive: true, force: true });
   });
 

@@ -10,7 +10,7 @@ import { hostOf } from "../../core/host.ts";
 import type { Calls } from "../calls.ts";
 import type { CommandCounter } from "../request-costs.ts";
 
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 const DEFAULT_PORT = 6379;
 const COUNTS_COMMAND = "info";
 
@@ -32,7 +32,7 @@ export class RedisCounter implements CommandCounter {
       : connect(address);
     socket.setNoDelay(true);
     try {
-      await once(socket, isTls ? "secureConnect" : "connect", { signal: AbortSignal.timeout(ANSWER_MS) });
+      await once(socket, isTls ? "secureConnect" : "connect", { signal: AbortSignal.timeout(RESPONSE_MS) });
       // The next command reports a connection that breaks later.
       socket.on("error", () => undefined);
       const counter = new RedisCounter(socket);
@@ -61,7 +61,7 @@ export class RedisCounter implements CommandCounter {
   async #send(...words: readonly string[]): Promise<string> {
     const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
     this.#socket.write(`*${words.length}\r\n${parts.join("")}`);
-    const signal = AbortSignal.timeout(ANSWER_MS);
+    const signal = AbortSignal.timeout(RESPONSE_MS);
     let answer = "";
     for (;;) {
       const [bytes] = (await once(this.#socket, "data", { signal })) as [Buffer];

@@ -1,8 +1,8 @@
 /** The protocol of Redis. Each command is one step, and so is everything between MULTI and EXEC. */
-import type { Command, Dialect } from "../../gate/dialect.ts";
-import type { StepResult } from "../../gate/held-session.ts";
-import { lockedBy, type Statement } from "../../gate/statement.ts";
-import type { Wire } from "../../gate/wire.ts";
+import type { Command, Dialect } from "../../store-proxy/dialect.ts";
+import type { StepResult } from "../../store-proxy/held-session.ts";
+import { lockedBy, type Statement } from "../../store-proxy/statement.ts";
+import type { Wire } from "../../store-proxy/wire.ts";
 import { isSubscription, readCommand, transaction } from "./command.ts";
 import { RespReader, replyText, wordsOf } from "./resp.ts";
 

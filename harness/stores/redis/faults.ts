@@ -1,12 +1,12 @@
 /** What faults do to the keys of a Redis server that the lab started. */
 import { createConnection } from "node:net";
-import type { StorePowers, Strike } from "../../model/run/powers.ts";
+import type { Injection, StoreControls } from "../../model/run/controls.ts";
 
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 /** Each try evicts some hundred keys. */
 const TRIES_MAX = 100;
 
-export function evictionOf(url: string): NonNullable<StorePowers["evict"]> {
+export function evictionOf(url: string): NonNullable<StoreControls["evict"]> {
   return () => evictAll(url);
 }
 
@@ -14,7 +14,7 @@ export function evictionOf(url: string): NonNullable<StorePowers["evict"]> {
  * Redis removes keys when its memory is full. By the usual policy it takes only those that have an expiry, and here it
  * takes all of them.
  */
-async function evictAll(url: string): Promise<Strike> {
+async function evictAll(url: string): Promise<Injection> {
   const before = await evictedKeys(url);
   for (let tries = 0; tries < TRIES_MAX; tries += 1) {
     const keyspace = await ask(url, ["INFO keyspace"]);
@@ -34,7 +34,7 @@ async function evictedKeys(url: string): Promise<number> {
 export function ask(url: string, commands: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     const { hostname, port } = new URL(url);
-    const socket = createConnection({ host: hostname, port: Number(port), timeout: ANSWER_MS });
+    const socket = createConnection({ host: hostname, port: Number(port), timeout: RESPONSE_MS });
     let text = "";
     socket.setEncoding("utf8").on("data", (part: string) => {
       text += part;

@@ -6,16 +6,16 @@ import { join } from "node:path";
 import { createClient } from "@redis/client";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { floorOf } from "../../dev/testing/scheduling.ts";
-import { Gate } from "../../gate/gate.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
-import type { Request } from "../../play/scheduled-request.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import type { Request } from "../../runner/scheduled-request.ts";
+import { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { RedisDialect } from "./dialect.ts";
 import { startRedis } from "./redis.ts";
 
 type Send = (...words: string[]) => Promise<unknown>;
 type Handler = (send: Send, key: string) => Promise<boolean>;
 
-const keeper = new Keeper();
+const reaper = new Reaper();
 const closers: (() => unknown)[] = [];
 let folder = "";
 let url = "";
@@ -30,21 +30,21 @@ beforeAll(async () => {
     signal,
     onStep: () => undefined,
   } as const;
-  ({ url } = await startRedis(keeper, folder, options));
+  ({ url } = await startRedis(reaper, folder, options));
 });
 afterEach(async () => {
   for (const close of closers.splice(0).reverse()) await close();
 });
 afterAll(async () => {
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 
 async function replica(protocol: 2 | 3) {
-  const [gate, gated] = [new Gate(), new URL(url)];
-  const upstream = { host: gated.hostname, port: Number(gated.port) };
-  gated.port = String(await gate.addDoor({ name: "redis", dialect: RedisDialect, upstream }));
-  const client = createClient({ url: gated.href, RESP: protocol }).on("error", () => undefined);
+  const [gate, proxied] = [new StoreProxy(), new URL(url)];
+  const upstream = { host: proxied.hostname, port: Number(proxied.port) };
+  proxied.port = String(await gate.addListener({ name: "redis", dialect: RedisDialect, upstream }));
+  const client = createClient({ url: proxied.href, RESP: protocol }).on("error", () => undefined);
   const worker = client.duplicate().on("error", () => undefined);
   await Promise.all([client.connect(), worker.connect()]);
   closers.push(

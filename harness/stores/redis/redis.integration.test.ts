@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { idemproof, type Ran } from "../../dev/testing/command.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
-import { accepts, freePort } from "../../lab/port.ts";
-import { Keeper } from "../../lab/process/keeper.ts";
+import { accepts, freePort } from "../../environment/port.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
 import { startRedis } from "./redis.ts";
 
 let folder = "";
@@ -42,27 +42,27 @@ async function runWithRedis(name: string, env: Readonly<Record<string, string>>)
 }
 
 test("a Redis on PATH is started for the run, saves nothing, and ends with the run", { tags: "redis" }, async () => {
-  const keeper = new Keeper();
-  const { url, ended } = await startRedis(keeper, folder, OPTIONS);
+  const reaper = new Reaper();
+  const { url, ended } = await startRedis(reaper, folder, OPTIONS);
   expect(ended()).toBe(null);
   expect(await ask(url, "PING")).toBe("+PONG");
   expect(await ask(url, "CONFIG GET save")).toContain("save");
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
   expect(await accepts(Number(new URL(url).port))).toBe(false);
 });
 
 test("a Redis that ends says so", { tags: "redis" }, async () => {
-  const keeper = new Keeper();
-  const { url, ended } = await startRedis(keeper, folder, OPTIONS);
+  const reaper = new Reaper();
+  const { url, ended } = await startRedis(reaper, folder, OPTIONS);
   // Redis does not answer this command.
   void ask(url, "SHUTDOWN NOSAVE");
   await expect.poll(ended).toMatch(/^Redis ended with exit code 0 \(its output is in .*\)$/);
-  await keeper[Symbol.asyncDispose]();
+  await reaper[Symbol.asyncDispose]();
 });
 
 test("after a failover the address leads to a replica that lacks the last writes", { tags: "redis" }, async () => {
-  await using keeper = new Keeper();
-  const { url, ended, store } = await startRedis(keeper, folder, OPTIONS);
+  await using reaper = new Reaper();
+  const { url, ended, store } = await startRedis(reaper, folder, OPTIONS);
   await ask(url, "SET early 1");
   const failOver = await store?.fallBehind?.();
   expect(await ask(url, "SET late 1 NX")).toBe("+OK");

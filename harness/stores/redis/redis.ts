@@ -1,14 +1,14 @@
 /** Redis for targets that name it: the server of a URL, a program on PATH, or a container. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { dockerRun } from "../../lab/docker-run.ts";
-import { givenUrl } from "../../lab/given-server.ts";
-import { checkListening } from "../../lab/port.ts";
-import { type Keeper, type KeptProcess, ownEnvironment } from "../../lab/process/keeper.ts";
-import { outputOf } from "../../lab/program.ts";
-import { restartable } from "../../lab/restartable.ts";
-import type { RunningServer, ServerOptions } from "../../lab/server.ts";
-import { startOnFreePort } from "../../lab/start-on-free-port.ts";
+import { dockerRun } from "../../environment/docker-run.ts";
+import { givenUrl } from "../../environment/given-server.ts";
+import { checkListening } from "../../environment/port.ts";
+import { type KeptProcess, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
+import { outputOf } from "../../environment/program.ts";
+import { restartable } from "../../environment/restartable.ts";
+import type { RunningServer, ServerOptions } from "../../environment/server.ts";
+import { startOnFreePort } from "../../environment/start-on-free-port.ts";
 import { evictionOf } from "./faults.ts";
 import { fallBehind } from "./replica.ts";
 import { checkLoaded, redisSnapshots } from "./snapshots.ts";
@@ -21,19 +21,19 @@ const PROGRAMS = ["redis-server", "valkey-server"] as const;
 const MOVES_FROM = 7;
 
 /** `logs` is the folder for the server's log. */
-export async function startRedis(keeper: Keeper, logs: string, options: ServerOptions): Promise<RunningServer> {
+export async function startRedis(reaper: Reaper, logs: string, options: ServerOptions): Promise<RunningServer> {
   const given = await givenUrl({ variable: VARIABLE, title: "Redis", protocols: ["redis", "rediss"], port: 6379 });
   if (given !== null) return { url: given, ended: () => null };
   const program = await installedServer();
   const start = (port: number, settings: readonly string[] = []): Promise<KeptProcess> =>
     program === null
-      ? startContainer(keeper, port, logs, options)
-      : keeper.start({
+      ? startContainer(reaper, port, logs, options)
+      : reaper.start({
           ...commonOptions(logs, options),
           file: program.file,
           args: [...settingsFor(port), "--bind", "127.0.0.1", ...settings],
         });
-  const folder = await keeper.makeDirectory("idemproof-redis-");
+  const folder = await reaper.makeDirectory("idemproof-redis-");
   const { port, process: started } = await startOnFreePort({
     name: "Redis",
     start: async (port) => ({ port, process: await start(port, ["--dir", folder]) }),
@@ -90,7 +90,7 @@ function commonOptions(logs: string, { secrets }: ServerOptions) {
 }
 
 async function startContainer(
-  keeper: Keeper,
+  reaper: Reaper,
   port: number,
   logs: string,
   options: ServerOptions,
@@ -103,5 +103,5 @@ async function startContainer(
   }
   const common = commonOptions(logs, options);
   const args = ["--publish", `127.0.0.1:${port}:${port}`, IMAGE, "redis-server", ...settingsFor(port)];
-  return keeper.start({ ...common, ...(await dockerRun(keeper, { server: "redis", env: common.env, logs }, args)) });
+  return reaper.start({ ...common, ...(await dockerRun(reaper, { server: "redis", env: common.env, logs }, args)) });
 }

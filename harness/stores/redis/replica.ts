@@ -1,10 +1,10 @@
 /** A replica of a Redis server that the lab started. It can take over the address of its primary. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
-import type { KeptProcess } from "../../lab/process/keeper.ts";
-import type { RestartableServer } from "../../lab/restartable.ts";
-import { startOnFreePort } from "../../lab/start-on-free-port.ts";
-import type { Cure } from "../../model/run/powers.ts";
+import type { KeptProcess } from "../../environment/process/reaper.ts";
+import type { RestartableServer } from "../../environment/restartable.ts";
+import { startOnFreePort } from "../../environment/start-on-free-port.ts";
+import type { Cure } from "../../model/run/controls.ts";
 import { ask } from "./faults.ts";
 
 export interface ReplicaOptions {

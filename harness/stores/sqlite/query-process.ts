@@ -2,7 +2,13 @@
 import { pathToFileURL } from "node:url";
 import type Libsql from "libsql";
 import { messageOf } from "../../core/fail.ts";
-import { BOOKS_CHARACTERS_MAX, BOOKS_ROWS_MAX, type Reading, type Row, tooManyRows } from "../../probes/reading.ts";
+import {
+  GROUND_TRUTH_CHARACTERS_MAX,
+  GROUND_TRUTH_ROWS_MAX,
+  type Reading,
+  type Row,
+  tooManyRows,
+} from "../../probes/reading.ts";
 
 export interface QueryJob {
   readonly path: string;
@@ -47,7 +53,7 @@ function read(database: Libsql.Database, sql: string): Reading {
   for (const found of statement.iterate()) {
     const row = Object.fromEntries(columns.map((name) => [name, jsonValueOf((found as Row)[name])]));
     characters += JSON.stringify(row).length;
-    if (rows.push(row) > BOOKS_ROWS_MAX || characters > BOOKS_CHARACTERS_MAX) throw tooManyRows();
+    if (rows.push(row) > GROUND_TRUTH_ROWS_MAX || characters > GROUND_TRUTH_CHARACTERS_MAX) throw tooManyRows();
   }
   return { columns, rows };
 }

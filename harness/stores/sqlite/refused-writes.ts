@@ -2,7 +2,7 @@
  * Refuses a write in a SQLite file with a trigger. A rollback would also undo a trigger's count of the writes. So two
  * plain requests first show which kinds of write they make, and each kind is then refused during one whole request.
  */
-import type { SqlitePowers } from "../../model/run/powers.ts";
+import type { SqliteControls } from "../../model/run/controls.ts";
 import { readSqlite, writeSqlite } from "./query.ts";
 
 const TIMEOUT_MS = 30_000;
@@ -18,7 +18,7 @@ interface Write {
   readonly verb: keyof typeof WORDS;
 }
 
-export function sqlitePowers(path: string): SqlitePowers {
+export function sqliteControls(path: string): SqliteControls {
   let writes: readonly Write[] = [];
   return {
     async learnWrites(send) {

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { Keeper, ownEnvironment } from "../../../harness/lab/process/keeper.ts";
+import { ownEnvironment, Reaper } from "../../../harness/environment/process/reaper.ts";
 import { Charging, chargeOf, ONCE, SCOPE, watched } from "../testing/charging.ts";
 import type { Behaviour } from "../testing/processor.ts";
 import { type Answer, promised } from "../testing/service.ts";
@@ -217,8 +217,8 @@ describe("the reconciler", () => {
   });
 
   test("as a process completes held keys by itself, and exits after SIGTERM", async () => {
-    await using keeper = new Keeper();
-    const directory = await keeper.makeDirectory("reference-test-");
+    await using reaper = new Reaper();
+    const directory = await reaper.makeDirectory("reference-test-");
     const settings = {
       DATABASE_URL: lab.database.url,
       PROCESSOR_URL: lab.processor.url,
@@ -226,7 +226,7 @@ describe("the reconciler", () => {
       RECONCILE_EVERY_MS: "50",
     };
     const keys = await Promise.all([heldKey("reset-after"), heldKey("fail-after")]);
-    const reconciler = await keeper.start({
+    const reconciler = await reaper.start({
       file: process.execPath,
       args: [join(import.meta.dirname, "..", "reconciler.js")],
       env: { ...ownEnvironment(), ...settings },

@@ -1,31 +1,31 @@
 /** A real PostgreSQL for the tests of one file, with all migrations of the service. */
 import pg from "pg";
-import { Keeper } from "../../../harness/lab/process/keeper.ts";
+import { Reaper } from "../../../harness/environment/process/reaper.ts";
 import { startPostgres } from "../../../harness/stores/postgres/postgres.ts";
 import { MIGRATIONS, migrate } from "../migrate.ts";
 
 export class Database implements AsyncDisposable {
-  readonly #keeper: Keeper;
+  readonly #reaper: Reaper;
   readonly url: string;
   /** For reading the books. The services have pools of their own. */
   readonly pool: pg.Pool;
   #databases = 0;
 
-  private constructor(keeper: Keeper, url: string) {
-    this.#keeper = keeper;
+  private constructor(reaper: Reaper, url: string) {
+    this.#reaper = reaper;
     this.url = url;
     this.pool = new pg.Pool({ connectionString: url, max: 4 });
   }
 
   static async start(): Promise<Database> {
-    const keeper = new Keeper();
+    const reaper = new Reaper();
     try {
-      const logs = await keeper.makeDirectory("reference-test-");
-      const database = new Database(keeper, (await startPostgres(keeper, logs)).url);
+      const logs = await reaper.makeDirectory("reference-test-");
+      const database = new Database(reaper, (await startPostgres(reaper, logs)).url);
       await migrate(database.pool, MIGRATIONS);
       return database;
     } catch (error) {
-      await keeper[Symbol.asyncDispose]();
+      await reaper[Symbol.asyncDispose]();
       throw error;
     }
   }
@@ -42,6 +42,6 @@ export class Database implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.pool.end();
-    await this.#keeper[Symbol.asyncDispose]();
+    await this.#reaper[Symbol.asyncDispose]();
   }
 }

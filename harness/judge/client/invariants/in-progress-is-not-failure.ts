@@ -1,6 +1,6 @@
 /** "Still in progress" says that the operation will probably take effect. */
 import { undocumented, verdictOf } from "../../../model/run/invariant.ts";
-import { answerText, type ClientInvariant, shownBy } from "../client-invariant.ts";
+import { type ClientInvariant, responseText, shownBy } from "../client-invariant.ts";
 import { lastOf } from "../operations.ts";
 
 export const inProgressIsNotFailure: ClientInvariant = {
@@ -21,7 +21,7 @@ export const inProgressIsNotFailure: ClientInvariant = {
       if (last.answer !== "conflict" || end?.lookUp !== undefined || (end?.told === "unknown" && knowsUnknown))
         return [];
       return shownBy(requests, {
-        message: `the client took ${answerText(last)} for a final answer, and never learned that the operation took effect`,
+        message: `the client took ${responseText(last)} for a final answer, and never learned that the operation took effect`,
         expected: "another attempt with the same key",
         actual: `it ${end?.words}`,
         repair: `Retry ${last.status} like a 503. If your API promises no such answer, name its contract, or write \`contract: { inFlight: { answers: undocumented } }\` into the client file.`,

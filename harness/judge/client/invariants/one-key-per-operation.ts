@@ -1,7 +1,7 @@
 /** For the API, a retry with a new key is a new operation. */
 import { counted } from "../../../core/counted.ts";
 import { type Violation, verdictOf } from "../../../model/run/invariant.ts";
-import { answerText, type ClientInvariant, shownBy } from "../client-invariant.ts";
+import { type ClientInvariant, responseText, shownBy } from "../client-invariant.ts";
 import { type ClientOperation, effectsOf, retriesOf } from "../operations.ts";
 
 const KEEP = "Make the key once, outside the retry loop. Interceptors and request hooks run again for each retry.";
@@ -38,7 +38,7 @@ function changedKey(operation: ClientOperation): readonly Violation[] {
   const isRestart = before.life !== retry.life;
   return [
     shownBy(found, {
-      message: `after ${isRestart ? "SIGKILL and a restart" : answerText(before)}, the client sent the operation again with a new key`,
+      message: `after ${isRestart ? "SIGKILL and a restart" : responseText(before)}, the client sent the operation again with a new key`,
       expected: `the key ${before.key} again`,
       actual: `the key ${retry.key}${effects > 1 ? `, and ${counted(effects, "effect")}` : ""}`,
       ...(effects > 1 && { harm: "twice" }),

@@ -3,7 +3,7 @@
 import { grouped } from "../../../core/grouped.ts";
 import type { Round } from "../../../model/client/client-history.ts";
 import { type Violation, verdictOf } from "../../../model/run/invariant.ts";
-import { answerText, type ClientInvariant, shownBy } from "../client-invariant.ts";
+import { type ClientInvariant, responseText, shownBy } from "../client-invariant.ts";
 import { type ClientOperation, effectsOf, isFinal, lastOf } from "../operations.ts";
 
 export const outcomeIsTold: ClientInvariant = {
@@ -54,7 +54,7 @@ function falseSuccess({ end }: Round, operations: readonly ClientOperation[]): V
   const lost = operations.find((one) => effectsOf(one) === 0 && lastOf(one.requests).answer !== "success");
   if (end?.told !== "succeeded" || lost === undefined) return null;
   return shownBy(lost.requests, {
-    message: `after ${answerText(lastOf(lost.requests))}, the client reported a success, and the operation never took effect`,
+    message: `after ${responseText(lastOf(lost.requests))}, the client reported a success, and the operation never took effect`,
     expected: "a failure, or an unknown outcome",
     actual: `it ${end.words}; its output is in ${end.log}`,
     repair:
@@ -74,7 +74,7 @@ function falseFailure({ end }: Round, operations: readonly ClientOperation[]): V
   if (end.told !== "failed" && !(isConfirmed && end.told !== "succeeded")) return null;
   const { requests } = operations.find((one) => !isFinal(lastOf(one.requests))) ?? operation;
   return shownBy(requests, {
-    message: `after ${answerText(lastOf(requests))}, the client reported ${end.told === "failed" ? "a failure" : "no success"}, and the operation had taken effect`,
+    message: `after ${responseText(lastOf(requests))}, the client reported ${end.told === "failed" ? "a failure" : "no success"}, and the operation had taken effect`,
     expected: isConfirmed ? "a success" : "a retry with the same key, or an unknown outcome",
     actual: `it ${end.words}; its output is in ${end.log}`,
     repair: isConfirmed

@@ -1,5 +1,5 @@
 /** For `stutter`: the proxy has no books, so two different successes are its proof of a second execution. */
-import type { ApiAnswer, ClientRequest } from "../../../model/client/client-history.ts";
+import type { ApiResponse, ClientRequest } from "../../../model/client/client-history.ts";
 import { verdictOf } from "../../../model/run/invariant.ts";
 import { type Contract, statusOf } from "../../../model/target/contract.ts";
 import { type ClientInvariant, shownBy } from "../client-invariant.ts";
@@ -7,8 +7,8 @@ import { type ClientOperation, retriesOf } from "../operations.ts";
 
 interface Pair {
   readonly requests: readonly ClientRequest[];
-  readonly first: ApiAnswer;
-  readonly second: ApiAnswer;
+  readonly first: ApiResponse;
+  readonly second: ApiResponse;
 }
 
 export const replayIsIdentical: ClientInvariant = {

@@ -1,7 +1,7 @@
 /** RFC 9110 section 10.2.3. A client that comes back early adds to the load that made the API refuse it. */
 import { verdictOf } from "../../../model/run/invariant.ts";
 import { EARLY_TIMER_MS } from "../../../model/run/tolerances.ts";
-import { answerText, type ClientInvariant, secondsText, shownBy } from "../client-invariant.ts";
+import { type ClientInvariant, responseText, secondsText, shownBy } from "../client-invariant.ts";
 import { retriesOf } from "../operations.ts";
 
 export const retryAfterIsObeyed: ClientInvariant = {
@@ -17,7 +17,7 @@ export const retryAfterIsObeyed: ClientInvariant = {
       const toldMs = before.retryAfterMs ?? 0;
       if (waitedMs >= toldMs - EARLY_TIMER_MS) return [];
       return shownBy([before, retry], {
-        message: `after ${answerText(before)}, the client came back too early`,
+        message: `after ${responseText(before)}, the client came back too early`,
         expected: `a wait of at least ${secondsText(toldMs)}`,
         actual: `a wait of ${secondsText(waitedMs)}`,
         repair: "Wait for the longer of Retry-After and your own backoff. The header counts seconds, not milliseconds.",

@@ -1,5 +1,5 @@
 /** Repairs for a service that a fault keeps from working for too long. */
-import { name } from "../../../judge/evidence/answers.ts";
+import { name } from "../../../judge/evidence/responses.ts";
 import { natureOf } from "../../../model/run/fault-nature.ts";
 import { faultWords } from "../faults.ts";
 import type { Repair } from "../repair.ts";

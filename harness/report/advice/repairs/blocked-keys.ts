@@ -6,7 +6,7 @@ import {
   isRejected,
   isServerError,
   name,
-} from "../../../judge/evidence/answers.ts";
+} from "../../../judge/evidence/responses.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { apart, bodyOf, isBefore, isInDoubt, isInvalid, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
 import { effectsFact } from "../executions.ts";

@@ -1,7 +1,7 @@
 /** Repairs for calls to dependencies. */
 import { counted } from "../../../core/counted.ts";
-import { name } from "../../../judge/evidence/answers.ts";
 import { type CallFinding, findingOf } from "../../../judge/evidence/call-findings.ts";
+import { name } from "../../../judge/evidence/responses.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";

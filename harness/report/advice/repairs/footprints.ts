@@ -1,5 +1,5 @@
 /** The repair for an operation that left only some of its writes. */
-import { name } from "../../../judge/evidence/answers.ts";
+import { name } from "../../../judge/evidence/responses.ts";
 import { isInDoubt } from "../attempts.ts";
 import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";

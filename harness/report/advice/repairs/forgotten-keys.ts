@@ -1,7 +1,7 @@
 /** Repairs for a retry that executes again after the first request has succeeded. */
 
 import { counted } from "../../../core/counted.ts";
-import { endpointOf, isSuccess, name } from "../../../judge/evidence/answers.ts";
+import { endpointOf, isSuccess, name } from "../../../judge/evidence/responses.ts";
 import type { FaultWindow, Recorded } from "../../../model/run/history.ts";
 import { addedHeaders } from "../../request-difference.ts";
 import { CREDENTIAL_SCENARIO, hasOtherCredential, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";

@@ -1,5 +1,5 @@
 /** Repairs for a service that takes different requests for one, or one request for different ones. */
-import { isMismatch, isRejected, name } from "../../../judge/evidence/answers.ts";
+import { isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { excerpt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
 import { changedFields, isRounded } from "../../request-difference.ts";

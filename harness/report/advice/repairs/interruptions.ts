@@ -1,7 +1,7 @@
 /** Repairs for an effect that is duplicated or lost when a request fails halfway. */
 
 import { counted } from "../../../core/counted.ts";
-import { isAnswered, isMarkedReplay, isRejected, name } from "../../../judge/evidence/answers.ts";
+import { hasResponse, isMarkedReplay, isRejected, name } from "../../../judge/evidence/responses.ts";
 import { isVariation } from "../../../judge/evidence/told-apart.ts";
 import { bodyOf, isBefore, isInDoubt, isInvalid, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
@@ -83,7 +83,7 @@ export const commitKeyWithEffect: Repair = {
     const states = records.known ? (records.value.get(last.attempt.key ?? "") ?? []) : [];
     const isCompleted = states.some((state) => run.completedStates.includes(state));
     // The retry got a replay, so the failed request had stored its response.
-    const isStored = found.attempts.some((one) => isAnswered(one) && isMarkedReplay(run.contract, one));
+    const isStored = found.attempts.some((one) => hasResponse(one) && isMarkedReplay(run.contract, one));
     if (!isLost || commit.when !== "unknown" || !isCompleted || !isStored) return null;
     return {
       ...found,

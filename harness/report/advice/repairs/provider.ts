@@ -1,7 +1,7 @@
 /** Repairs for calls to a payment provider. */
 
 import { counted } from "../../../core/counted.ts";
-import { isRejected, name } from "../../../judge/evidence/answers.ts";
+import { isRejected, name } from "../../../judge/evidence/responses.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { isBefore } from "../attempts.ts";
 import type { Incident } from "../incident.ts";

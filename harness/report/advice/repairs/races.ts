@@ -1,5 +1,5 @@
 /** Repairs for duplicates that take effect side by side. */
-import { isConflict, isServerError, name } from "../../../judge/evidence/answers.ts";
+import { isConflict, isServerError, name } from "../../../judge/evidence/responses.ts";
 import type { FaultWindow } from "../../../model/run/history.ts";
 import { apart, bodyOf, CREDENTIAL_SCENARIO, isBefore, isInDoubt, overlap, statusOf } from "../attempts.ts";
 import { effectsFact, executions, freshSuccesses, mayFinishLater, type Pair, raced } from "../executions.ts";
@@ -130,8 +130,8 @@ export const atomicClaim: Repair = {
     if (pair[1].invokedAt - pair[0].invokedAt > leaseMs * 1_000) return null;
     const slow = pair.find((one) => one.completedAt - one.invokedAt > leaseMs * 1_000);
     if (slow === undefined) return found;
-    const doubt = `${name(slow)} took longer than the lease of ${leaseMs} ms, so an expired claim can explain this too.`;
-    return { ...found, facts: [...found.facts, doubt], rival: fenceStalledWork };
+    const warning = `${name(slow)} took longer than the lease of ${leaseMs} ms, so an expired claim can explain this too.`;
+    return { ...found, facts: [...found.facts, warning], rival: fenceStalledWork };
   },
 };
 

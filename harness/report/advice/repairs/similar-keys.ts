@@ -1,5 +1,5 @@
 /** Repairs for a service that confuses keys which look alike. */
-import { isMismatch, isSuccess, name } from "../../../judge/evidence/answers.ts";
+import { isMismatch, isSuccess, name } from "../../../judge/evidence/responses.ts";
 import { keysAlike, type Likeness } from "../../keys-alike.ts";
 import { bodyOf, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";
 import type { Incident } from "../incident.ts";

@@ -3,8 +3,8 @@ import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { counted } from "../counted.ts";
-import { Books } from "./books.tsx";
 import { Exchanges } from "./exchanges.tsx";
+import { GroundTruthReader } from "./ground-truth.tsx";
 import { Statements } from "./statements.tsx";
 
 export function Evidence({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
@@ -17,7 +17,7 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
         <details>
           <summary>The requests, their answers, and the books</summary>
           <Exchanges story={story} />
-          <Books violation={violation} story={story} />
+          <GroundTruthReader violation={violation} story={story} />
         </details>
       )}
       {commands.length > 0 && (

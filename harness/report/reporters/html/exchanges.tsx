@@ -2,7 +2,7 @@
 import type { VNode } from "preact";
 import type { Story, StoryRequest } from "../../story.ts";
 import { anchorOf } from "./anchor.ts";
-import { answerDetail, answerText, letterOf } from "./words.ts";
+import { letterOf, responseDetail, responseText } from "./words.ts";
 
 export function Exchanges({ story: { requests } }: { story: Story }): VNode {
   const [first] = requests;
@@ -15,8 +15,8 @@ export function Exchanges({ story: { requests } }: { story: Story }): VNode {
             <h3>{`Request ${letterOf(index)}`}</h3>
             <p class="soft">{`${request.id}${placeText(request)}`}</p>
             <pre class="code">{requestText(request)}</pre>
-            <p class="soft">{answerDetail(request)}</p>
-            <Answer request={request} other={other} />
+            <p class="soft">{responseDetail(request)}</p>
+            <Response request={request} other={other} />
           </article>
         );
       })}
@@ -38,14 +38,14 @@ function headerLines(headers: StoryRequest["headers"]): readonly string[] {
   return Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
 }
 
-function Answer({ request, other }: { request: StoryRequest; other: StoryRequest | undefined }): VNode {
+function Response({ request, other }: { request: StoryRequest; other: StoryRequest | undefined }): VNode {
   // Between answers of two kinds everything differs, and marks would say nothing.
   const isAlike = other?.answer.status === request.answer.status;
   const others = new Set(isAlike && other !== undefined ? linesOf(other) : linesOf(request));
   const Status = isAlike || other === undefined ? "span" : "mark";
   return (
     <pre class="code">
-      <Status>{answerText(request)}</Status>
+      <Status>{responseText(request)}</Status>
       {"\n"}
       {linesOf(request).map((line, index) => {
         const Line = others.has(line) ? "span" : "mark";

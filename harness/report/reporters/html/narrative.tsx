@@ -8,7 +8,7 @@ import { counted } from "../counted.ts";
 import { callEnding } from "./call-words.ts";
 import { pluralOf } from "./nouns.ts";
 import { nameOf, senderOf } from "./sender.tsx";
-import { answerText, capitalized, durationText, letterOf } from "./words.ts";
+import { capitalized, durationText, letterOf, responseText } from "./words.ts";
 
 /** The sentence after the requests. Null: the violation's own sentence says it best. */
 type Ending = ((violation: ReportedViolation, story: Story) => string | null) | null;
@@ -58,12 +58,12 @@ export function narrativeOf(violation: ReportedViolation, story: Story): Compone
   if (!ending || first === undefined) return null;
   const later = others.map((one, index) => {
     const when = durationText(one.invokedAt - first.invokedAt);
-    return `${letterOf(index + 1)} came ${when} after A with ${differenceOf(first, one, story)}, and got ${answerText(one)}. `;
+    return `${letterOf(index + 1)} came ${when} after A with ${differenceOf(first, one, story)}, and got ${responseText(one)}. `;
   });
   return (
     <>
       {senderOf(first, story)} {first.isInvalid && "invalid "}
-      {nameOf(first)} (A) got {answerText(first)}. {later.join("")}
+      {nameOf(first)} (A) got {responseText(first)}. {later.join("")}
       <strong>{ending}</strong>.
     </>
   );

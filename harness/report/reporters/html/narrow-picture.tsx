@@ -10,7 +10,7 @@ import { isWrong, partsOf } from "./picture-parts.ts";
 import { reasonOf } from "./reason.ts";
 import { stretched } from "./stretched.ts";
 import { shortened } from "./text-width.ts";
-import { answerText, faultText, relationOf } from "./words.ts";
+import { faultText, relationOf, responseText } from "./words.ts";
 
 const WIDTH = 350;
 const ROW = 74;
@@ -47,7 +47,7 @@ export function NarrowPicture({ violation, story }: { violation: ReportedViolati
           <g key={letter} transform={`translate(0 ${index * ROW})`}>
             <text x={0} y={14} class="b">{`Request ${letter}, replica ${request.replica}`}</text>
             <text x={WIDTH} y={14} class={isWrong(violation, story, request) ? "b h" : ""} text-anchor="end">
-              {answerText(request)}
+              {responseText(request)}
             </text>
             <rect
               class={request.answer.status === null ? "work unanswered" : "work"}

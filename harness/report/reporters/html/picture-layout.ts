@@ -4,7 +4,7 @@ import { decisivePairOf } from "./decisive-pair.ts";
 import type { Mark, Part } from "./picture-parts.ts";
 import { type Axis, type Room, stretched } from "./stretched.ts";
 import { shortened, widthOf } from "./text-width.ts";
-import { answerDetail, answerText, relationOf } from "./words.ts";
+import { relationOf, responseDetail, responseText } from "./words.ts";
 
 export const WIDTH = 1200;
 export const LEFT = 96;
@@ -52,7 +52,7 @@ export function layoutOf(parts: readonly Part[], story: Story, faults: readonly 
         to: moments[index + 1] ?? 0,
         pixels: index === widths.length - 1 ? pixels + floating : pixels,
       })),
-      { from: endOf(part), to: next?.request.invokedAt ?? last + 2, pixels: answerWidth(part) },
+      { from: endOf(part), to: next?.request.invokedAt ?? last + 2, pixels: responseWidth(part) },
     ];
   };
   const packed = rowsOf(parts, endOf, faults, true);
@@ -115,9 +115,9 @@ function markWidth({ kind, verb, name }: Mark): number {
   return Math.max(widthOf(verb, weight), widthOf(shortened(name), weight)) + MARK_PAD + (kind === "statement" ? 8 : 18);
 }
 
-function answerWidth({ request }: Part): number {
-  const detail = widthOf(shortened(answerDetail(request), 30), "small");
-  return Math.max(widthOf(answerText(request), "bold"), detail) + PAD + 10;
+function responseWidth({ request }: Part): number {
+  const detail = widthOf(shortened(responseDetail(request), 30), "small");
+  return Math.max(widthOf(responseText(request), "bold"), detail) + PAD + 10;
 }
 
 /** Tenths of a pixel are enough, and keep the file small. */

@@ -3,7 +3,7 @@ import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { isCut } from "./headline.ts";
 import { pluralOf } from "./nouns.ts";
-import { answerText, durationText, statusText } from "./words.ts";
+import { durationText, responseText, statusText } from "./words.ts";
 
 export interface PromisedFound {
   readonly promised: string;
@@ -32,9 +32,9 @@ function special(
   if (first === undefined || last === undefined) return null;
   switch (invariant) {
     case "distinct-keys-stay-distinct":
-      return { promised: "an answer of its own for each key", found: answerText(last) };
+      return { promised: "an answer of its own for each key", found: responseText(last) };
     case "no-replay-across-mismatch":
-      return harm === undefined ? null : { promised: "a refusal", found: `${answerText(last)}, the answer to A` };
+      return harm === undefined ? null : { promised: "a refusal", found: `${responseText(last)}, the answer to A` };
     case "no-blind-reexecution":
       return { promised: "a status query before the second call", found: "a second call without a query" };
     case "one-downstream-operation":

@@ -8,7 +8,7 @@ import { BAR, type Layout, LEFT, layoutOf, PAD, relationText, round, rowOf, WIDT
 import { isWrong, overlapOf, type Part, partsOf } from "./picture-parts.ts";
 import { RedLine } from "./red-line.tsx";
 import { shortened } from "./text-width.ts";
-import { answerDetail, answerText, faultText } from "./words.ts";
+import { faultText, responseDetail, responseText } from "./words.ts";
 
 const FAULTS_MAX = 2;
 /** The height of a row of calls or effects, and the room for one of them. */
@@ -125,10 +125,10 @@ function Bar({ part, story, y, layout, isWrong }: BarProps): VNode {
         <MarkShape key={`${mark.at}${mark.kind}`} mark={mark} x={markX(part, mark)} y={y + BAR / 2} hasWords />
       ))}
       <text x={round(to + 12)} y={y + 24} class={isWrong ? "b h" : "b"}>
-        {answerText(request)}
+        {responseText(request)}
       </text>
       <text x={round(to + 12)} y={y + 41} class="s">
-        {shortened(answerDetail(request), 30)}
+        {shortened(responseDetail(request), 30)}
       </text>
     </g>
   );

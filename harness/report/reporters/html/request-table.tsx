@@ -5,7 +5,7 @@ import type { Story } from "../../story.ts";
 import { laneOf } from "./lane.ts";
 import { partsOf } from "./picture-parts.ts";
 import { Scrollable } from "./scrollable.tsx";
-import { answerDetail, answerText, faultText, relationOf } from "./words.ts";
+import { faultText, relationOf, responseDetail, responseText } from "./words.ts";
 
 export function RequestTable({ violation, story }: { violation: ReportedViolation; story: Story }): VNode {
   const lane = laneOf(violation, story);
@@ -30,7 +30,7 @@ export function RequestTable({ violation, story }: { violation: ReportedViolatio
                 <th scope="row">{`${letter}: ${relationOf(request, story)}`}</th>
                 <td>{request.replica}</td>
                 <td>{secondsText(request.invokedAt)}</td>
-                <td>{`${answerText(request)}, ${answerDetail(request)}`}</td>
+                <td>{`${responseText(request)}, ${responseDetail(request)}`}</td>
                 <td>{marks.map(({ verb, name }) => `${verb} ${name}`).join("; ") || "none that an answer names"}</td>
                 <td class="mono">{request.id}</td>
               </tr>

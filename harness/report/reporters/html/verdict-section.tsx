@@ -2,7 +2,7 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { playedText } from "../order-text.ts";
+import { scenariosRunText } from "../interleaving-text.ts";
 import { sentence } from "../told-causes.ts";
 import { isResponsesOnly, watchedText } from "../watched-text.ts";
 import { Coverage, Facts, Remarks } from "./coverage.tsx";
@@ -24,7 +24,7 @@ export function VerdictSection({ report }: { report: Report }): VNode {
       <div class="next">
         <div>
           <h2>What this run proves</h2>
-          <Facts facts={[...provedBy(report), ...played.map((one) => playedText(one))]} />
+          <Facts facts={[...provedBy(report), ...played.map((one) => scenariosRunText(one))]} />
           <Remarks report={report} />
         </div>
         <Coverage report={report} />

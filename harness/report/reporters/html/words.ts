@@ -29,7 +29,7 @@ const STATUSES: Readonly<Record<number, string>> = {
   504: "Gateway Timeout",
 };
 
-export function answerText({ answer: { status, words } }: StoryRequest): string {
+export function responseText({ answer: { status, words } }: StoryRequest): string {
   return status === null ? (words.split(":")[0] ?? words) : statusText(status);
 }
 
@@ -37,7 +37,7 @@ export function statusText(status: number): string {
   return `${status} ${STATUSES[status] ?? ""}`.trim();
 }
 
-const NO_ANSWER: Readonly<Record<string, string>> = {
+const NO_RESPONSE: Readonly<Record<string, string>> = {
   aborted: "client hung up",
   timeout: "client gave up",
   reset: "connection reset",
@@ -47,11 +47,11 @@ const NO_ANSWER: Readonly<Record<string, string>> = {
 };
 
 /** What stands below the answer: how long it took, or why there is none. */
-export function answerDetail({ answer: { status, words }, invokedAt, completedAt }: StoryRequest): string {
+export function responseDetail({ answer: { status, words }, invokedAt, completedAt }: StoryRequest): string {
   const after = completedAt === null ? "" : `after ${durationText(completedAt - invokedAt)}`;
   if (status !== null) return after;
   const reason = words.split(": ")[1] ?? "";
-  return `${NO_ANSWER[reason] ?? reason} ${after}`.trim();
+  return `${NO_RESPONSE[reason] ?? reason} ${after}`.trim();
 }
 
 /** Requests are A, B, C by arrival, since "request 2, order 8" invites mistakes. */

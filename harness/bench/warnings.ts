@@ -1,0 +1,100 @@
+/** Why the figures of a bench cannot be trusted, with what to do about it. */
+import { type BenchTarget, type ClassReport, statusesText } from "../report/bench-report.ts";
+import type { Generated } from "./generator.ts";
+import type { Load } from "./schedule.ts";
+
+export interface LoadLimits {
+  readonly load: Load;
+  /** How late one start in a hundred may be. */
+  readonly lateMicrosMax: number;
+}
+
+/** Share of a class's requests that may get an answer that the class is not about. */
+const STRAYED_SHARE_MAX = 0.01;
+/** The same for conflicts, which come too late by themselves on a busy machine. */
+const UNMEASURED_SHARE_MAX = 0.1;
+/** Share of all requests that may stay without an answer. */
+const UNANSWERED_SHARE_MAX = 0.01;
+/** From the middle of a load to its end, the requests in flight double if the target falls behind. */
+const GROWTH_MAX = 1.5;
+const TOO_MANY_REQUESTS = 429;
+
+export function generatorWarnings(generated: Generated | null, { load, lateMicrosMax }: LoadLimits): string[] {
+  if (generated === null) return ["no load was generated"];
+  const { lateness, notStarted, isOverrun, mostInFlight, inFlightHalfway, inFlightAtEnd } = generated;
+  const warnings: string[] = [];
+  if (lateness.p99 > lateMicrosMax) {
+    warnings.push(
+      `the generator was late: ${lateText(lateness.p99, lateMicrosMax)}; this machine does not reach ${load.rate} requests a second, or it is busy with other work: lower --rate`,
+    );
+  }
+  const notKeptUp = `the target did not keep up with ${load.rate} requests a second`;
+  if (isOverrun) {
+    warnings.push(`${notKeptUp}: with ${mostInFlight} in flight, ${notStarted} were not started: lower --rate`);
+  } else if (notStarted === 0 && inFlightAtEnd > Math.max(inFlightHalfway * GROWTH_MAX, inFlightOfSlowMoments(load))) {
+    warnings.push(
+      `${notKeptUp}: ${inFlightHalfway} were in flight halfway, and at least ${inFlightAtEnd} towards the end, so that the latencies depend on the length of the bench: lower --rate`,
+    );
+  }
+  return warnings;
+}
+
+/** How many requests a target may have in flight after a slow quarter of a second. At a low rate, ten are allowed. */
+function inFlightOfSlowMoments({ rate }: Load): number {
+  return Math.min(50, Math.max(10, rate / 4));
+}
+
+export function targetWarnings({ target, verdict, reasons, againHoldsZero, classes }: BenchTarget): string[] {
+  const samples = classes.reduce((sum, one) => sum + one.samples, 0);
+  const unanswered = classes.reduce((sum, one) => sum + one.unanswered, 0);
+  const warnings: string[] = [];
+  if (verdict !== "pass") warnings.push(...(reasons.length === 0 ? ["nothing was judged"] : reasons));
+  if (againHoldsZero === false) {
+    warnings.push(
+      "A/A found a difference at p50 between equal requests, so that the other differences cannot be trusted: run the bench again, for longer",
+    );
+  }
+  if (unanswered > samples * UNANSWERED_SHARE_MAX) {
+    warnings.push(
+      `${unanswered} of ${samples} requests got no answer, although nothing disturbed them; one in a hundred is allowed`,
+    );
+  }
+  return [...warnings, ...classes.flatMap(classWarnings)].map((warning) => `${target}: ${warning}`);
+}
+
+function classWarnings(report: ClassReport): string[] {
+  const { class: name, left, samples, strayed, strayedAs, unmeasured, impossible } = report;
+  if (samples + strayed === 0 && impossible > 0) {
+    return [
+      `no ${name} request was sent, because there was no used key that the target still remembers: raise --rate, or start the target with a longer retention`,
+    ];
+  }
+  const sent = samples + unmeasured;
+  const isAllowed =
+    name === "conflict" ? unmeasured <= sent * UNMEASURED_SHARE_MAX : strayed <= sent * STRAYED_SHARE_MAX;
+  if (left !== null || isAllowed) return [];
+  const isLimited = strayedAs.some(({ status }) => status === TOO_MANY_REQUESTS);
+  const advice = isLimited ? ": switch the rate limit off, or lower --rate" : "";
+  return [
+    `${strayed} of ${sent} ${name} requests got an answer that the class is not about${statusesText(strayedAs)}${advice}`,
+  ];
+}
+
+export function cleanupWarnings({ target, cleanup }: BenchTarget, { lateMicrosMax }: LoadLimits): string[] {
+  if (cleanup === null) return [];
+  const { lateMicros, isOverrun, rate } = cleanup;
+  const warnings: string[] = [];
+  if (lateMicros > lateMicrosMax) {
+    warnings.push(`the generator was late during the cleanup: ${lateText(lateMicros, lateMicrosMax)}: lower --rate`);
+  }
+  if (isOverrun) warnings.push(`it did not keep up with ${rate} requests a second during the cleanup: lower --rate`);
+  return warnings.map((warning) => `${target}: ${warning}`);
+}
+
+function lateText(found: number, allowed: number): string {
+  return `one start in a hundred by more than ${millis(found)}, and ${millis(allowed)} is allowed`;
+}
+
+function millis(micros: number): string {
+  return `${(micros / 1000).toFixed(1)} ms`;
+}

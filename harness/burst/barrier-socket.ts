@@ -1,0 +1,116 @@
+/**
+ * A socket that holds back the end of a request. `node:http` writes the whole request into it. `sendUpTo` sends
+ * everything before the gate, and `release` sends the rest. So Node writes the HTTP, and a release is one write for
+ * each connection.
+ */
+import type { Socket } from "node:net";
+import { Duplex } from "node:stream";
+import type { StoreProxy } from "../model/run/event.ts";
+
+/** The number of bytes before the gate that are kept to wake the target, one at a time. */
+export const WAKE_BYTES = 6;
+
+export class BarrierSocket extends Duplex {
+  readonly #connection: Socket;
+  #written: Buffer[] = [];
+  /** What is not sent yet. The first `#wakeBytes` of it may go before the release. */
+  #rest: Buffer = Buffer.alloc(0);
+  #wakeBytes = 0;
+  #isAtBarrier = false;
+  #isOpen = false;
+  #isEnded = false;
+
+  constructor(connection: Socket) {
+    super({ allowHalfOpen: true });
+    this.#connection = connection;
+    connection.on("data", (chunk: Buffer) => {
+      if (!this.push(chunk)) connection.pause();
+    });
+    connection.on("end", () => {
+      this.#isEnded = true;
+      this.push(null);
+    });
+    connection.on("error", (error) => this.destroy(error));
+    // After a regular end, a part of the answer may still wait to be read.
+    connection.on("close", () => {
+      if (!this.#isEnded) this.destroy();
+    });
+  }
+
+  /** Sends the request up to its gate, except the bytes for `wake`. Resolves when the kernel has taken them. */
+  sendUpTo(gate: StoreProxy): Promise<void> {
+    const request = Buffer.concat(this.#written);
+    this.#written = [];
+    this.#isAtBarrier = true;
+    // After an early release the gate is open, and the whole request goes out.
+    const gateAt = this.#isOpen ? request.length : positionOf(gate, request);
+    const until = this.#isOpen ? gateAt : wakeBytesFrom(request, gateAt);
+    this.#rest = request.subarray(until);
+    this.#wakeBytes = gateAt - until;
+    if (until === 0) return Promise.resolve();
+    return new Promise((resolve, reject) => {
+      this.#connection.write(request.subarray(0, until), (error) => (error ? reject(error) : resolve()));
+    });
+  }
+
+  /** Sends one more byte before the gate, as long as there is one. */
+  wake(): void {
+    if (this.#isOpen || this.#wakeBytes === 0) return;
+    this.#connection.write(this.#rest.subarray(0, 1));
+    this.#rest = this.#rest.subarray(1);
+    this.#wakeBytes -= 1;
+  }
+
+  /** Sends the rest of the request. Everything that is written later passes through. */
+  release(): void {
+    this.#isOpen = true;
+    if (this.#isAtBarrier) this.#connection.write(this.#rest);
+  }
+
+  override _write(chunk: Buffer, _encoding: BufferEncoding, callback: (error?: Error | null) => void): void {
+    if (this.#isOpen && this.#isAtBarrier) {
+      this.#connection.write(chunk, callback);
+      return;
+    }
+    this.#written.push(chunk);
+    callback();
+  }
+
+  override _read(): void {
+    this.#connection.resume();
+  }
+
+  override _final(callback: (error?: Error | null) => void): void {
+    callback();
+  }
+
+  override _destroy(error: Error | null, callback: (error: Error | null) => void): void {
+    this.#connection.destroy();
+    callback(error);
+  }
+}
+
+const END_OF_HEADERS = "\r\n\r\n";
+
+/** The offset of the first byte that the gate holds back. */
+function positionOf(gate: StoreProxy, request: Buffer): number {
+  switch (gate) {
+    case "last-header-byte":
+      return Math.max(0, bodyFrom(request) - 1);
+    case "none":
+      return 0;
+    default:
+      return Math.max(0, request.length - 1);
+  }
+}
+
+/** A gate in the body holds back no byte of the headers, because a target may answer to the headers alone. */
+function wakeBytesFrom(request: Buffer, gateAt: number): number {
+  const body = bodyFrom(request);
+  return Math.max(0, gateAt - WAKE_BYTES, body <= gateAt ? body : 0);
+}
+
+function bodyFrom(request: Buffer): number {
+  const end = request.indexOf(END_OF_HEADERS);
+  return end === -1 ? 0 : end + END_OF_HEADERS.length;
+}

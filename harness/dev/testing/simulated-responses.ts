@@ -1,0 +1,53 @@
+/** The answers of the simulated server: as its store keeps them, and as it sends them. */
+import type { Effect } from "../../model/run/event.ts";
+import type { Micros, Responded } from "../../model/target/operation.ts";
+import type { StoredAnswer } from "./simulated-store.ts";
+
+export const REPLAYED_HEADER = "idempotency-replayed";
+/** The server's clock differs from the harness's. */
+const CLOCK_OFFSET_MICROS = 7_000_000_000;
+
+/** `receipt`: differs between two executions, even if their rows are equal. */
+export function accepted({ operation, columns }: Effect, receipt: number): StoredAnswer {
+  return {
+    status: 201,
+    headers: { "content-type": "application/json; charset=utf-8", location: `/orders/${columns["id"]}` },
+    body: JSON.stringify({ ...columns, reference: operation, receipt }),
+  };
+}
+
+export function problem(status: number, slug: string, more: Readonly<Record<string, string>> = {}): StoredAnswer {
+  return {
+    status,
+    headers: { "content-type": "application/problem+json; charset=utf-8" },
+    body: JSON.stringify({ type: `https://example.com/problems/${slug}`, status, ...more }),
+  };
+}
+
+export function invalidOrder(): StoredAnswer {
+  return problem(400, "invalid-order");
+}
+
+export function unavailable(): StoredAnswer {
+  return problem(503, "unavailable");
+}
+
+export function withHeader(answer: StoredAnswer, name: string, value: string): StoredAnswer {
+  return { ...answer, headers: { ...answer.headers, [name]: value } };
+}
+
+/** Adds the headers that differ in every answer, even in replays. */
+export function responded(answer: StoredAnswer, requestId: number, arrivedAt: Micros, respondedAt: Micros): Responded {
+  const { status, headers, body } = answer;
+  const ownHeaders = {
+    "x-request-id": String(requestId),
+    "lab-arrived-micros": String(arrivedAt + CLOCK_OFFSET_MICROS),
+    "lab-answered-micros": String(respondedAt + CLOCK_OFFSET_MICROS),
+  };
+  return {
+    kind: "responded",
+    status,
+    headers: { ...headers, ...ownHeaders },
+    body: { text: body, bytes: Buffer.byteLength(body) },
+  };
+}

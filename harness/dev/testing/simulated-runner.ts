@@ -1,0 +1,182 @@
+/**
+ * Plays a plan in virtual time, with the same steps and the same events as `play.ts` in real time. Whenever the meaning
+ * of a step changes, change both files.
+ */
+import { receiptOf } from "../../burst/receipt.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
+import type { Event, StoreProxy } from "../../model/run/event.ts";
+import { isFinal, isRetryInTime, resolvesWithinMs, retryAfterMs } from "../../model/run/retry-policy.ts";
+import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
+import { RETRY_MS } from "../../model/run/tolerances.ts";
+import { redactedOutcome } from "../../model/target/secrets.ts";
+import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../runner/attempt-builder.ts";
+import type { SimulatedClient, TimedOutcome } from "./simulated-client.ts";
+import type { SimulatedGroundTruth } from "./simulated-ground-truth.ts";
+import type { Pace } from "./simulated-pace.ts";
+import type { SimulatedServer } from "./simulated-server.ts";
+import type { Process, Task, VirtualTime } from "./virtual-time.ts";
+
+/** The same values as in `play.ts`. */
+const BURST_TRIES = 5;
+const LEASE_UNKNOWN_MS = 10_000;
+
+export interface SimulatedStage extends BuilderStage {
+  readonly running: RunningTarget;
+  readonly time: VirtualTime;
+  readonly pace: Pace;
+  readonly server: SimulatedServer;
+  readonly client: SimulatedClient;
+  readonly books: SimulatedGroundTruth;
+  readonly record: (event: Event) => void;
+}
+
+export class SimulatedRunner {
+  readonly #stage: SimulatedStage;
+  readonly #scenario: string;
+  readonly #builder: AttemptBuilder;
+  #started: Task<unknown>[] = [];
+  /** Operations that have their final answer. */
+  readonly #responded = new Set<string>();
+  /** When each operation was attempted first. */
+  readonly #begunAt = new Map<string, number>();
+
+  constructor(stage: SimulatedStage, scenario: string) {
+    this.#stage = stage;
+    this.#scenario = scenario;
+    this.#builder = new AttemptBuilder(stage, scenario);
+  }
+
+  *play(steps: readonly Step[]): Process {
+    for (const step of steps) {
+      yield this.#stage.pace.turn();
+      yield* this.#step(step);
+    }
+  }
+
+  *join(): Process {
+    const started = this.#started;
+    this.#started = [];
+    for (const task of started) yield* task.join();
+  }
+
+  *#step(step: Step): Process {
+    switch (step.do) {
+      case "send":
+        for (const plan of this.#chosen(step)) {
+          if (!this.#isInTime(plan)) continue;
+          yield* this.#send([this.#builder.build(plan)], "none");
+          yield this.#stage.pace.turn();
+        }
+        return;
+      case "start": {
+        const built = step.attempts.map((plan) => this.#builder.build(plan));
+        this.#started.push(this.#stage.time.start(this.#send(built, "none")));
+        return;
+      }
+      case "join":
+        return yield* this.join();
+      case "burst":
+        return yield* this.#burst(this.#chosen(step), step.gate);
+      case "persist": {
+        const clients = this.#chosen(step).map((plan) => this.#stage.time.start(this.#persist(plan)));
+        for (const client of clients) yield* client.join();
+        return;
+      }
+      case "during":
+        return yield* this.#during(step);
+      case "wait":
+        yield step.ms * 1000;
+        return;
+      case "observe": {
+        const from = this.#stage.time.now;
+        const books = yield* this.#stage.books.read();
+        this.#record({ type: "observed", from, scenario: this.#scenario, books });
+      }
+    }
+  }
+
+  #chosen({ attempts, only }: Extract<Step, { do: "send" | "persist" | "burst" }>): readonly AttemptPlan[] {
+    const inTime = attempts.filter((plan) => this.#isInTime(plan));
+    if (only === undefined) return inTime;
+    const begun = inTime.filter((plan) => !this.#builder.isFresh([plan]));
+    if (only === "begun") return begun;
+    return begun.filter(({ operation }) => !this.#responded.has(this.#builder.namesOf(operation).operation));
+  }
+
+  #isInTime({ operation }: AttemptPlan): boolean {
+    const { time, target } = this.#stage;
+    const begunAt = this.#begunAt.get(this.#builder.namesOf(operation).operation);
+    return begunAt === undefined || isRetryInTime(target.contract, begunAt, time.now);
+  }
+
+  *#burst(plans: readonly AttemptPlan[], gate: StoreProxy): Process {
+    if (plans.length === 0) return;
+    const canRepeat = this.#builder.isFresh(plans);
+    for (let tries = 1; ; tries += 1) {
+      const built = plans.map((plan) => this.#builder.build(plan));
+      const outcomes = yield* this.#send(built, gate);
+      const flights = outcomes.map((one, index) => ({ ...flightOf(built[index]), ...one }));
+      const receipt = receiptOf(this.#scenario, gate, flights, this.#stage.target.file.arrival);
+      this.#record({ type: "released", receipt });
+      if (receipt.inFlight >= 2 || plans.length < 2) return;
+      if (!canRepeat || tries >= BURST_TRIES) {
+        this.#record({ type: "unraced", scenario: this.#scenario, tries });
+        return;
+      }
+      this.#builder.renew(plans);
+    }
+  }
+
+  *#persist(plan: AttemptPlan): Process {
+    const { contract, file } = this.#stage.target;
+    const leaseMs = contract.leaseMs === "undocumented" ? LEASE_UNKNOWN_MS : contract.leaseMs;
+    const slowMs = file.operations[plan.endpoint]?.slow?.ms ?? null;
+    const giveUpAt = this.#stage.time.now + (resolvesWithinMs(leaseMs, slowMs) + RETRY_MS) * 1000;
+    for (;;) {
+      const isLast = this.#stage.time.now > giveUpAt;
+      const built = this.#builder.build(plan, true);
+      const [timed] = yield* this.#send([built], "none");
+      if (timed === undefined) return;
+      if (isFinal(contract, timed.outcome) || isLast) return;
+      yield retryAfterMs(timed.outcome) * 1000;
+    }
+  }
+
+  *#during({ fault, steps }: Extract<Step, { do: "during" }>): Process {
+    const { server, pace } = this.#stage;
+    const { replica = 0 } = fault;
+    const event = { type: "fault", scenario: this.#scenario, fault: fault.fault, replica } as const;
+    server.pause(replica);
+    yield pace.turn();
+    this.#record({ ...event, state: "injected" });
+    yield* this.play(steps);
+    server.resume(replica);
+    yield pace.turn();
+    this.#record({ ...event, state: "healed" });
+  }
+
+  *#send(built: readonly BuiltAttempt[], gate: StoreProxy): Process<readonly TimedOutcome[]> {
+    const { client, secrets, target } = this.#stage;
+    for (const { attempt } of built) {
+      this.#record({ type: "invoked", attempt });
+      if (!this.#begunAt.has(attempt.operation)) this.#begunAt.set(attempt.operation, this.#stage.time.now);
+    }
+    return yield* client.send(built, gate !== "none", (index, { outcome }) => {
+      const { id: attemptId = "", operation = "" } = built[index]?.attempt ?? {};
+      if (isFinal(target.contract, outcome)) this.#responded.add(operation);
+      this.#record({ type: "completed", attemptId, outcome: redactedOutcome(outcome, secrets) });
+    });
+  }
+
+  #record(event: WithoutTime<Event>): void {
+    this.#stage.record({ ...event, at: this.#stage.time.now });
+  }
+}
+
+type WithoutTime<Some> = Some extends Event ? Omit<Some, "at"> : never;
+
+function flightOf(built: BuiltAttempt | undefined): { attemptId: string; race: string; replica: number } {
+  if (built === undefined) throw new Error("every outcome has an attempt");
+  const { id, caller, endpoint, query, key, replica } = built.attempt;
+  return { attemptId: id, race: JSON.stringify([caller, endpoint, query, key]), replica };
+}

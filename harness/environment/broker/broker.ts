@@ -1,0 +1,121 @@
+/**
+ * The broker as the harness uses it: it publishes messages, and sees each delivery of them to a replica. A message that the
+ * broker delivers again is the same message, with the same id and body.
+ */
+import { type Exchange, type ExchangeOptions, exchangeOf } from "../../burst/exchange.ts";
+import { Settlement } from "../../burst/settlement.ts";
+import { hostOf } from "../../core/host.ts";
+import type { HttpRequest } from "../../model/target/operation.ts";
+import type { Delivery, OnDelivery } from "./delivery-watch.ts";
+import { Listener } from "./listener.ts";
+import { Copy, type OnSeen, PublishedMessage } from "./published-message.ts";
+import { Publisher } from "./publisher.ts";
+
+const DEFAULT_PORT = 5672;
+
+export class Broker implements AsyncDisposable {
+  readonly url: string;
+  readonly #publisher: Publisher;
+  /** By name, and then by queue: two queues can get the same message. */
+  readonly #messages = new Map<string, Map<string, PublishedMessage>>();
+  /** When a delivery ended last. */
+  #progressAt = 0;
+  #listeners: readonly Listener[] = [];
+
+  private constructor(url: string, publisher: Publisher) {
+    this.url = url;
+    this.#publisher = publisher;
+  }
+
+  /** Each replica has a way of its own to the broker. */
+  static async open(url: string, replicas: number): Promise<Broker> {
+    const broker = new Broker(url, await Publisher.open(url));
+    const place = new URL(url);
+    const address = { host: hostOf(place), port: Number(place.port || DEFAULT_PORT) };
+    broker.#listeners = await Promise.all(
+      Array.from({ length: replicas }, (_, replica) =>
+        Listener.open(address, (delivery) => broker.#deliver(delivery, replica)),
+      ),
+    );
+    return broker;
+  }
+
+  /** The URL by which a replica reaches the broker. */
+  urlOf(replica: number): string {
+    const url = new URL(this.url);
+    const listener = this.#listeners[replica];
+    if (listener !== undefined) url.host = `127.0.0.1:${listener.port}`;
+    return url.href;
+  }
+
+  isConsuming(replica: number): boolean {
+    return this.#listeners[replica]?.isConsuming ?? false;
+  }
+
+  /**
+   * Publishes the message when it is released. Its outcome is what a replica finally makes of it; until then the broker
+   * delivers it again. `onSeen` is called for every delivery, also for those after the outcome. Without a `replica`,
+   * the broker chooses one.
+   */
+  exchange(request: HttpRequest, replica: number | null, { timeoutMs }: ExchangeOptions, onSeen: OnSeen): Exchange {
+    const { path: queue, body, headers } = request;
+    const settlement = new Settlement(() => undefined);
+    const publish = (): void =>
+      this.#publisher.publish({ queue, headers, body }, (reason) => settlement.settle({ kind: "refused", reason }));
+    const sendRest = (): void => {
+      const copy = new Copy(settlement, onSeen, replica, publish);
+      const name = nameOf(headers["message-id"] ?? "", body);
+      const byQueue = this.#messages.get(name) ?? new Map<string, PublishedMessage>();
+      const message = byQueue.get(queue) ?? new PublishedMessage(copy);
+      message.add(copy);
+      this.#messages.set(name, byQueue.set(queue, message));
+      void settlement.outcome.then((outcome) => {
+        copy.isWithdrawn = outcome.kind === "indeterminate" && outcome.reason === "aborted";
+      });
+      publish();
+    };
+    const startTimeout = (): void => this.#startTimeout(settlement, timeoutMs);
+    return {
+      ...exchangeOf(settlement, { timeoutMs }, { atGate: Promise.resolve(), wake: () => undefined, sendRest }),
+      startTimeout,
+      release: () => {
+        sendRest();
+        startTimeout();
+      },
+    };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#publisher[Symbol.asyncDispose]();
+    await Promise.all(this.#listeners.map((listener) => listener[Symbol.asyncDispose]()));
+  }
+
+  /** A message may wait behind others. It is late when no consumer has finished any message for so long. */
+  #startTimeout(settlement: Settlement, timeoutMs: number): void {
+    const from = performance.now();
+    let timer: NodeJS.Timeout | undefined;
+    const look = (): void => {
+      const leftMs = Math.max(from, this.#progressAt) + timeoutMs - performance.now();
+      if (leftMs <= 0) settlement.settle({ kind: "indeterminate", reason: "timeout" });
+      else timer = setTimeout(look, leftMs);
+    };
+    look();
+    void settlement.outcome.then(() => clearTimeout(timer));
+  }
+
+  #deliver(delivery: Delivery, replica: number): ReturnType<OnDelivery> {
+    const byQueue = this.#messages.get(nameOf(delivery.messageId, delivery.body));
+    // A message that comes back from a retry queue may have another routing key.
+    const message = byQueue?.get(delivery.routingKey) ?? byQueue?.values().next().value;
+    // Others may use the queue too.
+    if (message === undefined) return () => undefined;
+    return message.deliver(replica, delivery, () => {
+      this.#progressAt = performance.now();
+    });
+  }
+}
+
+/** The id may stand in the body, and copies of one message may be sent with different bodies. */
+function nameOf(messageId: string, body: string): string {
+  return `${messageId}\n${body}`;
+}

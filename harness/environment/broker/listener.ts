@@ -1,0 +1,68 @@
+/** A way to the broker on which the lab sees what is delivered to one replica, and what becomes of it. */
+import { once } from "node:events";
+import { type AddressInfo, createConnection, createServer, type Server, type Socket } from "node:net";
+import type { Address } from "../../probes/address.ts";
+import { DeliveryWatch, type OnDelivery } from "./delivery-watch.ts";
+import { type Frame, FrameSplitter } from "./frames.ts";
+
+export class Listener implements AsyncDisposable {
+  readonly #server: Server;
+  readonly #sockets = new Set<Socket>();
+  readonly #watches = new Set<DeliveryWatch>();
+
+  private constructor(broker: Address, onDelivery: OnDelivery) {
+    this.#server = createServer({ noDelay: true }, (consumer) => {
+      const upstream = createConnection({ ...broker, noDelay: true });
+      const watch = new DeliveryWatch(onDelivery, (bytes) => upstream.write(bytes));
+      this.#pass(upstream, consumer, (frame) => watch.fromBroker(frame));
+      this.#pass(consumer, upstream, (frame) => {
+        watch.fromConsumer(frame);
+        return [frame];
+      });
+      this.#watches.add(watch);
+      upstream.once("close", () => {
+        this.#watches.delete(watch);
+        watch.end();
+      });
+    });
+  }
+
+  static async open(broker: Address, onDelivery: OnDelivery): Promise<Listener> {
+    const listener = new Listener(broker, onDelivery);
+    listener.#server.listen(0, "127.0.0.1").unref();
+    await once(listener.#server, "listening");
+    return listener;
+  }
+
+  get isConsuming(): boolean {
+    return [...this.#watches].some((watch) => watch.isConsuming);
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const socket of this.#sockets) socket.destroy();
+    await once(this.#server.close(), "close");
+  }
+
+  /** `look` returns the frames that are passed on. */
+  #pass(from: Socket, to: Socket, look: (frame: Frame) => readonly Frame[]): void {
+    const splitter = new FrameSplitter();
+    this.#sockets.add(from);
+    from.on("data", (chunk: Buffer) => {
+      const passed = [...splitter.add(chunk)].flatMap(look).map(({ bytes }) => bytes);
+      if (passed.length === 0 || to.write(Buffer.concat(passed))) return;
+      from.pause();
+      to.once("drain", () => from.resume());
+    });
+    // An error is followed by "close".
+    from.on("error", () => undefined);
+    from.once("end", () => to.end());
+    from.once("close", () => {
+      this.#sockets.delete(from);
+      to.destroy();
+    });
+  }
+}

@@ -1,0 +1,21 @@
+/**
+ * One RabbitMQ for all copies of a target in a run, since its start takes seconds. Each copy has a virtual host of its own
+ * there, so none takes the messages of another.
+ */
+import type { StageName } from "../../model/run/event.ts";
+import type { Reaper } from "../process/reaper.ts";
+import type { RunningServer, ServerOptions } from "../server.ts";
+import { type RunningRabbitmq, startRabbitmq } from "./rabbitmq.ts";
+
+const STAGES: readonly StageName[] = ["calm", "faulty-1", "faulty-2", "faulty-3"];
+
+export class SharedRabbitmq {
+  #started: Promise<RunningRabbitmq> | null = null;
+
+  /** The first caller's keeper ends the broker. The copies of a run end together. */
+  async start(reaper: Reaper, logs: string, stage: StageName, options: ServerOptions): Promise<RunningServer> {
+    this.#started ??= startRabbitmq(reaper, logs, { ...options, virtualHosts: STAGES });
+    const { url, ended, isGiven } = await this.#started;
+    return { url: isGiven ? url : `${url}/${stage}`, ended };
+  }
+}

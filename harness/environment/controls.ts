@@ -1,0 +1,51 @@
+/** The powers over a target that the lab has started. */
+
+import { Failure } from "../core/fail.ts";
+import type { Controls, Variables } from "../model/run/controls.ts";
+import { instructAll } from "./dependencies/instruct.ts";
+import type { Replica } from "./replica.ts";
+import type { Servers } from "./servers.ts";
+import { isSkewed, skewedClock } from "./skewed-clock.ts";
+import { controlsOverStores } from "./store-controls.ts";
+
+/** Keeps the numbers of the paused replicas in `paused`. */
+export function controlsOver(
+  replicas: readonly Replica[],
+  { processor, dependencies, databases }: Servers,
+  redeployed: Variables | null,
+  paused: Set<number>,
+): Controls {
+  const at = (number: number): Replica => {
+    const found = replicas[number];
+    if (found === undefined) throw new Failure("usage", `there is no replica ${number}`);
+    return found;
+  };
+  const skewed = skewedClock();
+  return {
+    pause: (replica) => {
+      paused.add(replica);
+      return at(replica).process.signal("SIGSTOP");
+    },
+    resume: (replica) => {
+      paused.delete(replica);
+      return at(replica).process.signal("SIGCONT");
+    },
+    kill: (replica) => at(replica).kill(),
+    stop: (replica) => at(replica).stop(),
+    restart: (replica, env) => at(replica).restart(env),
+    ...(redeployed === null ? {} : { redeployed }),
+    ...(skewed === null
+      ? {}
+      : {
+          skewedClock: {
+            env: skewed,
+            isWrong: async (replica) => {
+              const shown = await at(replica).clock();
+              return shown === null ? null : isSkewed(shown, new Date());
+            },
+          },
+        }),
+    ...((processor ?? dependencies) && { instruct: instructAll(processor, dependencies) }),
+    ...controlsOverStores(databases.map(({ server }) => server)),
+  };
+}

@@ -1,0 +1,122 @@
+/** Faults at the calls of one operation. They need no failpoints: the stand-in holds the call, or its response. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Injection as FiredFault } from "../../model/run/controls.ts";
+import type { ProcessorBehaviour } from "../../model/run/fault.ts";
+import type { Directive } from "../../model/run/injection.ts";
+import { CALL_PHASES, type CallPosition, phaseOfCall, siteOf } from "../../model/run/outbound.ts";
+import type { Injection, Placed } from "../failpoints.ts";
+import type { CallPlans } from "./call-plans.ts";
+import type { SeenCall } from "./seen-call.ts";
+
+/** A request that does not wait for a call responds within this time while the call is held. */
+const AWAITED_MS = 150;
+/** A background job makes its call within this time. */
+const LATE_CALL_MS = 5_000;
+const LOOK_EVERY_MS = 20;
+
+interface Instruction {
+  readonly reference: string;
+  /** Default: the call that its endpoint's faults usually strike. */
+  readonly site: string | undefined;
+  readonly left: ProcessorBehaviour[];
+  place?: string;
+}
+
+interface Armed extends Placed {
+  readonly strike: Injection;
+  passes: number;
+  /** Ends what hangs. */
+  readonly healed: Promise<void>;
+}
+
+export class CallFaults {
+  /** Holds every call for a moment, which shows whether its request waits for it. */
+  isLearning = false;
+  readonly #plans: CallPlans;
+  readonly #instructions = new Set<Instruction>();
+  readonly #armed = new Set<Armed>();
+
+  constructor(plans: CallPlans) {
+    this.#plans = plans;
+  }
+
+  /** Says how to treat the next calls of an operation. The cure says whether there was such a call. */
+  instruct(reference: string, behaviours: readonly ProcessorBehaviour[], site?: string): () => Promise<FiredFault> {
+    const instruction: Instruction = { reference, site, left: [...behaviours] };
+    this.#instructions.add(instruction);
+    return async () => {
+      const end = performance.now() + (this.#plans.mayComeLate(site) ? LATE_CALL_MS : 0);
+      while (instruction.place === undefined && performance.now() < end) await sleep(LOOK_EVERY_MS);
+      this.#instructions.delete(instruction);
+      const { place } = instruction;
+      return place === undefined ? { hasStruck: false } : { hasStruck: true, place };
+    };
+  }
+
+  /** As `Failpoints.arm`. */
+  arm(placed: Placed, strike: Injection): () => void {
+    let heal = (): void => undefined;
+    const healed = new Promise<void>((resolve) => {
+      heal = resolve;
+    });
+    const armed = { ...placed, strike, passes: 0, healed };
+    this.#armed.add(armed);
+    return () => {
+      this.#armed.delete(armed);
+      heal();
+    };
+  }
+
+  behaviourFor(call: SeenCall): ProcessorBehaviour | undefined {
+    const owner = call.guess?.owner;
+    if (owner === undefined || owner.isSetup) return undefined;
+    const usual = this.#plans.of(owner.endpoint)?.usual;
+    const instruction = [...this.#instructions].find(
+      ({ reference, site = usual, left }) => reference === owner.reference && site === siteOf(call) && left.length > 0,
+    );
+    if (instruction === undefined) return undefined;
+    instruction.place = siteOf(call);
+    call.isFired = true;
+    return instruction.left.shift();
+  }
+
+  /** Resolves when the call, or its response, may go on. `fail`: the target gets a server error. */
+  async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
+    if (this.isLearning && position === "before") await sleep(AWAITED_MS);
+    const armed = this.#dueAt(call, position);
+    if (armed === undefined) return "go";
+    call.isFired = true;
+    // The player reports a fault that could not be injected.
+    const directive = await armed
+      .strike(call.replica, `${position} ${siteOf(call)}`)
+      .catch((): Directive => ({ do: "go" }));
+    switch (directive.do) {
+      case "go":
+        return "go";
+      case "delay":
+        return sleep(directive.ms, "go");
+      case "throw":
+        return "fail";
+      case "hang":
+        await armed.healed;
+        return "fail";
+    }
+  }
+
+  #dueAt(call: SeenCall, position: CallPosition): Armed | undefined {
+    const owner = call.guess?.owner;
+    const plan = owner && this.#plans.of(owner.endpoint);
+    if (owner === undefined || plan === undefined) return undefined;
+    const site = siteOf(call);
+    const phases = [
+      phaseOfCall(position, plan.sites.map(siteOf).indexOf(site)),
+      ...(plan.usual === site ? plan.phases.filter((phase) => phase === CALL_PHASES[position]) : []),
+    ];
+    for (const armed of this.#armed) {
+      if (armed.key !== owner.key || !phases.includes(armed.phase)) continue;
+      armed.passes += 1;
+      if (armed.passes === armed.pass) return armed;
+    }
+    return undefined;
+  }
+}

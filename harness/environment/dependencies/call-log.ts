@@ -1,0 +1,67 @@
+/** Every call of one environment, with the operations that could have made it at that moment. */
+
+import { siteOf } from "../../model/run/outbound.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { Owners } from "./owners.ts";
+import type { Arrival, SeenCall } from "./seen-call.ts";
+import { Ties } from "./ties.ts";
+
+export class CallLog {
+  readonly owners = new Owners();
+  readonly calls: SeenCall[] = [];
+  readonly refusedHosts = new Set<string>();
+  readonly #guesses: Ties;
+  readonly #isKept: boolean;
+  readonly #isLate: (site: string) => boolean;
+  readonly #secrets: readonly string[];
+  #open = 0;
+  #lastAt = -Infinity;
+
+  /** `isKept`: false for a bench, which judges no calls. */
+  constructor(isKept: boolean, isLate: (site: string) => boolean, secrets: readonly string[] = []) {
+    this.#secrets = secrets;
+    this.#isKept = isKept;
+    this.#isLate = isLate;
+    this.#guesses = new Ties(this.owners, { isLate, isGuess: true });
+  }
+
+  /** For how long no call was open. */
+  get quietMs(): number {
+    return this.#open > 0 ? 0 : performance.now() - this.#lastAt;
+  }
+
+  add(given: Arrival): SeenCall {
+    // The path of a webhook can be a secret, and routes appear in faults, steps, and reports.
+    const arrival = { ...given, route: redacted(given.route, this.#secrets) };
+    const at = performance.now();
+    const call: SeenCall = {
+      ...arrival,
+      at,
+      flights: this.owners.flightsAt(arrival.replica),
+      lingering: this.owners.lingering(siteOf(arrival), at),
+      followsInterruption: this.owners.hasInterrupted,
+      ...{ result: "failed", made: {}, guess: null, isFired: false, isAwaited: false },
+    };
+    this.#open += 1;
+    if (!this.#isKept) return call;
+    call.guess = this.#guesses.of(call);
+    this.calls.push(call);
+    return call;
+  }
+
+  /** A request waits for this call. A background job or a call after the response is no step of an interleaving. */
+  isOfRequest(call: SeenCall): boolean {
+    return !this.#isLate(siteOf(call)) && call.flights.some(({ owner }) => owner === call.guess?.owner);
+  }
+
+  end(call: SeenCall): void {
+    this.#open -= 1;
+    const now = performance.now();
+    if (call.noun !== null) this.#lastAt = now;
+    call.isAwaited = call.flights.some(({ isOver }) => !isOver);
+    if (call.guess === null) return;
+    this.#guesses.learn(call, call.guess);
+    call.guess.owner.lastCallAt = now;
+    if (call.result === "executed" || call.result === "declined") call.guess.owner.decided.add(siteOf(call));
+  }
+}

@@ -1,0 +1,104 @@
+/** Starts the stand-ins of one environment. Each replica gets addresses of its own, so each call shows its replica. */
+
+import { once } from "node:events";
+import type { AddressInfo, Server, Socket } from "node:net";
+import type { DependencyFacts } from "../../model/run/outbound.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import type { Reaper } from "../process/reaper.ts";
+import { type Api, processorServer } from "../processor/processor-server.ts";
+import type { ServerOptions } from "../server-options.ts";
+import type { Names } from "../target-command.ts";
+import { CallFaults } from "./call-faults.ts";
+import { CallLog } from "./call-log.ts";
+import { CallPlans } from "./call-plans.ts";
+import { proxyServer } from "./proxy.ts";
+import { writeProxyFiles } from "./proxy-settings.ts";
+import { StandIn } from "./stand-in.ts";
+
+const HOST = "127.0.0.1";
+
+type Options = Pick<ServerOptions, "isBench" | "secrets">;
+
+export class Dependencies implements Disposable {
+  readonly plans = new CallPlans();
+  readonly faults = new CallFaults(this.plans);
+  readonly log: CallLog;
+  /** One for each replica. They make its calls steps of an interleaving. */
+  gates: readonly StoreProxy[] = [];
+  readonly #standIns: readonly StandIn[];
+  readonly #servers: Server[] = [];
+  readonly #sockets = new Set<Socket>();
+  readonly #names = new Map<number | null, Names>();
+
+  private constructor({ dependencies = {} }: TargetFile, { isBench, secrets }: Options) {
+    this.log = new CallLog(!isBench, (site) => this.plans.isLate(site), secrets);
+    this.#standIns = Object.entries(dependencies).map(([name, one]) => new StandIn(name, one, this.log, this.faults));
+  }
+
+  static async open(reaper: Reaper, file: TargetFile, options: Options): Promise<Dependencies> {
+    const opened = new Dependencies(file, options);
+    const hosts = opened.#standIns.flatMap(({ file }) => file.host ?? []);
+    // Loading its library takes a noticeable time, and most targets need no TLS.
+    const tls = hosts.length > 0 && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
+    const bundle = tls && (await writeProxyFiles(await reaper.makeDirectory("idemproof-proxy-"), tls.authority));
+    for (const replica of [null, ...Array(file.start?.replicas ?? 0).keys()]) {
+      const proxy = tls && bundle ? { proxy: await opened.#openProxy(tls, replica), "proxy.ca": bundle } : {};
+      opened.#names.set(replica, { ...(await opened.#openStandIns(replica)), ...proxy });
+    }
+    return opened;
+  }
+
+  get facts(): Readonly<Record<string, DependencyFacts>> {
+    return Object.fromEntries(
+      this.#standIns.map(({ name, keyPlace, file }) => [
+        name,
+        { honoursKeys: keyPlace !== null, atMostOnce: file.atMostOnce },
+      ]),
+    );
+  }
+
+  /** What `${dependency.NAME}` and `${proxy}` stand for. Null: in any process that is no replica. */
+  namesOf(replica: number | null): Names {
+    return this.#names.get(replica) ?? {};
+  }
+
+  [Symbol.dispose](): void {
+    for (const server of this.#servers) server.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #apiOf(standIn: StandIn, replica: number | null): Api {
+    return (request) => standIn.respond(request, replica, replica === null ? undefined : this.gates[replica]);
+  }
+
+  async #openStandIns(replica: number | null): Promise<Names> {
+    const names: Record<string, string> = {};
+    for (const standIn of this.#standIns) {
+      const api = this.#apiOf(standIn, replica);
+      names[`dependency.${standIn.name}`] =
+        standIn.file.preset === "smtp"
+          ? await this.#listen("smtp", (await import("./smtp-listener.ts")).smtpServer(api))
+          : await this.#listen("http", processorServer(api));
+    }
+    return names;
+  }
+
+  #openProxy(tls: { readonly key: string; readonly cert: string }, replica: number | null): Promise<string> {
+    const apiOf = (host: string): Api | undefined => {
+      const standIn = this.#standIns.find(({ file }) => file.host === host);
+      return standIn && this.#apiOf(standIn, replica);
+    };
+    return this.#listen("http", proxyServer({ tls, apiOf, onRefused: (host) => this.log.refusedHosts.add(host) }));
+  }
+
+  async #listen(scheme: string, server: Server): Promise<string> {
+    this.#servers.push(server);
+    server.on("connection", (socket: Socket) => {
+      this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
+    });
+    // A start that fails later must not keep the process alive.
+    await once(server.listen(0, HOST).unref(), "listening");
+    return `${scheme}://${HOST}:${(server.address() as AddressInfo).port}`;
+  }
+}

@@ -1,0 +1,100 @@
+/** A call as a step of an interleaving: it waits at the gate of its replica until the scheduler releases it. */
+
+import type { HeldSession, SessionEvents, Step, StepResult } from "../../store-proxy/held-session.ts";
+import type { Statement } from "../../store-proxy/statement.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import type { Reaction } from "../processor/processor-server.ts";
+import type { SeenCall } from "./seen-call.ts";
+
+interface Parts {
+  readonly call: SeenCall;
+  /** Aborted when the target no longer waits for the response. */
+  readonly left: AbortSignal;
+  readonly execute: () => Promise<Reaction>;
+}
+
+export function asStep(gate: StoreProxy, parts: Parts): Promise<Reaction> {
+  return new Promise((resolve) => {
+    gate.admit((events) => {
+      const session = new HeldCall(parts, events, resolve);
+      // The gate must know the session before it hears of its step.
+      queueMicrotask(() => session.held && events.onHeld(session.held));
+      return session;
+    });
+  });
+}
+
+class HeldCall implements HeldSession {
+  readonly database: string;
+  readonly pid = null;
+  readonly standsStill = true;
+  readonly keepsOthersWaiting = false;
+  readonly isInTransaction = false;
+  held: Step | null;
+  isEnded = false;
+  readonly #parts: Parts;
+  readonly #events: SessionEvents;
+  readonly #respond: (reaction: Reaction | Promise<Reaction>) => void;
+  #reaction: Promise<Reaction> | null = null;
+
+  constructor(parts: Parts, events: SessionEvents, respond: (reaction: Reaction | Promise<Reaction>) => void) {
+    const { dependency, route, noun, key, names } = parts.call;
+    this.database = dependency;
+    this.#parts = parts;
+    this.#events = events;
+    this.#respond = respond;
+    const touched = [`call to ${dependency}`];
+    const writes = noun === null ? [] : touched;
+    const access = { kind: noun === null ? "read" : "write", reads: touched, writes, locks: false } as const;
+    const statement: Statement = { text: `call ${dependency} ${route}`, ...access, touchesAll: false };
+    const identity = [statement.text, key, ...names].join(" ");
+    this.held = {
+      session: this,
+      statement,
+      publishes: writes,
+      identity,
+      isSplitCommit: false,
+      heldAt: performance.now(),
+    };
+    // A call that was sent takes effect, even if its sender has stopped waiting.
+    parts.left.addEventListener("abort", () => this.#end(this.#execute(), true));
+  }
+
+  async release(): Promise<StepResult> {
+    // The server responds to the error.
+    await this.#execute().catch(() => undefined);
+    return { result: this.#parts.call.result, hasFailed: false };
+  }
+
+  async refuse(): Promise<StepResult> {
+    this.held = null;
+    this.#reaction ??= Promise.resolve("close");
+    return { result: "error: the connection was closed", hasFailed: true };
+  }
+
+  deliver(): void {
+    this.#end(this.#execute(), false);
+  }
+
+  open(): void {
+    this.deliver();
+  }
+
+  cut(): void {
+    this.#end("close", false);
+  }
+
+  #execute(): Promise<Reaction> {
+    this.held = null;
+    this.#reaction ??= this.#parts.execute();
+    return this.#reaction;
+  }
+
+  #end(reaction: Reaction | Promise<Reaction>, isLost: boolean): void {
+    if (this.isEnded) return;
+    this.isEnded = true;
+    this.held = null;
+    this.#respond(reaction);
+    this.#events.onEnded(this, isLost);
+  }
+}

@@ -1,0 +1,153 @@
+/** Stands in for one dependency: finds the route of a call, keeps its key, records it, and carries out its fault. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { bodyFields } from "../../model/client/request-fields.ts";
+import type { ProcessorBehaviour } from "../../model/run/fault.ts";
+import type { OutboundResult } from "../../model/run/outbound.ts";
+import type { DependencyFile, KeyPlace } from "../../model/target/target-dependencies.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { KeyStore, type KeyUse } from "../processor/key-store.ts";
+import { digestOf, unpacked, valueIn } from "../processor/keyed-request.ts";
+import type { Incoming, Reaction, Reply } from "../processor/processor-server.ts";
+import { withHeader } from "../processor/replies.ts";
+import type { CallFaults } from "./call-faults.ts";
+import type { CallLog } from "./call-log.ts";
+import { handlerOf, isRead, routeOf } from "./declared-routes.ts";
+import { asStep } from "./held-call.ts";
+import { namesInCall } from "./names.ts";
+import { type Executed, type Handler, NO_PRESET, newId, type Preset } from "./preset.ts";
+import { PRESETS } from "./presets/list.ts";
+import type { SeenCall } from "./seen-call.ts";
+
+/** A stalled call is closed after this time, as a gateway would do. Stripe's SDKs would wait for 80 s. */
+const STALL_MS = 2_000;
+
+export class StandIn {
+  readonly name: string;
+  readonly file: DependencyFile;
+  readonly keyPlace: KeyPlace | null;
+  readonly #preset: Preset;
+  readonly #keys = new KeyStore<Executed>();
+  /** The last PUT or DELETE of each URL. To repeat it changes nothing (RFC 9110 section 9.2.2). */
+  readonly #lastWrites = new Map<string, string>();
+  readonly #log: CallLog;
+  readonly #faults: CallFaults;
+
+  constructor(name: string, file: DependencyFile, log: CallLog, faults: CallFaults) {
+    this.name = name;
+    this.file = file;
+    this.#preset = file.preset === undefined ? NO_PRESET : PRESETS[file.preset]();
+    this.keyPlace = file.key ?? this.#preset.key;
+    this.#log = log;
+    this.#faults = faults;
+  }
+
+  /** `replica` is null for any other process of the target. `gate` is that of the replica. */
+  async respond(request: Incoming, replica: number | null, gate?: StoreProxy): Promise<Reaction> {
+    const { method, path, query, headers } = request;
+    const text = unpacked(request.body, headers["content-encoding"]);
+    const fields = bodyFields(text, headers["content-type"] ?? "");
+    const handler = handlerOf(this.file, this.#preset, request, text);
+    const call = this.#log.add({
+      dependency: this.name,
+      route: handler?.route ?? routeOf(request),
+      noun: handler === null ? (isRead(request, text) ? null : "call") : handler.noun,
+      key: (this.keyPlace && valueIn(request, text, fields, this.keyPlace)) || null,
+      isGuarded: handler?.isGuarded ?? false,
+      replica,
+      names: namesInCall(request, text),
+    });
+    try {
+      if (handler === null) return this.#refuse(call, "undeclared");
+      const payload = digestOf([method, path, query, [...fields].sort()]);
+      const execute = () => (handler.noun === null ? this.#read(call, handler) : this.#write(call, handler, payload));
+      const isStep = gate?.isScheduled && this.#log.isOfRequest(call);
+      const reaction = await (isStep ? asStep(gate, { call, left: request.left, execute }) : execute());
+      if (call.result === "executed" && ["PUT", "DELETE"].includes(method))
+        this.#noteWrite(call, path + query, payload);
+      return reaction;
+    } finally {
+      this.#log.end(call);
+    }
+  }
+
+  async #read(call: SeenCall, handler: Handler): Promise<Reply> {
+    call.result = "read";
+    return (await this.#execute(handler)).reply;
+  }
+
+  async #write(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
+    const error = this.#preset.errorReply("fatal", call.noun);
+    if ((await this.#faults.pass(call, "before")) === "fail") return error;
+    const used = call.key === null ? undefined : this.#keys.get(call.key);
+    const reaction = await (used ? this.#again(call, handler, payload, used) : this.#first(call, handler, payload));
+    return (await this.#faults.pass(call, "after")) === "fail" ? error : reaction;
+  }
+
+  async #first(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
+    const behaviour = this.#faults.behaviourFor(call);
+    if (behaviour?.do.endsWith("-before")) return this.#misbehave(call, behaviour, "close");
+    const claim = call.key === null ? null : this.#keys.claim(call.key, payload);
+    if (behaviour?.do === "late") await sleep(behaviour.ms);
+    const executed: Executed =
+      behaviour?.do === "decline"
+        ? { result: "declined", id: newId("declined"), reply: this.#preset.errorReply("declined", call.noun) }
+        : await this.#execute(handler);
+    if (executed.result === "executed" || executed.result === "declined") claim?.complete(executed);
+    else claim?.release();
+    call.result = executed.result;
+    call.made = { id: executed.id, amount: executed.amount, undoes: executed.undoes };
+    return behaviour === undefined ? executed.reply : this.#misbehave(call, behaviour, executed.reply);
+  }
+
+  async #again(call: SeenCall, handler: Handler, payload: string, used: KeyUse<Executed>): Promise<Reply> {
+    const first = used.result;
+    call.made = { id: first?.id };
+    // The other server never saw a decline that was injected here.
+    if (handler.isForwarded && first?.result !== "declined") {
+      const { result, reply } = await this.#execute(handler);
+      const refusal = used.request !== payload ? "mismatch" : first === null ? "in-flight" : "refused";
+      call.result = result === "failed" ? result : result === "refused" ? refusal : "replayed";
+      return reply;
+    }
+    if (used.request !== payload) return this.#refuse(call, "mismatch");
+    if (first === null) return this.#refuse(call, "in-flight");
+    call.result = "replayed";
+    const { replayHeader } = this.#preset;
+    return replayHeader === undefined ? first.reply : withHeader(first.reply, replayHeader, "true");
+  }
+
+  async #execute(handler: Handler): Promise<Executed> {
+    return handler.execute((key) => this.#keys.get(key)?.result);
+  }
+
+  async #misbehave(call: SeenCall, behaviour: ProcessorBehaviour, reply: Reply | "close"): Promise<Reaction> {
+    switch (behaviour.do) {
+      case "fail-before":
+      case "fail-after":
+        return this.#preset.errorReply("unavailable", call.noun);
+      case "stall-before":
+      case "stall-after":
+        return sleep(STALL_MS, "close");
+      case "close-before":
+      case "close-after":
+        return "close";
+      case "truncate":
+        return reply === "close" ? reply : { ...reply, isTruncated: true };
+      case "decline":
+      case "late":
+        return reply;
+    }
+  }
+
+  #refuse(call: SeenCall, problem: OutboundResult & ("undeclared" | "mismatch" | "in-flight")): Reply {
+    call.result = problem;
+    return this.#preset.errorReply(problem, call.noun);
+  }
+
+  #noteWrite(call: SeenCall, url: string, payload: string): void {
+    call.isGuarded = true;
+    if (this.#lastWrites.get(url) === payload) call.result = "replayed";
+    this.#lastWrites.set(url, payload);
+  }
+}

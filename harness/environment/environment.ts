@@ -1,0 +1,173 @@
+/**
+ * Starts what the target file of a run names, and ends it all when disposed. A run has one lab for the calm copy of its
+ * target, and one for each faulty copy.
+ */
+import { mkdir } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { filledIn } from "../core/placeholder.ts";
+import type { SqliteControls } from "../model/run/controls.ts";
+import { passwordIn } from "../model/target/secrets.ts";
+import type { Target } from "../model/target/target.ts";
+import { startBaseline, startCounted } from "./bench-replicas.ts";
+import { controlsOver } from "./controls.ts";
+import { urlsOf } from "./databases.ts";
+import type { EnvironmentOptions } from "./environment-options.ts";
+import { endInWords } from "./exit-in-words.ts";
+import type { Links } from "./links.ts";
+import { LockWaits } from "./lock-waits.ts";
+import { checkEnvironment } from "./platform.ts";
+import { Preparation } from "./preparation.ts";
+import { cpuMsOfGroup } from "./process/cpu-time.ts";
+import { Reaper } from "./process/reaper.ts";
+import { Supervision } from "./process/supervision.ts";
+import type { Replica } from "./replica.ts";
+import { startReplicas } from "./replicas.ts";
+import { replicaRoutes, withLinks } from "./routes.ts";
+import { alreadyRunning, type RunningTarget } from "./running-target.ts";
+import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
+import { sqliteFileOf } from "./sqlite-file.ts";
+import { namedPorts, usedNames, withUrlParts } from "./start-names.ts";
+import { runStep } from "./start-step.ts";
+import { StatementFailpoints } from "./statement-failpoints.ts";
+import { proxiedRoutes } from "./store-proxies.ts";
+import type { TargetStart } from "./target-command.ts";
+
+interface OpenOptions extends EnvironmentOptions {
+  /** Shared by the environments of one run. */
+  readonly preparation?: Preparation;
+  readonly sqliteControls?: (path: string) => SqliteControls;
+}
+
+export class Environment implements AsyncDisposable {
+  readonly #reaper: Reaper | null;
+  readonly target: RunningTarget;
+  readonly #links: Links | null;
+
+  private constructor(reaper: Reaper | null, target: RunningTarget, links: Links | null) {
+    this.#reaper = reaper;
+    this.target = target;
+    this.#links = links;
+  }
+
+  static async open(target: Target, options: OpenOptions): Promise<Environment> {
+    const { file } = target;
+    if (file.start === undefined && databasesOf(file, options.stores).length === 0 && !options.usesLinks) {
+      return new Environment(null, alreadyRunning(file), null);
+    }
+    checkEnvironment();
+    const logs = options.stage === "calm" ? options.logs : join(options.logs, options.stage);
+    await mkdir(logs, { recursive: true });
+    const reaper = new Reaper();
+    try {
+      const { running, links } = await startAll(reaper, target, { ...options, logs });
+      return new Environment(reaper, running, links);
+    } catch (error) {
+      await reaper[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.target.failpoints?.[Symbol.asyncDispose]();
+    await this.target.broker?.[Symbol.asyncDispose]();
+    await this.target.counted?.end();
+    await this.#reaper?.[Symbol.asyncDispose]();
+    this.target.dependencies?.[Symbol.dispose]();
+    await Promise.all(this.target.gates.map((gate) => gate[Symbol.asyncDispose]()));
+    await this.#links?.[Symbol.asyncDispose]();
+  }
+}
+
+interface Started {
+  readonly running: RunningTarget;
+  readonly links: Links | null;
+}
+
+async function startAll(reaper: Reaper, target: Target, options: OpenOptions): Promise<Started> {
+  const { file } = target;
+  const servers = await startServers(reaper, file, options);
+  options.signal.throwIfAborted();
+  const given = {
+    ...alreadyRunning(file),
+    databases: urlsOf(servers.databases),
+    names: withUrlParts(namesOf(servers)),
+    lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),
+    environmentEnded: servers.ended,
+  };
+  const running =
+    file.start === undefined ? given : await startTarget(reaper, target, file.start, given, servers, options);
+  return { running: await withLinks(running, servers), links: servers.network.links };
+}
+
+async function startTarget(
+  reaper: Reaper,
+  { file, directory }: Target,
+  start: TargetStart,
+  given: RunningTarget,
+  servers: Servers,
+  options: OpenOptions,
+): Promise<RunningTarget> {
+  const names = {
+    ...namesOf(servers),
+    ...(await namedPorts(start, "sharedPort")),
+    ...(usedNames(start).has("scratch") && { scratch: await reaper.makeDirectory("idemproof-scratch-") }),
+  };
+  const linked = await replicaRoutes(servers, start.replicas);
+  const { gates, routes } = options.usesGate
+    ? await proxiedRoutes(linked, servers.databases, start.replicas)
+    : { gates: [], routes: linked };
+  if (servers.dependencies !== null) servers.dependencies.gates = gates;
+  const shared = {
+    directory: resolve(directory, start.directory ?? "."),
+    logs: options.logs,
+    secrets: [...options.secrets, ...Object.values(names).flatMap(passwordIn)].filter((text) => text !== ""),
+    hasHttp2: file.http2 !== undefined,
+    names,
+    namesOfReplica: (replica: number) => ({
+      ...routes[replica],
+      ...servers.dependencies?.namesOf(replica),
+      ...(servers.broker && { amqp: servers.broker.urlOf(replica) }),
+    }),
+    isConsuming: (replica: number) => servers.broker?.isConsuming(replica) ?? false,
+    signal: options.signal,
+    onStep: options.onStep,
+    takesAnyAnswer: options.takesAnyAnswer ?? false,
+  };
+  const { preparation = new Preparation() } = options;
+  await preparation.apply(reaper, { ...shared, start, file, databases: servers.databases });
+  options.onStep(`starting the replicas of ${file.name}`);
+  const replicas = await startReplicas(reaper, { ...shared, start });
+  await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
+  for (const gate of gates) gate.learnBackground();
+  const paused = new Set<number>();
+  const baseline = options.isBench ? await startBaseline(reaper, start, shared) : [];
+  const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused);
+  const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
+  const sqlite = sqliteFile === undefined ? undefined : options.sqliteControls?.(filledIn(sqliteFile, names));
+  return {
+    ...given,
+    names: withUrlParts(names),
+    urls: replicas.map(({ url }) => url),
+    http2Urls: replicas.flatMap(({ http2Url }) => (http2Url === null ? [] : [http2Url])),
+    gates,
+    processor: servers.processor,
+    ...(servers.dependencies && { dependencies: servers.dependencies }),
+    failpoints: servers.failpoints,
+    broker: servers.broker,
+    statements: gates.length === 0 ? null : new StatementFailpoints(gates, paused),
+    powers: { ...controls, ...(sqlite && { sqlite }) },
+    supervision: new Supervision(replicas),
+    baselineUrls: baseline.map(({ url }) => url),
+    counted: options.isBench ? await startCounted(reaper, start, shared, servers.databases, options.database) : null,
+    cpuMs: () => cpuMsOfGroup(replicas[0].process.pid),
+    ended: () => endedReplica(replicas) ?? endedReplica(baseline),
+  };
+}
+
+function endedReplica(replicas: readonly Replica[]): string | null {
+  for (const [number, { process, isKilled, isComingBack }] of replicas.entries()) {
+    const end = isKilled || isComingBack ? null : endInWords(`replica ${number}`, process);
+    if (end !== null) return end;
+  }
+  return null;
+}

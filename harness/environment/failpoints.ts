@@ -1,0 +1,120 @@
+/**
+ * The server that a target asks at its failpoints. When an operation under a fault passes a phase, the process asks
+ * what to do and waits for the answer. So every fault can strike exactly there, and the harness knows that it did. In
+ * production the target has no address to ask.
+ */
+import { createServer, type IncomingMessage, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { z } from "zod";
+import type { Directive } from "../model/run/injection.ts";
+
+/** The phase at which a reconciler asks, once for each key that it takes. */
+const RECONCILING = "reconciling";
+
+const passSchema = z.object({
+  phase: z.string(),
+  /** The client's key. */
+  key: z.string(),
+  /** The number that the lab gave the replica. Other processes send a name. */
+  replica: z.string(),
+});
+
+/**
+ * Runs while the process waits, and returns what the process then does. `place` says where it waits, if that is more than
+ * its phase.
+ */
+export type Injection = (replica: number | null, place?: string) => Promise<Directive>;
+
+export interface Placed {
+  readonly key: string;
+  readonly phase: string;
+  readonly pass: number;
+}
+
+interface Armed extends Omit<Placed, "pass"> {
+  passesLeft: number;
+  readonly strike: Injection;
+}
+
+/** A question has some hundred bytes. */
+const QUESTION_BYTES_MAX = 16 * 1024;
+
+export class Failpoints implements AsyncDisposable {
+  readonly #server: Server;
+  readonly #armed = new Set<Armed>();
+  /** Keys that a reconciler of the target has taken. */
+  readonly #reconciled = new Set<string>();
+
+  private constructor(server: Server) {
+    this.#server = server;
+    server.on("request", (request, response) => {
+      void this.#response(request).then((answer) => {
+        // The fault may have ended the process.
+        if (!response.destroyed) response.end(JSON.stringify(answer));
+      });
+    });
+  }
+
+  static async open(): Promise<Failpoints> {
+    const server = createServer();
+    // A process that was paused for seconds keeps its connection.
+    server.keepAliveTimeout = 60_000;
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    server.unref();
+    return new Failpoints(server);
+  }
+
+  get url(): string {
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
+  }
+
+  /**
+   * Strikes once, when the key passes the phase for the `pass`-th time from now. The function that it returns disarms
+   * it.
+   */
+  arm({ key, phase, pass }: Placed, strike: Injection): () => void {
+    const armed: Armed = { key, phase, passesLeft: pass, strike };
+    this.#armed.add(armed);
+    return () => this.#armed.delete(armed);
+  }
+
+  wasReconciled(key: string): boolean {
+    return this.#reconciled.has(key);
+  }
+
+  async #response(request: IncomingMessage): Promise<Directive> {
+    try {
+      const { phase, key, replica } = passSchema.parse(JSON.parse(await textOf(request)));
+      if (phase === RECONCILING) this.#reconciled.add(key);
+      const due = [...this.#armed].filter((armed) => armed.key === key && armed.phase === phase && isDue(armed));
+      for (const armed of due) this.#armed.delete(armed);
+      const [first] = due;
+      if (first === undefined) return { do: "go" };
+      const number = Number(replica);
+      return await first.strike(Number.isInteger(number) && replica !== "" ? number : null);
+    } catch {
+      // The process continues. The player reports a fault that could not be injected.
+      return { do: "go" };
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#server.closeAllConnections();
+    await new Promise((resolve) => this.#server.close(resolve));
+  }
+}
+
+function isDue(armed: Armed): boolean {
+  armed.passesLeft -= 1;
+  return armed.passesLeft === 0;
+}
+
+async function textOf(request: IncomingMessage): Promise<string> {
+  let text = "";
+  request.setEncoding("utf8");
+  for await (const chunk of request as AsyncIterable<string>) {
+    text += chunk;
+    if (text.length > QUESTION_BYTES_MAX) throw new Error("the question is too long");
+  }
+  return text;
+}

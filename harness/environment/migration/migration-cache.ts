@@ -1,0 +1,45 @@
+/** Keeps the snapshots of a migration between runs, as one archive. The checksum of gzip shows any damage. */
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { chmod, readdir, rm, stat, utimes } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { cache, placeInCache } from "../cache.ts";
+import { ownEnvironment, type Reaper } from "../process/reaper.ts";
+import { tar } from "../snapshots.ts";
+
+/** For each target. Enough to switch between a few branches. */
+const ARCHIVES_MAX = 4;
+
+export function archiveOf(target: string, madeFrom: readonly unknown[]): string {
+  const digest = createHash("sha256").update(JSON.stringify(madeFrom)).digest("hex").slice(0, 32);
+  return placeInCache(ownEnvironment(), join("migrations", target), `${digest}.tgz`);
+}
+
+/** False: the archive is missing or damaged. The migration then runs, and replaces it. */
+export async function isUnpacked(reaper: Reaper, archive: string, folder: string, log: string): Promise<boolean> {
+  if (!existsSync(archive)) return false;
+  // Marks it as used. A read-only cache still serves.
+  await utimes(archive, new Date(), new Date()).catch(() => undefined);
+  return tar(reaper, ["-xzf", archive], folder, log).then(
+    () => true,
+    () => false,
+  );
+}
+
+export async function pack(reaper: Reaper, archive: string, folder: string, log: string): Promise<void> {
+  await cache(reaper, archive, async (directory) => {
+    const file = join(directory, "snapshots");
+    await tar(reaper, ["-czf", file, "."], folder, log);
+    // Seed data may hold secrets.
+    await chmod(file, 0o600);
+    return file;
+  });
+  await removeLeastUsed(dirname(archive));
+}
+
+async function removeLeastUsed(folder: string): Promise<void> {
+  const files = (await readdir(folder)).filter((name) => name.endsWith(".tgz")).map((name) => join(folder, name));
+  const used = await Promise.all(files.map(async (file) => ({ file, atMs: (await stat(file)).mtimeMs })));
+  const oldest = used.sort((one, other) => other.atMs - one.atMs).slice(ARCHIVES_MAX);
+  for (const { file } of oldest) await rm(file, { force: true });
+}

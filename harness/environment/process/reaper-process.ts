@@ -1,0 +1,172 @@
+/**
+ * The keeper is a small process that starts everything a run needs, and outlives the harness by seconds. When the
+ * harness ends in any way, even by SIGKILL, the channel between them closes. Then the keeper ends the processes, runs
+ * the cleanups, and removes the directories.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { chownSync, mkdtempSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { noteTokenNews } from "../../model/target/tokens.ts";
+import { type CleanupCommand, cleanUp } from "../cleanup-command.ts";
+import { isOpenToAll } from "../open-to-all.ts";
+import { endLeftovers, MARKER } from "./leftover-processes.ts";
+import { ProcessLog } from "./process-log.ts";
+import type { FromReaper, StartCommand, ToReaper } from "./reaper-messages.ts";
+
+/** A process that was asked to end is killed after this time. */
+const GRACE_MS = 1_000;
+/** Limit for the last lines of a process to reach its log. */
+const LAST_LINES_MS = 1_000;
+/** A process that is ending may still write to its directory. */
+const REMOVE_TRIES = 20;
+/** The kernel uses the number of a process again only after all other numbers. */
+const BETWEEN_LOOKS_MS = 500;
+
+interface Kept {
+  readonly child: ChildProcess;
+  readonly stopSignal: NodeJS.Signals;
+  readonly log: ProcessLog;
+  hasExited: boolean;
+  /** The process group has no members left, so the kernel may give its number to a process of another program. */
+  isGone: boolean;
+}
+
+const marker = process.argv[2] ?? "";
+const kept = new Map<number, Kept>();
+const directories = new Set<string>();
+const cleanups: CleanupCommand[] = [];
+let isEnding = false;
+
+process.on("disconnect", () => void end());
+process.on("message", (message) => void receive(message as ToReaper));
+// Ctrl-C reaches every process of the terminal. The harness then asks the keeper to end.
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => undefined);
+// The keeper has no output. It must still end what it started.
+process.on("uncaughtException", () => void end());
+// The harness may have been killed before the keeper could listen for it.
+if (!process.connected) void end();
+
+async function receive(message: ToReaper): Promise<void> {
+  if (message.do === "end") return end();
+  if (message.do === "note-token") return noteTokenNews(message.news);
+  try {
+    carryOut(message);
+  } catch (error) {
+    reply({ to: message.id, ok: false, error: error instanceof Error ? error.message : String(error) });
+  }
+}
+
+function carryOut(message: Exclude<ToReaper, { do: "end" | "note-token" }>): void {
+  switch (message.do) {
+    case "start":
+      start(message.id, message.command);
+      return;
+    case "signal": {
+      const found = kept.get(message.process);
+      if (found && !found.isGone) signalGroup(found.child, message.signal);
+      reply({ to: message.id, ok: true });
+      return;
+    }
+    case "make-directory":
+      reply({ to: message.id, ok: true, directory: makeDirectory(message) });
+      return;
+    case "remove-at-end":
+      directories.add(message.directory);
+      reply({ to: message.id, ok: true });
+      return;
+    case "run-at-end":
+      if (isEnding) throw new Error("the lab is being taken down");
+      cleanups.push(message.command);
+      reply({ to: message.id, ok: true });
+  }
+}
+
+/** Runs in one tick, so that no directory is made without being noted. */
+function makeDirectory({ prefix, owner }: Extract<ToReaper, { do: "make-directory" }>): string {
+  if (isEnding) throw new Error("the lab is being taken down");
+  // The owner must reach the directory, and the temporary directory of the user may be closed to others.
+  const base = owner === undefined || isOpenToAll(tmpdir()) ? tmpdir() : "/tmp";
+  const directory = mkdtempSync(join(base, prefix));
+  directories.add(directory);
+  if (owner) chownSync(directory, owner.uid, owner.gid);
+  return directory;
+}
+
+function start(id: number, command: StartCommand): void {
+  if (isEnding) throw new Error("the lab is being taken down");
+  const child = spawn(command.file, command.args, {
+    cwd: command.directory,
+    env: { ...command.env, [MARKER]: marker },
+    stdio: ["ignore", "pipe", "pipe"],
+    // A process group of its own, so that a signal also reaches the children of a shell.
+    detached: true,
+    ...command.owner,
+  });
+  const log = new ProcessLog(command.log, command.secrets);
+  const entry: Kept = { child, stopSignal: command.stopSignal, log, hasExited: false, isGone: false };
+  if (child.stdout) log.take(child.stdout);
+  if (child.stderr) log.take(child.stderr);
+  if (child.pid !== undefined) kept.set(id, entry);
+  child.on("error", (error) => reply({ to: id, ok: false, error: error.message }));
+  child.on("spawn", () => child.pid !== undefined && reply({ to: id, ok: true, pid: child.pid }));
+  child.on("exit", (code, signal) => {
+    entry.hasExited = true;
+    watchGroup(entry);
+    // A child of the process may keep the output open, and the log would never end.
+    void Promise.race([log.close(), sleep(LAST_LINES_MS)]).then(() => reply({ exited: id, code, signal }));
+  });
+}
+
+async function end(): Promise<void> {
+  if (isEnding) return;
+  isEnding = true;
+  const running = () => [...kept.values()].filter(({ hasExited }) => !hasExited);
+  for (const { child, stopSignal } of running()) {
+    signalGroup(child, "SIGCONT");
+    signalGroup(child, stopSignal);
+  }
+  for (let waited = 0; running().length > 0 && waited < GRACE_MS; waited += 20) await sleep(20);
+  // A group may have members left after its leader has ended.
+  for (const { child, isGone } of kept.values()) if (!isGone) signalGroup(child, "SIGKILL");
+  await endLeftovers(marker, [...directories]);
+  await Promise.race([Promise.all([...kept.values()].map(({ log }) => log.close())), sleep(LAST_LINES_MS)]);
+  for (const left of await Promise.all(cleanups.map(cleanUp))) if (left !== null) reply({ left });
+  for (const directory of directories) await remove(directory);
+  if (process.connected) process.disconnect();
+  process.exit(0);
+}
+
+/** Watches the group until it is empty. Until then no other process gets its number. */
+function watchGroup(entry: Kept): void {
+  if (signalGroup(entry.child, 0)) setTimeout(watchGroup, BETWEEN_LOOKS_MS, entry).unref();
+  else entry.isGone = true;
+}
+
+/** False: the group has no members left. */
+function signalGroup(child: ChildProcess, signal: NodeJS.Signals | 0): boolean {
+  if (child.pid === undefined) return false;
+  try {
+    return process.kill(-child.pid, signal);
+  } catch {
+    return false;
+  }
+}
+
+async function remove(directory: string): Promise<void> {
+  for (let tries = 0; tries < REMOVE_TRIES; tries += 1) {
+    try {
+      await rm(directory, { recursive: true, force: true });
+      return;
+    } catch {
+      await sleep(100);
+    }
+  }
+}
+
+function reply(message: FromReaper): void {
+  // The harness may be gone.
+  if (process.connected) process.send?.(message, undefined, undefined, () => undefined);
+}

@@ -1,0 +1,183 @@
+/**
+ * Starts everything that a run needs through the keeper, a process that outlives the harness by seconds. So nothing is
+ * left behind, however the harness ends.
+ */
+
+import { type ChildProcess, fork } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { readFile, rm } from "node:fs/promises";
+import { fileURLToPath } from "node:url";
+import { Failure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { listenForTokens } from "../../model/target/tokens.ts";
+import { type CleanupCommand, cleanUp } from "../cleanup-command.ts";
+import { endLeftovers } from "./leftover-processes.ts";
+import type { FromReaper, Owner, StartCommand, ToReaper } from "./reaper-messages.ts";
+
+export interface Exit {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+}
+
+export interface KeptProcess {
+  readonly pid: number;
+  readonly log: string;
+  /** Resolves when the process has ended. */
+  readonly exited: Promise<Exit>;
+  /** Null while the process runs. */
+  readonly exit: Exit | null;
+  signal(signal: NodeJS.Signals): Promise<void>;
+}
+
+type Reply = Extract<FromReaper, { ok: true }>;
+
+export class Reaper implements AsyncDisposable {
+  readonly #process: ChildProcess;
+  readonly #waiting = new Map<number, { resolve(reply: Reply): void; reject(error: Error): void }>();
+  readonly #exits = new Map<number, (exit: Exit) => void>();
+  readonly #gone: Promise<void>;
+  readonly #marker = randomBytes(12).toString("hex");
+  readonly #directories: string[] = [];
+  readonly #cleanups: CleanupCommand[] = [];
+  #isEnding = false;
+  #isGone = false;
+  /** The exit code of the keeper said that it has ended everything. */
+  #isDone = false;
+  #next = 1;
+
+  constructor() {
+    this.#process = fork(fileURLToPath(new URL("./reaper-process.js", import.meta.url)), [this.#marker], {
+      detached: true,
+      stdio: ["ignore", "ignore", "ignore", "ipc"],
+      execArgv: [],
+    });
+    this.#process.on("message", (message) => this.#receive(message as FromReaper));
+    this.#process.on("error", () => undefined);
+    this.#gone = new Promise<void>((resolve) => {
+      this.#process.once("exit", (code) => {
+        this.#isDone = code === 0;
+        resolve();
+      });
+      this.#process.once("error", () => resolve());
+    }).then(() => this.#lost());
+    // The keeper writes the logs, which must not show tokens.
+    const stop = listenForTokens((news) =>
+      this.#process.send({ do: "note-token", news } satisfies ToReaper, () => undefined),
+    );
+    void this.#gone.then(stop);
+  }
+
+  async start(command: StartCommand): Promise<KeptProcess> {
+    const id = this.#next;
+    const exited = new Promise<Exit>((resolve) => this.#exits.set(id, resolve));
+    const { pid } = await this.#ask({ do: "start", id, command });
+    const kept = {
+      pid: pid ?? 0,
+      log: command.log,
+      exited,
+      exit: null as Exit | null,
+      signal: async (signal: NodeJS.Signals): Promise<void> => {
+        await this.#ask({ do: "signal", id: this.#next, process: id, signal });
+      },
+    };
+    void exited.then((exit) => {
+      kept.exit = exit;
+    });
+    return kept;
+  }
+
+  /** Makes a temporary directory, which is removed at the end. */
+  async makeDirectory(prefix: string, owner?: Owner): Promise<string> {
+    const { directory } = await this.#ask({ do: "make-directory", id: this.#next, prefix, owner });
+    if (directory === undefined) throw reaperLost();
+    this.#directories.push(directory);
+    return directory;
+  }
+
+  /** Removes a directory of the caller at the end. */
+  async removeAtEnd(directory: string): Promise<void> {
+    await this.#ask({ do: "remove-at-end", id: this.#next, directory });
+    this.#directories.push(directory);
+  }
+
+  /** Runs a command when every process of the run has ended. */
+  async runAtEnd(command: CleanupCommand): Promise<void> {
+    await this.#ask({ do: "run-at-end", id: this.#next, command });
+    this.#cleanups.push(command);
+  }
+
+  /** The keeper starts nothing more. */
+  get isEnding(): boolean {
+    return this.#isEnding || this.#isGone;
+  }
+
+  /** Ends everything that was started, and resolves when it has ended. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isEnding = true;
+    if (this.#process.connected) this.#process.send({ do: "end" } satisfies ToReaper);
+    await this.#gone;
+  }
+
+  #ask(message: ToReaper & { readonly id: number }): Promise<Reply> {
+    this.#next += 1;
+    if (this.#isGone) return Promise.reject(reaperLost());
+    return new Promise((resolve, reject) => {
+      this.#waiting.set(message.id, { resolve, reject });
+      this.#process.send(message, (error) => error && reject(reaperLost()));
+    });
+  }
+
+  #receive(message: FromReaper): void {
+    if ("exited" in message) {
+      this.#exits.get(message.exited)?.({ code: message.code, signal: message.signal });
+      return;
+    }
+    if ("left" in message) {
+      reportLeft(message.left);
+      return;
+    }
+    const waiting = this.#waiting.get(message.to);
+    this.#waiting.delete(message.to);
+    if (message.ok) waiting?.resolve(message);
+    else waiting?.reject(new Failure("not-ready", message.error));
+  }
+
+  /** A keeper that was killed leaves its work to the harness. */
+  async #lost(): Promise<void> {
+    this.#isGone = true;
+    for (const { reject } of this.#waiting.values()) reject(reaperLost());
+    this.#waiting.clear();
+    for (const exited of this.#exits.values()) exited({ code: null, signal: "SIGKILL" });
+    if (this.#isDone) return;
+    await endLeftovers(this.#marker, this.#directories);
+    for (const left of await Promise.all(this.#cleanups.map(cleanUp))) if (left !== null) reportLeft(left);
+    for (const directory of this.#directories) await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** The run is over and its verdict holds, but the user has to remove what is left. */
+function reportLeft(left: string): void {
+  warn(`left behind: ${left}`);
+}
+
+function reaperLost(): Failure {
+  return new Failure("target-lost", "the process that keeps the lab has ended");
+}
+
+const TAIL_LINES = 20;
+
+/** The last lines of a log, for an error message. */
+export async function lastLines(log: string): Promise<string> {
+  const text = await readFile(log, "utf8").catch(() => "");
+  const lines = text.trimEnd().split("\n").slice(-TAIL_LINES);
+  return lines.join("\n").trim() === ""
+    ? "    (it wrote nothing)"
+    : lines.map((line) => `    ${line.slice(0, 400)}`).join("\n");
+}
+
+/** The environment of the harness, for the processes that it starts. */
+export function ownEnvironment(): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(process.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+  );
+}

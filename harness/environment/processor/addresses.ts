@@ -1,0 +1,58 @@
+/** Lets the processor listen for clients in this process, on every address that a client file names. */
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import type { Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { ClientFile } from "../../model/client/client.ts";
+import type { Reaper } from "../process/reaper.ts";
+import { type Api, processorServer } from "./processor-server.ts";
+import { scriptedReply } from "./replies.ts";
+
+const HOST = "127.0.0.1";
+
+export interface Addresses extends Disposable {
+  /** `url`, `host`, and `port`, the same for each further address, and `ca` with TLS. */
+  readonly names: Readonly<Record<string, string>>;
+  /** Ends what a client has left open. */
+  cutConnections(): void;
+}
+
+/** `api` gets every request without a fixed answer. `port` is for the first address; 0 takes a free one. */
+export async function listen(api: Api, file: ClientFile, reaper: Reaper, port = 0): Promise<Addresses> {
+  const names: Record<string, string> = {};
+  // Loading its library takes a noticeable time, and most clients need no TLS.
+  const tls = file.tls ? await (await import("./test-authority.ts")).testCertificates() : undefined;
+  if (tls !== undefined) {
+    names["ca"] = join(await reaper.makeDirectory("idemproof-authority-"), "ca.pem");
+    await writeFile(names["ca"], tls.authority);
+  }
+  const servers: Server[] = [];
+  for (const suffix of ["", ...file.addresses.map((name) => `.${name}`)]) {
+    const server = processorServer(async (request) => scriptedReply(file, request, names) ?? api(request), tls);
+    const taken = await portOf(server, suffix === "" ? port : 0);
+    servers.push(server);
+    names[`url${suffix}`] = `${tls === undefined ? "http" : "https"}://${HOST}:${taken}`;
+    names[`host${suffix}`] = HOST;
+    names[`port${suffix}`] = String(taken);
+  }
+  return {
+    names,
+    cutConnections: () => {
+      for (const server of servers) server.closeAllConnections();
+    },
+    [Symbol.dispose]: () => {
+      for (const server of servers) server.close().closeAllConnections();
+    },
+  };
+}
+
+async function portOf(server: Server, port: number): Promise<number> {
+  await once(server.listen(port, HOST), "listening").catch((error: unknown) => {
+    throw new Failure("usage", `port ${port} cannot be used (${messageOf(error)}): choose another --port`, {
+      cause: error,
+    });
+  });
+  return (server.address() as AddressInfo).port;
+}

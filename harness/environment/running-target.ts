@@ -1,0 +1,85 @@
+/** A target in a running lab: where it listens, and what the lab can do to it. */
+
+import type { Controls } from "../model/run/controls.ts";
+import type { LinkName } from "../model/run/fault.ts";
+import type { LinkState } from "../model/run/scenario.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import type { StoreProxy } from "../store-proxy/store-proxy.ts";
+import type { CountedReplicas } from "./bench-replicas.ts";
+import type { Broker } from "./broker/broker.ts";
+import type { Dependencies } from "./dependencies/dependencies.ts";
+import type { Failpoints } from "./failpoints.ts";
+import { LockWaits } from "./lock-waits.ts";
+import type { Supervision } from "./process/supervision.ts";
+import type { Processor } from "./processor/processor.ts";
+import type { StatementFailpoints } from "./statement-failpoints.ts";
+
+export interface RunningTarget {
+  readonly urls: readonly URL[];
+  readonly http2Urls: readonly URL[];
+  /** The replicas of the second start, without the key layer. Often empty. */
+  readonly baselineUrls: readonly URL[];
+  /** The replicas whose round trips to the database a bench counts, or null. */
+  readonly counted: CountedReplicas | null;
+  /** The URLs of the replicas through Toxiproxy. Empty when the client has no links. */
+  readonly clientLinks: readonly URL[];
+  /** One for each replica, between it and its stores. Empty: no statement can be held. */
+  readonly gates: readonly StoreProxy[];
+  /** The URLs of the lab's databases, by their names in the target file. */
+  readonly databases: Readonly<Record<string, string>>;
+  /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
+  readonly names: Readonly<Record<string, string>>;
+  /** Connects to the lab's databases, to ask which session blocks which. */
+  readonly lockWaits: (signal: AbortSignal) => Promise<LockWaits>;
+  readonly processor: Processor | null;
+  /** The stand-ins. Left out if the target file names no dependencies. */
+  readonly dependencies?: Dependencies;
+  /** Null: the target has no failpoints. */
+  readonly failpoints: Failpoints | null;
+  /** Null: the target takes no messages from a queue. */
+  readonly broker: Broker | null;
+  /** Failpoints for operations without their own. Null: no statement can be held. */
+  readonly statements: StatementFailpoints | null;
+  readonly links: Readonly<Record<LinkName, LinkState>>;
+  /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can strike a link yet. */
+  readonly lateLinks?: LateLinks;
+  readonly powers: Controls;
+  /** Null: the lab did not start the target. */
+  readonly supervision: Supervision | null;
+  /** The CPU time that the first replica has used. Absent or null: it is not known. */
+  readonly cpuMs?: () => number | null;
+  /** Says which replica has ended, or null while all run. Always null for a target that the lab did not start. */
+  readonly ended: () => string | null;
+  /** Says which other server of the lab has ended. The target is not to blame for that. */
+  readonly environmentEnded: () => string | null;
+}
+
+interface LateLinks {
+  readonly fetching: Promise<unknown>;
+  /** Resolves to the same target with its links, or with the reason why they are lacking. Call it once. */
+  open(): Promise<RunningTarget>;
+}
+
+/** A target that the lab did not start. */
+export function alreadyRunning(file: TargetFile): RunningTarget {
+  return {
+    urls: (file.urls ?? []).map((url) => new URL(url)),
+    http2Urls: Array.isArray(file.http2) ? file.http2.map((url) => new URL(url)) : [],
+    baselineUrls: [],
+    counted: null,
+    clientLinks: [],
+    gates: [],
+    databases: {},
+    names: {},
+    lockWaits: async () => new LockWaits(),
+    processor: null,
+    failpoints: null,
+    broker: null,
+    statements: null,
+    links: { client: "absent", database: "absent", processor: "absent" },
+    powers: {},
+    supervision: null,
+    ended: () => null,
+    environmentEnded: () => null,
+  };
+}

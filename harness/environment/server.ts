@@ -1,0 +1,24 @@
+/** What the lab starts beside a target, such as a database: what its start needs, and what it is once it runs. */
+import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
+import type { Snapshots } from "./snapshots.ts";
+
+export interface ServerOptions {
+  /** Texts that must not get into the log: a database logs the whole of a statement that failed. */
+  readonly secrets: readonly string[];
+  /** Aborted when the run is to stop. */
+  readonly signal: AbortSignal;
+}
+
+export interface RunningServer {
+  readonly url: string;
+  /** For a server that takes any password. Many applications refuse an empty one. */
+  readonly password?: string;
+  /** Left out where the data cannot be cloned. */
+  readonly snapshots?: Snapshots;
+  /** Says how the server ended, or null while it runs. Always null for a server that the lab did not start. */
+  readonly ended: () => string | null;
+  /** What faults can do to a database. Left out where they can do nothing. */
+  readonly powers?: DatabaseControls;
+  /** Only for a server that the lab started. */
+  readonly store?: StoreControls;
+}

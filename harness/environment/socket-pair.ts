@@ -1,0 +1,29 @@
+/** Two sockets, each of which gets what the other one reads. */
+import type { Socket } from "node:net";
+
+export interface SocketPair {
+  readonly from: Socket;
+  readonly to: Socket;
+  /** Stops passing bytes on. Both sockets stay open, and keep what they read until they are joined again. */
+  part(): void;
+}
+
+/** The end of one side reaches the other as it was: a close as a close, a reset as a reset. `isFile`: `to` is a socket file. */
+export function join(from: Socket, to: Socket, isFile: boolean): SocketPair {
+  const stops = [passOn(from, to, !isFile), passOn(to, from, true)];
+  return { from, to, part: () => stops.forEach((stop) => void stop()) };
+}
+
+/** Has neither side begun to close? */
+export function isOpen({ from, to }: SocketPair): boolean {
+  return [from, to].every(({ readable, writable }) => readable && writable);
+}
+
+function passOn(one: Socket, other: Socket, canReset: boolean): () => void {
+  const onError = (): void => void (canReset ? other.resetAndDestroy() : other.destroy());
+  const onClose = (): void => {
+    if (!other.writableEnded) other.destroy();
+  };
+  one.once("error", onError).once("close", onClose).pipe(other);
+  return () => void one.off("error", onError).off("close", onClose).unpipe(other);
+}

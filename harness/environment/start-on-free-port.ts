@@ -1,0 +1,102 @@
+/** Starts a server on a free port of loopback and waits until it is ready. */
+import { readFile } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure, messageOf } from "../core/fail.ts";
+import { unlessAborted } from "./abort.ts";
+import { exitInWords } from "./exit-in-words.ts";
+import { freePort, isPortTaken } from "./port.ts";
+import { type KeptProcess, lastLines } from "./process/reaper.ts";
+
+/** Limit for servers that find every port taken. */
+const TRIES_MAX = 3;
+/** The pause grows with the wait, so that the checks take no processor time from a slow start. */
+const BETWEEN_CHECKS = { minMs: 10, maxMs: 200, shareOfWait: 0.02 };
+
+export interface Readiness {
+  /** The server in messages, such as "PostgreSQL". */
+  readonly name: string;
+  readonly readyMs: number;
+  /** Where the user can change `readyMs`, such as `start.readyMs`. */
+  readonly readyMsKey?: string;
+  readonly signal: AbortSignal;
+  /** Called after each check that failed. */
+  readonly onProblem?: (problem: unknown, log: string) => Promise<void>;
+}
+
+export interface ServerStart<Server> extends Readiness {
+  /** `tries` counts from 1. */
+  start(port: number, tries: number): Promise<Server>;
+  /** Asks the server once. Throws while it is not ready, and says why. */
+  check(server: Server): Promise<void>;
+}
+
+/** Another process may take the port before the server listens there. Then the server is started on another port. */
+export async function startOnFreePort<Server extends { readonly process: KeptProcess }>(
+  options: ServerStart<Server>,
+): Promise<Server> {
+  for (let tries = 1; ; tries += 1) {
+    const server = await options.start(await freePort(), tries);
+    try {
+      await untilReady(server.process, () => options.check(server), options);
+      return server;
+    } catch (error) {
+      options.signal.throwIfAborted();
+      const { exit, log } = server.process;
+      const isTaken = exit !== null && isPortTaken(await lastLines(log));
+      if (tries === TRIES_MAX || !isTaken) throw error;
+    }
+  }
+}
+
+/** Throws when the process ends first, or is not ready in time. */
+export async function untilReady(
+  process: KeptProcess,
+  check: () => Promise<void>,
+  { name, readyMs, readyMsKey, signal, onProblem }: Readiness,
+): Promise<void> {
+  const began = performance.now();
+  for (;;) {
+    const problem = await unlessAborted(signal, problemOf(check));
+    // The answer may come from another process that took the port first. Then this one ends.
+    if (problem === null && process.exit === null) return;
+    if (process.exit !== null) {
+      const hint = process.exit.code === 0 ? " (the command must stay in the foreground)" : "";
+      const how = `${exitInWords(process.exit)}${hint}`;
+      throw await notReady(`${name} ended with ${how} before it was ready`, process, problem);
+    }
+    const waitedMs = performance.now() - began;
+    if (waitedMs > readyMs) {
+      const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
+      throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem);
+    }
+    await onProblem?.(problem, process.log);
+    const { minMs, maxMs, shareOfWait } = BETWEEN_CHECKS;
+    await sleep(Math.min(maxMs, Math.max(minMs, waitedMs * shareOfWait)), undefined, { signal });
+  }
+}
+
+function problemOf(check: () => Promise<void>): Promise<unknown> {
+  return check().then(
+    () => null,
+    (error: unknown) => error,
+  );
+}
+
+async function notReady(what: string, { log }: KeptProcess, cause: unknown): Promise<Failure> {
+  const lines = await lastLines(log);
+  const pooler = poolerHint(await readFile(log, "utf8").catch(() => ""));
+  const race = TABLE_RACE.test(lines)
+    ? "\nReplicas that create tables at the same moment disturb each other: put the statements into start.migrate, which runs once before them"
+    : "";
+  return new Failure("not-ready", `${what}${pooler}; its last lines:\n${lines}${race}`, { cause });
+}
+
+/** A stack trace of the target can hide it. */
+export function poolerHint(log: string): string {
+  const [, setting] = /unsupported startup parameter(?: in options)?: (\w+)/.exec(log) ?? [];
+  if (setting === undefined) return "";
+  return `: the pooler in front of the database refuses the setting ${setting} (give --database the URL of the server itself, or name the setting in PgBouncer's ignore_startup_parameters)`;
+}
+
+/** What PostgreSQL reports when several sessions create the same table, even with `if not exists`. */
+const TABLE_RACE = /pg_(type_typname_nsp|class_relname_nsp|namespace_nspname)_index|relation "[^"]+" already exists/;

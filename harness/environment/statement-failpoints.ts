@@ -1,0 +1,271 @@
+/**
+ * Failpoints of a target that has none of its own: the statements of its requests. A fault that is placed at a phase
+ * strikes while the statement, or its answer, is held at the gate.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Directive } from "../model/run/injection.ts";
+import type { PlainWrite } from "../model/run/plain-write.ts";
+import type { Condition } from "../model/target/operation.ts";
+import { type HeldSession, mentions } from "../store-proxy/held-session.ts";
+import type { Moment, Moments } from "../store-proxy/moments.ts";
+import { type Decision, type Passing, type Position, StatementWatch } from "../store-proxy/statement-watch.ts";
+import type { StoreProxy } from "../store-proxy/store-proxy.ts";
+import type { Injection, Placed } from "./failpoints.ts";
+import { namesOfKey } from "./key-names.ts";
+import type { Habits, Sighting } from "./own-statements.ts";
+import { RefusalLimit } from "./refusal-limit.ts";
+import { ownerIn, RequestNames, type Sender } from "./request-names.ts";
+import { SlowStatements } from "./slow-statements.ts";
+
+/** After it has failed, a request may try for so long to undo what it did. */
+const UNDOING_MS = 200;
+
+/** A request that fails sends its next statement within this time. */
+const NEXT_MS = 1_000;
+
+const LOOK_EVERY_MS = 20;
+
+interface Armed extends Placed {
+  readonly strike: Injection;
+  /** Statements of the moment's name that the request has sent. */
+  passes: number;
+  /** Ends what hangs. */
+  readonly healed: Promise<void>;
+}
+
+export class StatementFailpoints {
+  /** What a plain request was seen to write, by endpoint. */
+  readonly writes = new Map<string, readonly PlainWrite[]>();
+  /** By endpoint. */
+  readonly habits = new Map<string, Habits>();
+  /** Keys whose connection a fault has cut. The player takes each one out when it records that. */
+  readonly cutKeys = new Set<string>();
+  readonly #watch: StatementWatch;
+  readonly #moments = new Map<string, Moments>();
+  /** Endpoints that have no failpoints of their own. */
+  readonly #bare = new Set<string>();
+  readonly #names = new RequestNames();
+  readonly #armed = new Set<Armed>();
+  /** How long a slow request takes. Null: it would not be seen at work. */
+  #slowMs: number | null = null;
+  /** Requests that are to be slow or to fail, by their owners. */
+  readonly #conditions = new Map<
+    string,
+    { readonly condition: Condition; readonly requests: number; readonly refusals: RefusalLimit }
+  >();
+  readonly slow: SlowStatements;
+  /** Requests whose next statements are refused, and until when. */
+  readonly #failing = new Map<string, { readonly until: number; readonly isOnce: boolean }>();
+  /** What happens to requests after a commit that they did not ask for. */
+  readonly #afterCommit = new WeakMap<Passing, () => Promise<Decision>>();
+  #record: ((passing: Passing) => void) | null = null;
+
+  constructor(storeProxies: readonly StoreProxy[], paused: ReadonlySet<number> = new Set()) {
+    this.slow = new SlowStatements(paused);
+    this.#watch = new StatementWatch(storeProxies, {
+      ownerOf: (values) => this.#names.ownerOf(values),
+      likelyOwnerOf: (values) => this.#names.likelyOwnerOf(values),
+      decide: (passing, position) => this.#decide(passing, position),
+    });
+  }
+
+  /** Which statements stand for which phase of an operation. `isBare`: it has no failpoints of its own. */
+  learn(endpoint: string, moments: Moments, isBare = true): void {
+    this.#moments.set(endpoint, moments);
+    if (isBare) this.#bare.add(endpoint);
+  }
+
+  /** Requests that are to be slow take so long from now on. */
+  slowDown(ms: number): void {
+    this.#slowMs = ms;
+  }
+
+  /** Another copy of the same target makes the same statements. */
+  teach(other: StatementFailpoints): void {
+    for (const [endpoint, moments] of this.#moments) other.learn(endpoint, moments, this.#bare.has(endpoint));
+    for (const [endpoint, habits] of this.habits) other.habits.set(endpoint, habits);
+    if (this.#slowMs !== null) other.slowDown(this.#slowMs);
+  }
+
+  phasesOf(endpoint: string): readonly string[] {
+    return this.#bare.has(endpoint) ? [...(this.#moments.get(endpoint)?.keys() ?? [])] : [];
+  }
+
+  /** How long a request is at work if it is to be slow. Null: it cannot be made slow. */
+  slowMsOf(endpoint: string): number | null {
+    return this.workPhaseOf(endpoint) === null ? null : this.#slowMs;
+  }
+
+  /** Where a request has its key and does its work. Null: its statements do not show that. */
+  workPhaseOf(endpoint: string): string | null {
+    const moments = this.#moments.get(endpoint);
+    return ["before-effect", "claimed"].find((phase) => moments?.has(phase)) ?? null;
+  }
+
+  /** Can a request fail before its effect, so that its key is not simply rolled back with it? */
+  canFail(endpoint: string): boolean {
+    return this.#moments.get(endpoint)?.get("claimed")?.isPublished ?? false;
+  }
+
+  /**
+   * Must be called before a request is sent. Its key and its reference then name its statements. `condition` is what its
+   * statements have to bring about. The function that it returns is for when it has ended.
+   */
+  expect(sender: Sender, condition: Condition | null = null): () => void {
+    const owner = ownerIn(sender);
+    const forget = this.#names.expect(sender);
+    if (condition === null) return forget;
+    this.#count(owner, condition, 1);
+    const stop = this.#watch.begin();
+    const end = (): void => {
+      this.#count(owner, condition, -1);
+      forget();
+      stop();
+    };
+    return () => {
+      if (condition === "fails") end();
+      // A client that hung up does not make its request any faster.
+      else setTimeout(end, this.#slowMs ?? 0).unref();
+    };
+  }
+
+  #count(owner: string, condition: Condition, change: 1 | -1): void {
+    const requests = (this.#conditions.get(owner)?.requests ?? 0) + change;
+    if (requests === 0) this.#conditions.delete(owner);
+    else this.#conditions.set(owner, { condition, requests, refusals: new RefusalLimit(requests) });
+  }
+
+  /** The statements that pass while `send` runs, and whether they are those of this request. */
+  async statementsOf({ key, reference }: Sender, send: () => Promise<unknown>): Promise<readonly Sighting[]> {
+    const seen: Sighting[] = [];
+    const names = key === null ? [] : namesOfKey(key);
+    this.#record = ({ owner, name, step: { statement, identity, publishes, isSplitCommit } }) => {
+      const ours = this.#names.ownerOf(identity) === null ? "inferred" : "named";
+      const whose = owner === null ? "unknown" : owner === (key ?? reference) ? ours : "other";
+      const hasKey = mentions(identity, names);
+      // A function that is called by itself, such as for a lock, is not known to write.
+      const tables = isSplitCommit ? publishes.filter((table) => table !== "*") : publishes;
+      const isPublished = tables.length > 0 && statement.kind !== "rollback";
+      seen.push({ name, statement, hasKey, isPublished, isSplitCommit, whose });
+    };
+    const stop = this.#watch.begin();
+    try {
+      await send();
+    } finally {
+      stop();
+      this.#record = null;
+    }
+    return seen;
+  }
+
+  /** As `Failpoints.arm`. */
+  arm(placed: Placed, strike: Injection): () => void {
+    if (this.#bare.size === 0) return () => undefined;
+    let heal = (): void => undefined;
+    const healed = new Promise<void>((resolve) => {
+      heal = resolve;
+    });
+    const armed: Armed = { ...placed, strike, passes: 0, healed };
+    this.#armed.add(armed);
+    const stop = this.#watch.begin();
+    return () => {
+      this.#armed.delete(armed);
+      heal();
+      setTimeout(stop, UNDOING_MS).unref();
+    };
+  }
+
+  #decide(passing: Passing, position: Position): Promise<Decision> | null {
+    const { owner } = passing;
+    if (position === "before") this.#record?.(passing);
+    const stillToDo = position === "after" ? this.#afterCommit.get(passing) : undefined;
+    if (stillToDo !== undefined) return stillToDo();
+    if (owner === null) return null;
+    // A transaction that failed can always be rolled back.
+    const canBeRefused = position === "before" && passing.step.statement.kind !== "rollback";
+    if (canBeRefused && this.#isFailing(owner)) return Promise.resolve("refuse");
+    const endpoint = this.#names.endpointOf(owner);
+    for (const armed of this.#bare.has(endpoint) ? this.#armed : []) {
+      const moment = this.#moments.get(endpoint)?.get(armed.phase);
+      if (armed.key !== owner || moment === undefined || !isDue(armed, moment, passing, position)) continue;
+      this.#armed.delete(armed);
+      return this.#inject(armed, moment, passing);
+    }
+    const condition = this.#conditions.get(owner)?.condition;
+    const phase = this.workPhaseOf(endpoint);
+    const atWork = phase === null ? undefined : this.#moments.get(endpoint)?.get(phase);
+    const isAtWork = atWork?.position === position && atWork.name === passing.name;
+    return condition === undefined || !isAtWork ? null : this.#bringAbout(condition, owner, passing, position);
+  }
+
+  async #bringAbout(condition: Condition, owner: string, passing: Passing, position: Position): Promise<Decision> {
+    if (condition === "fails") {
+      if (!this.#conditions.get(owner)?.refusals.take(performance.now())) return "go";
+      if (position === "before") return "refuse";
+      this.#failing.set(owner, { until: performance.now() + NEXT_MS, isOnce: true });
+      return "go";
+    }
+    if (this.#slowMs !== null) await this.slow.hold(owner, passing, this.#slowMs);
+    return "go";
+  }
+
+  #isFailing(owner: string): boolean {
+    const failing = this.#failing.get(owner);
+    if (failing === undefined) return false;
+    if (failing.isOnce || failing.until < performance.now()) this.#failing.delete(owner);
+    return failing.until >= performance.now();
+  }
+
+  async #inject(armed: Armed, moment: Moment, passing: Passing): Promise<Decision> {
+    // The player reports a fault that could not be injected.
+    const directive = await armed.strike(passing.replica, moment.words).catch((): Directive => ({ do: "go" }));
+    // Outside of a transaction the database commits by itself, even if the process stands still.
+    const isCommitting = moment.position === "before" && passing.step.isSplitCommit;
+    if (isCommitting && (directive.do === "delay" || directive.do === "hang")) {
+      this.#afterCommit.set(passing, () => this.#follow(directive, armed, { ...moment, position: "after" }, passing));
+      return "go";
+    }
+    return this.#follow(directive, armed, moment, passing);
+  }
+
+  async #follow(directive: Directive, { healed, key }: Armed, moment: Moment, { step }: Passing): Promise<Decision> {
+    const isBefore = moment.position === "before";
+    switch (directive.do) {
+      case "go":
+        return "go";
+      case "delay":
+        await sleep(directive.ms);
+        return "go";
+      case "throw":
+        if (isBefore) return "refuse";
+        // What was executed can no longer be refused. The next statement can, or the answer can be lost.
+        if (moment.isLast) {
+          this.cutKeys.add(key);
+          return "cut";
+        }
+        this.#failing.set(key, { until: performance.now() + NEXT_MS, isOnce: true });
+        return "go";
+      case "hang":
+        await hang(step.session, healed);
+        // A process that hangs does not give its key back either.
+        this.#failing.set(key, { until: performance.now() + UNDOING_MS, isOnce: false });
+        return isBefore ? "refuse" : "go";
+    }
+  }
+}
+
+/** One request is to hang, and not all that share its connection. It fails early if others wait behind it. */
+async function hang(session: HeldSession, healed: Promise<void>): Promise<void> {
+  let isHealed = false;
+  const over = healed.then(() => {
+    isHealed = true;
+  });
+  while (!isHealed && !session.keepsOthersWaiting) await Promise.race([over, sleep(LOOK_EVERY_MS)]);
+}
+
+function isDue(armed: Armed, { name, pass, ...moment }: Moment, passing: Passing, position: Position): boolean {
+  if (moment.position !== position || name !== passing.name) return false;
+  armed.passes += 1;
+  return armed.passes === pass + armed.pass - 1;
+}

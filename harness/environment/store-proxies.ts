@@ -1,0 +1,44 @@
+/** Puts a gate between each replica and its stores, so that statements can be held there. */
+
+import { atAddress } from "../probes/address.ts";
+import { StoreProxy } from "../store-proxy/store-proxy.ts";
+import type { Database } from "./store.ts";
+import type { Names } from "./target-command.ts";
+
+export interface ProxiedRoutes {
+  /** One for each replica. Empty: the target uses no store that a gate can stand in front of. */
+  readonly gates: readonly StoreProxy[];
+  /** The names of servers by way of the gate, for each replica. */
+  readonly routes: readonly Names[];
+}
+
+/** `routes`: the URLs by which each replica reaches servers over links of its own. */
+export async function proxiedRoutes(
+  routes: readonly Names[],
+  databases: readonly Database[],
+  replicas: number,
+): Promise<ProxiedRoutes> {
+  const proxied = await Promise.all(
+    Array.from({ length: replicas }, (_, replica) => proxiedRoute(databases, routes[replica] ?? {})),
+  );
+  return {
+    gates: proxied.flatMap(({ gate }) => gate ?? []),
+    routes: proxied.map(({ names }, replica) => ({ ...routes[replica], ...names })),
+  };
+}
+
+async function proxiedRoute(
+  databases: readonly Database[],
+  route: Names,
+): Promise<{ readonly gate: StoreProxy | null; readonly names: Names }> {
+  const gate = new StoreProxy();
+  const names: Record<string, string> = {};
+  for (const { name, store, url: direct } of databases) {
+    const url = route[name] ?? direct;
+    const { address, isReadable } = store.endpointOf(url);
+    if (!isReadable) continue;
+    const port = await gate.addListener({ name, upstream: address, dialect: await store.dialect() });
+    names[name] = atAddress(url, "127.0.0.1", port);
+  }
+  return { gate: Object.keys(names).length === 0 ? null : gate, names };
+}

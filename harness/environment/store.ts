@@ -1,0 +1,85 @@
+/** What the lab needs from a kind of store. It gets the list of stores as an option, and names none of them. */
+import { kindOf } from "../core/placeholder.ts";
+import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
+import type { LockWait } from "../model/run/lock-wait.ts";
+import type { Address } from "../probes/address.ts";
+import type { Catalogue } from "../store-proxy/catalogue.ts";
+import type { DialectClass } from "../store-proxy/dialect.ts";
+import type { Reaper } from "./process/reaper.ts";
+import type { RunningServer } from "./server.ts";
+import type { ServerOptions } from "./server-options.ts";
+
+export interface StartedStore {
+  /** Its name in target files: `postgres` for `${postgres}` and `${postgres.eu}`. */
+  readonly id: string;
+  /** Its name in messages. */
+  readonly title: string;
+  readonly faults: StoreFaults;
+  /** `logs` is the folder for the server's log. */
+  start(reaper: Reaper, logs: string, options: ServerOptions): Promise<RunningServer>;
+  endpointOf(url: string): StoreEndpoint;
+  /** The wire protocol, for the store proxy. */
+  dialect(): Promise<DialectClass>;
+  /** Without it, a statement that takes long counts as blocked. */
+  lockMonitor?(url: string, signal: AbortSignal): Promise<LockMonitor>;
+  /** Starts a relay that counts round trips for a bench. */
+  counter?(url: string): Promise<CountingRelay>;
+}
+
+/** The faults that a server supports if the lab starts it. A dry run plans with these. */
+export interface StoreFaults {
+  /** Network faults can be injected between the replicas and this store. */
+  readonly hasLink: boolean;
+  readonly database?: readonly (keyof DatabaseControls)[];
+  readonly store?: readonly (keyof StoreControls)[];
+}
+
+export interface StoreEndpoint {
+  readonly address: Address;
+  /** The store proxy can read the traffic. It cannot with TLS. */
+  readonly isReadable: boolean;
+  /** The client refuses the same server at another address, such as that of a link. */
+  readonly checksCertificate: boolean;
+}
+
+export interface LockMonitor extends AsyncDisposable {
+  /** The sessions whose locks this session waits for. Only for stores whose dialect knows the `pid`. */
+  blockersOf?(pid: number): Promise<readonly number[]>;
+  /** The views, triggers, and foreign keys of the database. */
+  catalogue(): Promise<Catalogue>;
+  /** Every wait in the database. */
+  waits(): Promise<readonly LockWait[]>;
+}
+
+export interface CountingRelay extends AsyncDisposable {
+  /** The URL of the database through the relay. */
+  readonly url: string;
+  readonly count: number;
+}
+
+/** One server of a store. */
+export interface Database<Store extends StartedStore = StartedStore> {
+  /** As in the target file: `postgres`, or `postgres.eu` for one of several. */
+  readonly name: string;
+  readonly url: string;
+  readonly store: Store;
+}
+
+export function storeNamed<Store extends StartedStore>(stores: readonly Store[], name: string): Store | undefined {
+  return stores.find(({ id }) => id === kindOf(name));
+}
+
+/** The databases among these URLs, in the order of `stores`. */
+export function databasesIn<Store extends StartedStore>(
+  stores: readonly Store[],
+  urls: Readonly<Record<string, string>>,
+): readonly Database<Store>[] {
+  return stores.flatMap((store) =>
+    Object.entries(urls).flatMap(([name, url]) => (kindOf(name) === store.id ? [{ name, url, store }] : [])),
+  );
+}
+
+/** `${postgres}` is the main database of its store. `${postgres.eu}` may hold only a part of the data. */
+export function isMain({ name, store }: Database): boolean {
+  return name === store.id;
+}

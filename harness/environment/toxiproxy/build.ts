@@ -1,0 +1,41 @@
+/** Builds the pinned server with Go. Its version is then "git", because only releases set it when they link. */
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { unlessAborted } from "../abort.ts";
+import { giveLowestPriority } from "../lowest-priority.ts";
+import { lastLines } from "../process/reaper.ts";
+import type { StartContext } from "./launch.ts";
+import { TOXIPROXY_VERSION } from "./server.ts";
+
+const PACKAGE = `github.com/Shopify/toxiproxy/v2/cmd/server@v${TOXIPROXY_VERSION}`;
+/** A build takes half a minute on two cores, and longer beside scenarios or over a slow line. */
+const BUILD_MS = 600_000;
+
+/** Returns the path of the server in the directory. */
+export async function build(directory: string, { reaper, logs, env, secrets, signal }: StartContext): Promise<string> {
+  // The keeper runs the build, and ends it with the run.
+  const go = await reaper.start({
+    file: "go",
+    args: ["install", PACKAGE],
+    // As releases are built. Go then needs no C compiler.
+    env: { ...env, GOBIN: directory, CGO_ENABLED: "0" },
+    directory: "/",
+    log: join(logs, "toxiproxy-build.log"),
+    secrets,
+    stopSignal: "SIGTERM",
+  });
+  // Scenarios run meanwhile. If the compiler slows them down, leases end early and the run is inconclusive.
+  await giveLowestPriority(go.pid);
+  const limit = new AbortController();
+  try {
+    const late = sleep(BUILD_MS, null, { signal: limit.signal });
+    const exit = await unlessAborted(signal, Promise.race([go.exited, late]));
+    if (exit === null) throw new Error(`the build took longer than ${BUILD_MS / 1_000} s`);
+    if (exit.signal !== null) throw new Error(`the build ended with ${exit.signal}`);
+    if (exit.code !== 0) throw new Error(`the build failed; its last lines:\n${await lastLines(go.log)}`);
+    return join(directory, "server");
+  } finally {
+    limit.abort();
+    await go.signal("SIGKILL");
+  }
+}

@@ -1,0 +1,209 @@
+/**
+ * Speaks to a Toxiproxy server. Only this file does. The calls of `toxiproxy-node-client` have no time limit, and its
+ * errors lack the reason of the server. So it gets an HTTP client that has both.
+ *
+ * Toxiproxy disturbs TCP connections, not single requests. To disturb one attempt, send it on a connection of its own.
+ */
+import { randomBytes } from "node:crypto";
+import { Toxiproxy as Server, type Proxy as ServerProxy } from "toxiproxy-node-client";
+import { HttpClient } from "toxiproxy-node-client/dist/HttpClient.js";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { FaultyLink } from "../../model/run/controls.ts";
+import type { ToxiproxyServer } from "./server.ts";
+import { apiFormat } from "./toxic.ts";
+
+/**
+ * A server on loopback answers in a few milliseconds, even under load. But to remove a toxic it waits up to 5 s for each
+ * piece that a receiver does not take. After 25 s it gives up itself.
+ */
+const CALL_MS = 30_000;
+
+/** A connection to `host` and `port` leads to the upstream. Its cures can be called again. */
+export interface Link extends Pick<FaultyLink, "add" | "cut"> {
+  readonly host: string;
+  readonly port: number;
+  close(): Promise<void>;
+}
+
+interface LinkOptions {
+  /** Letters, digits, dots, and dashes. Two open links cannot have the same name. */
+  readonly name: string;
+  /** `host:port`, as the Toxiproxy server reaches it. */
+  readonly upstream: string;
+}
+
+export interface Toxiproxy extends AsyncDisposable {
+  readonly url: string;
+  readonly origin: string;
+  /** It runs on this machine, so that its links can lead to servers on loopback. */
+  readonly isHere: boolean;
+  readonly ended: () => string | null;
+  openLink(options: LinkOptions): Promise<Link>;
+  /** Closes all links that are open. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+export function linksOf(server: ToxiproxyServer, callMs = CALL_MS): Toxiproxy {
+  const api = apiAt(server.url, callMs);
+  // Several runs may use one server, and they give their links the same names.
+  const prefix = `idemproof-${randomBytes(4).toString("hex")}-`;
+  const open = new Set<Link>();
+  return {
+    url: server.url,
+    origin: server.origin,
+    isHere: server.listenHost === "127.0.0.1",
+    ended: server.ended,
+    openLink: async ({ name, upstream }) => {
+      if (!/^[\w.-]+$/.test(name)) throw new Error(`"${name}" cannot be part of a path`);
+      const listen = `${bracketed(server.listenHost)}:0`;
+      const proxy = await api.createProxy({ name: prefix + name, listen, upstream });
+      const link = linkOf(proxy, server.host, () => open.delete(link));
+      open.add(link);
+      return link;
+    },
+    [Symbol.asyncDispose]: async () => {
+      await Promise.all([...open].map((link) => link.close()));
+    },
+  };
+}
+
+/** A server that lacks what the lab needs. */
+export class OldServer extends Failure {
+  constructor(where: string, version: string) {
+    super("not-ready", `${where} is Toxiproxy ${version}, which is too old: expected 2.7 or newer`);
+  }
+}
+
+/** Throws when no Toxiproxy answers there, or an old one. */
+export async function versionAt(url: string, callMs = CALL_MS): Promise<string> {
+  const { host } = new URL(url);
+  const text = (await apiAt(url, callMs).getVersion()).trim();
+  const version = /^\{"version": *"([^"]+)"\}$/.exec(text)?.[1];
+  if (version !== undefined) return version;
+  // Up to 2.5 the answer was plain text. That of 2.6 ends with a backslash and an n.
+  const old = /^(?:\{"version": *")?([12]\.\d+\.\d+)(?:"\}\\n)?$/.exec(text)?.[1];
+  if (old !== undefined) throw new OldServer(`what answers at ${host}`, old);
+  throw new Failure("not-ready", `what answers at ${host} is not Toxiproxy`);
+}
+
+function linkOf(proxy: ServerProxy, host: string, closed: () => void): Link {
+  const { listen, upstream } = proxy;
+  let added = 0;
+  return {
+    host,
+    port: Number(listen.slice(listen.lastIndexOf(":") + 1)),
+    add: async (toxic) => {
+      added += 1;
+      // The server refuses a second toxic of one kind without a name of its own.
+      const name = `${toxic.toxic}-${added}`;
+      const found = await proxy.addToxic({ name, stream: toxic.direction, toxicity: 1, ...apiFormat(toxic) });
+      return () => unlessGone(found.remove());
+    },
+    cut: async () => {
+      await proxy.update({ enabled: false, listen, upstream });
+      return () => unlessGone(proxy.update({ enabled: true, listen, upstream }));
+    },
+    close: async () => {
+      await unlessGone(proxy.remove());
+      closed();
+    },
+  };
+}
+
+/**
+ * A toxic, a link, or a whole server that no longer exists disturbs nothing, so healing it succeeds. The lab reports
+ * the end of the server elsewhere. A server that does not answer in time may still disturb, so that stays an error.
+ */
+async function unlessGone(work: Promise<unknown>): Promise<void> {
+  try {
+    await work;
+  } catch (error) {
+    const isGone = (error instanceof Refusal && error.status === 404) || error instanceof Unreachable;
+    if (!isGone) throw error;
+  }
+}
+
+/** The server answered with an error. */
+class Refusal extends Error {
+  override readonly name = "Refusal";
+  readonly status: number;
+
+  constructor(call: string, status: number, reason: string) {
+    super(`Toxiproxy refused ${call}: ${reason} (${status})`);
+    this.status = status;
+  }
+}
+
+/** Nothing answered. */
+class Unreachable extends Failure {}
+
+function apiAt(url: string, callMs: number): Server {
+  const api = new Server(url);
+  api.api = new LimitedHttpClient(callMs);
+  return api;
+}
+
+class LimitedHttpClient extends HttpClient {
+  readonly #callMs: number;
+
+  constructor(callMs: number) {
+    super();
+    this.#callMs = callMs;
+  }
+
+  override async get<Data>(url: string): Promise<{ data: Data }> {
+    return { data: parsed(await this.#ask("GET", url)) };
+  }
+
+  override async post<Data>(url: string, body?: unknown): Promise<{ data: Data }> {
+    return { data: parsed(await this.#ask("POST", url, body)) };
+  }
+
+  override async delete(url: string): Promise<void> {
+    await this.#ask("DELETE", url);
+  }
+
+  override getText(url: string): Promise<string> {
+    return this.#ask("GET", url);
+  }
+
+  async #ask(method: string, url: string, body?: unknown): Promise<string> {
+    const { host, pathname } = new URL(url);
+    const init = body === undefined ? { method } : { method, body: JSON.stringify(body) };
+    const limit = AbortSignal.timeout(this.#callMs);
+    try {
+      const response = await fetch(url, { ...init, signal: limit });
+      const text = await response.text();
+      if (response.ok) return text;
+      throw new Refusal(`${method} ${pathname}`, response.status, reasonIn(text));
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+      const call = `${method} ${pathname}`;
+      if (limit.aborted) {
+        throw new Failure("target-lost", `Toxiproxy at ${host} did not answer ${call} within ${this.#callMs} ms`);
+      }
+      const reason = messageOf(error instanceof Error && error.cause !== undefined ? error.cause : error);
+      throw new Unreachable("target-lost", `Toxiproxy at ${host} does not answer ${call} (${reason})`, {
+        cause: error,
+      });
+    }
+  }
+}
+
+function parsed<Data>(text: string): Data {
+  return (text === "" ? undefined : JSON.parse(text)) as Data;
+}
+
+function reasonIn(text: string): string {
+  try {
+    const { error } = JSON.parse(text) as { error?: unknown };
+    if (typeof error === "string") return error;
+  } catch {
+    // Some errors of the server are plain text.
+  }
+  return text.trim().slice(0, 400) || "it gave no reason";
+}
+
+function bracketed(host: string): string {
+  return host.includes(":") ? `[${host}]` : host;
+}

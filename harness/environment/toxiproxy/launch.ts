@@ -1,0 +1,93 @@
+/** Starts a Toxiproxy server on loopback and waits until it answers. */
+import { join } from "node:path";
+import { endInWords } from "../exit-in-words.ts";
+import { isPortTaken } from "../port.ts";
+import { type KeptProcess, lastLines, type Reaper } from "../process/reaper.ts";
+import { startOnFreePort } from "../start-on-free-port.ts";
+import { OldServer, versionAt } from "./client.ts";
+import type { ToxiproxyServer } from "./server.ts";
+
+/** A container takes longer than a process. */
+const READY_MS = 20_000;
+
+/** What every way to start a server needs. */
+export interface StartContext {
+  readonly reaper: Reaper;
+  /** The folder for logs. */
+  readonly logs: string;
+  readonly env: Readonly<Record<string, string>>;
+  readonly secrets: readonly string[];
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+  readonly onFetch?: (() => void) | undefined;
+}
+
+export interface Launch {
+  /** Where the server comes from. Its log has this in its name. */
+  readonly origin: "on PATH" | "cached" | "built" | "downloaded" | "in Docker";
+  command(flags: readonly string[]): Promise<Program> | Program;
+}
+
+interface Program {
+  readonly file: string;
+  readonly args: readonly string[];
+}
+
+/** Throws when the server does not become ready. */
+export async function launch(context: StartContext, { origin, command }: Launch): Promise<ToxiproxyServer> {
+  const { reaper, logs, secrets, signal } = context;
+  // By default Toxiproxy logs every connection.
+  const env = { ...context.env, LOG_LEVEL: "error" };
+  const log = `toxiproxy-${origin.toLowerCase().replace(" ", "-")}`;
+  const { port, process } = await startOnFreePort({
+    name: "Toxiproxy",
+    start: async (port, tries) => {
+      const started = await reaper.start({
+        ...(await command(["-host", "127.0.0.1", "-port", String(port)])),
+        env,
+        directory: "/",
+        // Each try has a log of its own, which `checkResponse` reads.
+        log: join(logs, tries === 1 ? `${log}.log` : `${log}-${tries}.log`),
+        secrets,
+        stopSignal: "SIGTERM",
+      });
+      return { port, process: started };
+    },
+    check: checkResponse,
+    readyMs: READY_MS,
+    signal,
+  });
+  return {
+    url: `http://127.0.0.1:${port}`,
+    listenHost: "127.0.0.1",
+    host: "127.0.0.1",
+    origin,
+    ended: () => endInWords("Toxiproxy", process),
+  };
+}
+
+/**
+ * Toxiproxy keeps running when its port is taken, and another server may answer there. Only its log says so. It is then
+ * ended, so that it starts again on another port.
+ */
+async function checkResponse({
+  port,
+  process,
+}: {
+  readonly port: number;
+  readonly process: KeptProcess;
+}): Promise<void> {
+  let isOld = false;
+  try {
+    await versionAt(`http://127.0.0.1:${port}`);
+  } catch (error) {
+    isOld = error instanceof OldServer;
+    throw error;
+  } finally {
+    // An old server stays old, so waiting would not help.
+    if (isOld || isPortTaken(await lastLines(process.log))) {
+      await process.signal("SIGKILL");
+      await process.exited;
+    }
+  }
+}

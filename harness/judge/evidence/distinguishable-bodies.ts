@@ -1,0 +1,60 @@
+/** Whether equal bodies prove that two requests got one answer, or whether this target always answers the same. */
+import type { History } from "../../model/run/history.ts";
+import { hasOrdinaryKey, ownerOf } from "./key-group.ts";
+import { plainText } from "./response-difference.ts";
+import { type Answered, isSuccess } from "./responses.ts";
+
+/**
+ * Do bodies tell executions apart? They do where requests that differed in nothing but key and reference all
+ * got different ones, key and reference themselves set aside: a body may only repeat what it was sent.
+ */
+export class DistinguishableBodies {
+  readonly #history: History;
+  #byRequest: ReadonlyMap<string, Executions> | null = null;
+
+  constructor(history: History) {
+    this.#history = history;
+  }
+
+  tellsExecutionsApart(owner: Answered): boolean {
+    this.#byRequest ??= executionsByRequest(this.#history);
+    const known = this.#byRequest.get(requestOf(owner));
+    if (known === undefined || known.owners < 2 || known.bodies.size < known.owners) return false;
+    // The success that is received first may be that of a duplicate, and all duplicates may get one constant body.
+    return known.keysByBody.get(withoutEcho(owner)) === 1;
+  }
+}
+
+interface Executions {
+  owners: number;
+  readonly bodies: Set<string>;
+  /** How many keys got this body in any success. */
+  readonly keysByBody: Map<string, number>;
+}
+
+function executionsByRequest(history: History): ReadonlyMap<string, Executions> {
+  const byRequest = new Map<string, Executions>();
+  for (const group of history.groups) {
+    const owner = hasOrdinaryKey(group) ? ownerOf(history, group) : null;
+    if (owner === null) continue;
+    const id = requestOf(owner);
+    const known = byRequest.get(id) ?? { owners: 0, bodies: new Set(), keysByBody: new Map() };
+    byRequest.set(id, known);
+    known.owners += 1;
+    known.bodies.add(withoutEcho(owner));
+    const successes = group.attempts.filter((one) => isSuccess(history, one));
+    for (const body of new Set(successes.map(withoutEcho))) {
+      known.keysByBody.set(body, (known.keysByBody.get(body) ?? 0) + 1);
+    }
+  }
+  return byRequest;
+}
+
+/** Within one of these, groups differ in their key alone. */
+function requestOf({ attempt: { caller, endpoint, query, payload } }: Answered): string {
+  return JSON.stringify([caller, endpoint, query, payload]);
+}
+
+function withoutEcho({ attempt: { key, reference }, outcome: { body } }: Answered): string {
+  return plainText(body.text.replaceAll(reference, "").replaceAll(key ?? "", ""));
+}

@@ -1,0 +1,129 @@
+/**
+ * What an answer means under a contract. The same status means different things in different situations
+ * (409 is "wait" at one publisher and "other payload" at the next), so each question is a function of its
+ * own and an invariant asks the one that its situation allows.
+ */
+
+import type { EndpointFacts } from "../../model/run/event.ts";
+import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
+import { UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
+import { type Contract, matchesAny, matchesPromise } from "../../model/target/contract.ts";
+import { type Meaning, meaningOf } from "../../model/target/meaning.ts";
+import { describe, type Responded } from "../../model/target/operation.ts";
+
+/** A recorded attempt that got an answer. */
+export type Answered = Recorded & { readonly outcome: Responded };
+
+export function hasResponse(recorded: Recorded): recorded is Answered {
+  return recorded.outcome.kind === "responded";
+}
+
+export function endpointOf(history: History, recorded: Recorded): EndpointFacts {
+  const facts = history.run.endpoints[recorded.attempt.endpoint];
+  if (facts === undefined) throw new Error(`the history has no facts of endpoint ${recorded.attempt.endpoint}`);
+  return facts;
+}
+
+/** What the attempt's answer means. An attempt without an answer means nothing. */
+function meaningIn(history: History, recorded: Answered): Meaning {
+  return meaningOf(history.contract, endpointOf(history, recorded), recorded.outcome);
+}
+
+/** Did the target acknowledge the operation? */
+export function isSuccess(history: History, recorded: Recorded): recorded is Answered {
+  return hasResponse(recorded) && meaningIn(history, recorded).success;
+}
+
+/** Was the attempt told that its duplicate is in flight? */
+export function isConflict(contract: Contract, recorded: Recorded): recorded is Answered {
+  return hasResponse(recorded) && matchesPromise(contract, contract.inFlight.answers, recorded.outcome);
+}
+
+/** Was the attempt told that its key belongs to another payload? */
+export function isMismatch(contract: Contract, recorded: Recorded): recorded is Answered {
+  return hasResponse(recorded) && matchesPromise(contract, contract.mismatch, recorded.outcome);
+}
+
+export function isServerError(recorded: Recorded): recorded is Answered {
+  return hasResponse(recorded) && recorded.outcome.status >= 500;
+}
+
+/** Is it what the contract promises to a key that is none, or to a request without one? Whatever its status, it refuses. */
+export function isKeyRefused({ key }: Contract, { attempt, outcome }: Recorded): boolean {
+  if (outcome.kind !== "responded") return false;
+  return (
+    (attempt.malformed !== null && isPromisedBy(key.malformed, outcome)) ||
+    (attempt.key === null && isPromisedBy(key.missing, outcome))
+  );
+}
+
+function isPromisedBy(answers: Contract["key"]["missing"], outcome: Responded): boolean {
+  return typeof answers !== "string" && matchesAny(answers, outcome);
+}
+
+/** Statuses by which a login, a rate limit, or a gateway answers in the place of the key layer. */
+const TURNED_AWAY: readonly number[] = [401, 429, 502, 503, 504];
+
+/** Was it turned away before, or instead of, any look at its key? */
+export function isTurnedAway(recorded: Recorded): recorded is Answered {
+  return hasResponse(recorded) && TURNED_AWAY.includes(recorded.outcome.status);
+}
+
+/** Was it refused, by its status or by a body that says so under the status of a success? */
+export function isRejected(history: History, recorded: Recorded): recorded is Answered {
+  const hasSucceeded: boolean = isSuccess(history, recorded);
+  if (!hasResponse(recorded) || hasSucceeded) return false;
+  const { status } = recorded.outcome;
+  if (status >= 400) return status < 500;
+  const { conflict, mismatch, refused } = meaningIn(history, recorded);
+  return conflict || mismatch || refused;
+}
+
+/** Was the request refused for its content? */
+export function isValidationError(history: History, recorded: Recorded): recorded is Answered {
+  return hasResponse(recorded) && meaningIn(history, recorded).refused;
+}
+
+/** Does the answer say of itself that it is a stored one? Null where the contract has no such marker. */
+export function isMarkedReplay(contract: Contract, answered: Answered): boolean | null {
+  const { marker } = contract.replay;
+  if (marker === null) return null;
+  return answered.outcome.headers[marker.header.toLowerCase()]?.toLowerCase() === marker.value.toLowerCase();
+}
+
+/** The earliest acknowledged answer of a group, by the time it was received. */
+export function firstSuccess(history: History, attempts: readonly Recorded[]): Answered | null {
+  let first: Answered | null = null;
+  for (const recorded of attempts) {
+    if (isSuccess(history, recorded) && (first === null || recorded.completedAt < first.completedAt)) first = recorded;
+  }
+  return first;
+}
+
+/**
+ * The attempts of a group that certainly fall within the retention of its first one: received and answered
+ * before the earliest moment at which its record may be forgotten. All of them where retention is undocumented.
+ */
+export function withinRetention(
+  contract: Contract,
+  group: Pick<KeyGroup, "attempts"> & Partial<Pick<KeyGroup, "lastAt">>,
+): readonly Recorded[] {
+  const first = group.attempts[0];
+  if (first === undefined || contract.retentionMs === "undocumented") return group.attempts;
+  const end = first.invokedAt + contract.retentionMs * 1000;
+  const earlyEnd = end - Math.min(UNANSWERED_WORK_MS, contract.retentionMs / 4) * 1000;
+  const isWithin = ({ completedAt, invokedAt, outcome }: Recorded): boolean =>
+    (completedAt === Infinity ? invokedAt : completedAt) < (outcome.kind === "indeterminate" ? earlyEnd : end);
+  // Mostly all of them are, and then nothing is looked at.
+  return (group.lastAt ?? Infinity) < earlyEnd ? group.attempts : group.attempts.filter(isWithin);
+}
+
+/** Does a key stand for a new operation when its retention is over, and for nothing else? */
+export function isAlwaysNewAgain({ afterRetention }: Contract): boolean {
+  return afterRetention !== "undocumented" && afterRetention.every((one) => one === "new");
+}
+
+/** An attempt as a proof sentence names it: `a12 (201)`. */
+export function name(recorded: Recorded): string {
+  return `${recorded.attempt.id} (${describe(recorded.outcome)})`;
+}

@@ -1,0 +1,98 @@
+/**
+ * A recipe holds what a run must be given again so that the seed leads to the same plans: its target, its size,
+ * and its timeout. The run records it, and `idemproof replay` reads it from the report. It holds no secrets of
+ * callers. The user gives those again.
+ */
+
+import { createHash } from "node:crypto";
+import { z } from "zod";
+import { redacted, secretsOf } from "../target/secrets.ts";
+import type { DescribedTarget, Target } from "../target/target.ts";
+import { loadLimitsSchema, speedSchema } from "./load.ts";
+
+const source = z.discriminatedUnion("kind", [
+  z.strictObject({
+    kind: z.literal("file"),
+    /** As given, so relative to the folder of the run. null: the reference that comes with the package. */
+    path: z.string().nullable(),
+  }),
+  z.strictObject({
+    kind: z.literal("direct"),
+    urls: z.array(z.string()),
+    request: z.string(),
+    /** As given: text, or @file. */
+    body: z.string().nullable(),
+    success: z.array(z.string()).nullable(),
+    outcome: z.array(z.string()),
+    contract: z.string().nullable(),
+    /** Names of the caller's headers. Their values are secrets. */
+    headers: z.array(z.string()),
+    /** Options that are left out above because their value holds a secret. */
+    withheld: z.array(z.enum(["url", "body"])),
+  }),
+]);
+
+/** Reports of earlier releases must still be read. So a field that is added here must be optional. */
+export const replaySettingsSchema = z.strictObject({
+  source,
+  /** Hash of the target's description. Plans are made from it, so another description leads to other plans. */
+  digest: z.string(),
+  /** What `digest` covers: the description as written. Missing in the first release, which hashed its defaults too. */
+  digestCovers: z.literal("written").optional(),
+  size: z.strictObject({
+    seed: z.int(),
+    rounds: z.int(),
+    samples: z.int(),
+    concurrency: z.int(),
+    takesTurns: z.boolean().optional(),
+    ...loadLimitsSchema.shape,
+  }),
+  timeoutMs: z.int(),
+  /** The measurement from which the run took the sizes and the timeout that no flag had set. */
+  speed: speedSchema.optional(),
+  /** The command that replays a violation of the run, without the violation's id at its end. */
+  command: z.string(),
+});
+
+export type ReplaySettings = z.output<typeof replaySettingsSchema>;
+export type Source = ReplaySettings["source"];
+export type DirectSource = Extract<Source, { kind: "direct" }>;
+
+/**
+ * Hash of a target's description as its author wrote it, so that a later release may add keys with defaults.
+ * The target's name, the callers' secrets, and the addresses of a running target do not matter. Order does: plans
+ * go through callers, operations, and fields in the order of the file.
+ */
+export function digestOf({ file, written }: DescribedTarget): string {
+  const places = { urls: amountOf(written["urls"]), http2: amountOf(written["http2"]) };
+  return hashOf({ ...written, name: "", ...places }, file);
+}
+
+/** Whether a target is described as it was when its run was planned. */
+export function isDescribedAsIn({ digest, digestCovers }: ReplaySettings, target: DescribedTarget): boolean {
+  if (digestCovers === undefined) return digest === digestWithDefaults(target);
+  return digest === digestOf(target) || digest === digestOf(withoutLevels(target));
+}
+
+/** Levels change no plan, so a file may gain them after the run. */
+function withoutLevels(target: DescribedTarget): DescribedTarget {
+  const { contract } = target.written;
+  if (typeof contract !== "object") return target;
+  return { ...target, written: { ...target.written, contract: { ...contract, levels: undefined } } };
+}
+
+/** As in the first release. Any key with a default that was added since then changes it. */
+function digestWithDefaults({ file, contract }: Target): string {
+  return hashOf({ ...file, name: "", urls: amountOf(file.urls) ?? 0, contract }, file);
+}
+
+/** Plans depend on how many replicas there are, not on where they listen. */
+function amountOf(urls: unknown): unknown {
+  return Array.isArray(urls) ? urls.length : urls;
+}
+
+function hashOf(description: object, file: Target["file"]): string {
+  return createHash("sha256")
+    .update(redacted(JSON.stringify(description), secretsOf(file)))
+    .digest("hex");
+}

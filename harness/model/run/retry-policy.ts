@@ -1,0 +1,103 @@
+/**
+ * The rules of a patient client: how long it waits before it asks again, how long it waits for a key, and which
+ * answers end its waiting. The player follows them, and the judge holds the target to them.
+ */
+
+import { type Contract, matchesAny, matchesPromise } from "../target/contract.ts";
+import type { Micros, Outcome } from "../target/operation.ts";
+import { saysInProgress, USUAL_CONFLICTS } from "../target/retry-signal.ts";
+import type { Recorded } from "./history.ts";
+import { LOOK_UP_MS, RESOLVE_MARGIN_MS, RETRY_AFTER_MAX_MS, RETRY_MS } from "./tolerances.ts";
+
+/** `Retry-After` as RFC 9110 section 10.2.3 gives it: seconds, or a date. */
+export function retryAfterMs(outcome: Outcome): number {
+  const header = outcome.kind === "responded" ? outcome.headers["retry-after"] : undefined;
+  if (header === undefined) return RETRY_MS;
+  const ms = /^\d+$/.test(header) ? Number(header) * 1000 : timeOf(header) - Date.now();
+  return Math.min(Number.isFinite(ms) ? Math.max(ms, RETRY_MS) : RETRY_MS, RETRY_AFTER_MAX_MS);
+}
+
+/** The oldest of the three forms of a date, `Sun Nov  6 08:49:37 1994`, has no time zone and means UTC (RFC 9110 section 5.6.7). */
+function timeOf(date: string): number {
+  return Date.parse(/ \d{4}$/.test(date) ? `${date} GMT` : date);
+}
+
+/**
+ * How long a key may stay unresolved. A handler that takes longer than a lease (`slowMs`; null if the target cannot be
+ * asked to be slow) keeps its key by renewing the lease.
+ */
+export function resolvesWithinMs(leaseMs: number, slowMs: number | null): number {
+  return Math.max(leaseMs, slowMs ?? 0) + RESOLVE_MARGIN_MS;
+}
+
+/** A scenario does not wait for a longer lease. */
+export const LEASE_MS_MAX = 10_000;
+
+export function hasLongLease({ leaseMs }: Contract): boolean {
+  return leaseMs !== "undocumented" && leaseMs > LEASE_MS_MAX;
+}
+
+/** Without a documented lease, holders are away for this long. The retries show whether their keys are free by then. */
+const ASSUMED_LEASE_MS = 1_000;
+
+export function assumedLeaseMs({ leaseMs }: Contract): number {
+  return leaseMs === "undocumented" ? ASSUMED_LEASE_MS : leaseMs;
+}
+
+/**
+ * Did the attempt hold the key itself, and fail to finish within its lease? Then the waiting starts again. Such an
+ * attempt ends with a server error or a timeout.
+ */
+export function wasItsOwnTurn(
+  contract: Contract,
+  tried: Pick<Recorded, "invokedAt" | "completedAt" | "outcome">,
+): boolean {
+  const { outcome } = tried;
+  const isResponse = outcome.kind === "responded" || (outcome.kind === "indeterminate" && outcome.reason === "timeout");
+  return hasOutlivedLease(contract, tried) && isResponse && !isFinal(contract, outcome);
+}
+
+/** Does the answer end the waiting? */
+export function isFinal(contract: Contract, outcome: Outcome): boolean {
+  const isResponse = outcome.kind === "responded" && outcome.status < 500;
+  return isResponse && !isToldToWait(contract, outcome) && !isThrottled(outcome);
+}
+
+/** A client sent too much (RFC 6585 section 4), or the service limits its load (RFC 9110 section 15.6.4). */
+const THROTTLING: readonly number[] = [429, 503];
+
+/** With `Retry-After` these say "wait". That is no answer to the request. */
+export function isThrottled(outcome: Outcome): boolean {
+  return (
+    outcome.kind === "responded" && THROTTLING.includes(outcome.status) && outcome.headers["retry-after"] !== undefined
+  );
+}
+
+/**
+ * Does the key still stand for the operation that began then? When its retention is over, a retry is rightly executed as
+ * a new operation, and proves nothing.
+ */
+export function isRetryInTime({ retentionMs }: Contract, begunAt: Micros, now: Micros): boolean {
+  return retentionMs === "undocumented" || now < begunAt + (retentionMs - LOOK_UP_MS) * 1000;
+}
+
+export function isToldToWait(contract: Contract, outcome: Outcome): boolean {
+  const { inFlight, replay, mismatch } = contract;
+  if (outcome.kind !== "responded") return false;
+  if (inFlight.answers !== "undocumented") return matchesPromise(contract, inFlight.answers, outcome);
+  // Some publishers use such a status for a replay or a mismatch.
+  if (outcome.status < 400 || outcome.status >= 500 || matchesAny(replay.statuses, outcome)) return false;
+  if (saysInProgress(outcome)) return true;
+  return USUAL_CONFLICTS.includes(outcome.status) && !matchesPromise(contract, mismatch, outcome);
+}
+
+/**
+ * Did the attempt take at least as long as a lease? Then it may have had the key and lost it. Others may have finished
+ * its operation, for example a background process of the target that no attempt shows, and it gets their answer.
+ */
+export function hasOutlivedLease(
+  { leaseMs }: Contract,
+  { invokedAt, completedAt }: Pick<Recorded, "invokedAt" | "completedAt">,
+): boolean {
+  return leaseMs !== "undocumented" && completedAt - invokedAt >= leaseMs * 1000;
+}

@@ -1,0 +1,95 @@
+/** `effects`, `totals`, and `records` in a target file: where the harness reads what really happened. */
+import { z } from "zod";
+import { headers, pointer, route, text } from "./schema-text.ts";
+
+const http = z.strictObject({
+  http: route.describe("The request that returns the rows, such as GET /ledger"),
+  headers: headers.optional().describe("The headers of that request"),
+  rows: text(/^(\/([^/~]|~[01])*)*$/, "a JSON pointer such as /rows")
+    .default("")
+    .describe("JSON pointer of the list of rows in the answer. Empty: the answer is the list"),
+  columns: z
+    .record(z.string(), pointer)
+    .meta({ title: "a map of JSON pointers" })
+    .describe("A map from column names to JSON pointers into a row"),
+});
+
+const program = z.strictObject({
+  command: z
+    .string()
+    .min(1)
+    .describe(
+      "A command that prints the rows as JSON, or as CSV with the names of the columns, for any other database. It runs in the folder of this file, and may use ${postgres} and the like",
+    ),
+});
+
+/** `bench --expired` runs this statement before it measures the cleanup. */
+const fill = text(
+  /^(?=[\s\S]*\$\{count\})(?=[\s\S]*\$\{prefix\})(?=[\s\S]*\$\{expiresAt\})/,
+  "SQL with ${count}, ${prefix} and ${expiresAt} in it",
+);
+
+const states = {
+  completed: z.array(z.string()).default(["completed"]).describe("The states of a finished key record"),
+};
+
+const tableNames = z.array(z.string().min(1)).optional();
+
+/** `on` is the schema of the databases that a query can run on. */
+export function groundTruthOn(on: z.ZodType<string | string[], string | string[]>) {
+  const sql = z.strictObject({
+    sql: z.string().describe("The query that returns the rows"),
+    on,
+  });
+  return {
+    effects: z
+      .union([sql, http, program])
+      .optional()
+      .describe(
+        "Where to read what really happened: one row for each effect. The column `operation` holds the text that the request had as ${operation}",
+      ),
+    tables: z
+      .strictObject({
+        count: tableNames.describe(
+          "Tables, or columns such as `accounts.balance`, whose writes are effects: a repeated or missing write fails the run",
+        ),
+        ignore: tableNames.describe("Tables or columns whose writes are no effects, such as a request log"),
+        on: on
+          .optional()
+          .describe(
+            "The PostgreSQL databases to watch. Default: those that Idemproof starts, and those of `effects` and `totals`",
+          ),
+        watch: z.boolean().optional().describe("`false`: do not read the change stream"),
+      })
+      .optional()
+      .describe(
+        "On PostgreSQL, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. This corrects what it learns",
+      ),
+    totals: z
+      .union([sql, http, program])
+      .optional()
+      .describe(
+        "Where to read what operations add up to, such as a stock: one row for each operation. The column `operation` is that of `effects`; each other column is a total, which must be the same after one delivery and after many",
+      ),
+    records: z
+      .union([
+        sql.extend({
+          ...states,
+          fill: fill
+            .optional()
+            .describe(
+              "For `bench --expired`: a statement that adds ${count} finished records that expire at ${expiresAt}. Their keys start with ${prefix}",
+            ),
+        }),
+        http.extend(states),
+        program.extend(states),
+      ])
+      .optional()
+      .describe(
+        "Where to read the key records: one row for each, with the columns `key` and `state`. The optional column `expires` says when an unfinished record frees its key; null means never, which proves that a key is stuck",
+      ),
+  };
+}
+
+/** With any database. The reader of target files narrows this to the known stores. */
+export const books = groundTruthOn(z.union([z.string(), z.array(z.string())]));

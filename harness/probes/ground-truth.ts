@@ -1,0 +1,253 @@
+/**
+ * Reads the target's own books, which are the only evidence of effects. Keeps only the rows of this run's operations,
+ * because others may use the same database.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../core/fail.ts";
+import type { Account } from "../model/run/account.ts";
+import type { Effect, GroundTruthReader, KeyRecord } from "../model/run/event.ts";
+import { redacted } from "../model/target/secrets.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import { readCommand } from "./command.ts";
+import { readHttp } from "./http.ts";
+import { checkedRows, effectOf, PROBES, type ProbeName, recordOf } from "./probe-rows.ts";
+import { QueryFailed } from "./query-failed.ts";
+import type { QueryReader, Reading, Row } from "./reading.ts";
+
+/** The books are quiet when two readings this far apart are equal. */
+const QUIET_MS = 250;
+/** Limit for one reading. */
+const READ_MS = 10_000;
+/** Limit for effects that the target writes after its answer. */
+export const EFFECT_WITHIN_MS = 3_000;
+/** A reading needs at least this much time. */
+const READ_MS_MIN = 500;
+/** The probe gives up when the books have been unreadable for this long. */
+const FAILING_MS = 2_000;
+/** Shorter texts can be a part of a key by chance. */
+const PART_MIN = 8;
+
+export interface GroundTruthOptions {
+  readonly file: Pick<TargetFile, ProbeName>;
+  readonly urls: readonly URL[];
+  /** The folder of the target file, in which commands run. */
+  readonly directory?: string;
+  /** The URLs of the lab's databases by their names, for books with `on: postgres`. */
+  readonly databases: Readonly<Record<string, string>>;
+  /** What each `${name}` in a command stands for. Default: the databases. */
+  readonly names?: Readonly<Record<string, string>>;
+  /** How to query the database at a URL. */
+  readonly sqlAt: (url: string) => { readonly query: QueryReader };
+  /** The lab's processor, when the target uses it. */
+  readonly processor?: { account(): Promise<Account> } | null;
+  readonly secrets: readonly string[];
+  /** Aborted when the run is to stop. Readings then reject. */
+  readonly signal: AbortSignal;
+  /** Gives rows the markers of their operations. Default: they have them. */
+  readonly ofOperations?: (source: "effects" | "totals", rows: readonly Effect[]) => readonly Effect[];
+  readonly isOurs: (reference: string) => boolean;
+  readonly isOurKey: (key: string) => boolean;
+}
+
+export class GroundTruthProbe {
+  readonly #options: GroundTruthOptions;
+  /** References of acknowledged operations, and of effects that were seen before the first scenario. */
+  readonly #acknowledged = new Set<string>();
+  readonly #seen = new Set<string>();
+  #isLate = false;
+
+  constructor(options: GroundTruthOptions) {
+    this.#options = options;
+  }
+
+  get exists(): boolean {
+    const { file, processor } = this.#options;
+    return PROBES.some((name) => file[name] !== undefined) || Boolean(processor);
+  }
+
+  /** The target has acknowledged this operation. The last reading waits for its effect. */
+  expect(reference: string): void {
+    this.#acknowledged.add(reference);
+  }
+
+  /** This effect was in the books. Every complete reading must have it. */
+  remember(reference: string): void {
+    this.#seen.add(reference);
+  }
+
+  /**
+   * The target answers before it finishes. The last reading also waits for effects that the target did not acknowledge.
+   */
+  expectLate(): void {
+    this.#isLate = true;
+  }
+
+  /** Reads the books once. Books that cannot be read are evidence too, so this rejects only when aborted. */
+  async read(withinMs = READ_MS): Promise<GroundTruthReader> {
+    const { signal, secrets } = this.#options;
+    const timeoutMs = Math.max(1, Math.round(Math.min(withinMs, READ_MS)));
+    try {
+      const [own, account] = await Promise.all([this.#own(timeoutMs), this.#account()]);
+      return { ...own, ...(account === null ? {} : { account }), quiet: false, failure: null };
+    } catch (error) {
+      signal.throwIfAborted();
+      return { effects: null, records: null, quiet: false, failure: redacted(messageOf(error), secrets) };
+    }
+  }
+
+  /**
+   * Reads until two readings agree. `quiet` is false when none did within `withinMs`, or when the books cannot be read.
+   * Rejects when aborted.
+   */
+  async readWhenQuiet(withinMs: number): Promise<GroundTruthReader> {
+    const end = performance.now() + withinMs;
+    let before = await this.read(withinMs);
+    let failingSince = performance.now();
+    for (;;) {
+      const isFailing = before.failure !== null && performance.now() - failingSince > FAILING_MS;
+      const leftMs = end - performance.now() - QUIET_MS;
+      if (isFailing || leftMs < READ_MS_MIN) return before;
+      await sleep(QUIET_MS, undefined, { signal: this.#options.signal });
+      const now = await this.read(leftMs);
+      if (isEqual(now, before, this.#options.file.records?.completed ?? [])) return { ...now, quiet: true };
+      if (now.failure === null) failingSince = performance.now();
+      before = now;
+    }
+  }
+
+  /** The last reading of a run. Waits until the books are quiet and have the acknowledged effects. */
+  async readAtTheEnd(withinMs: number): Promise<GroundTruthReader> {
+    const end = performance.now() + EFFECT_WITHIN_MS;
+    let last = await this.readWhenQuiet(withinMs);
+    while (last.quiet && (this.#isLate || this.#lacks(last, this.#acknowledged)) && performance.now() < end) {
+      last = await this.readWhenQuiet(withinMs);
+    }
+    if (!this.#lacks(last, this.#seen)) return last;
+    const failure =
+      "the books had the effects of the first requests and have them no longer: found a part of the books, such as one page, expected all";
+    return { effects: null, records: null, quiet: false, failure };
+  }
+
+  /** The key in a record that is only a part of the key that was sent, or null. */
+  async storedPartOf(sent: string): Promise<string | null> {
+    const { rows = [] } = (await this.#readings(READ_MS)).get("records") ?? {};
+    const stored = rows.map((row) => recordOf(row).key);
+    return stored.find((key) => key.length >= PART_MIN && key.length < sent.length && sent.includes(key)) ?? null;
+  }
+
+  #lacks({ effects }: GroundTruthReader, references: ReadonlySet<string>): boolean {
+    if (effects === null || references.size === 0) return false;
+    const there = new Set(effects.map(({ operation }) => operation));
+    return [...references].some((reference) => !there.has(reference));
+  }
+
+  async #own(timeoutMs: number): Promise<Pick<GroundTruthReader, ProbeName>> {
+    const { file, isOurs, isOurKey, secrets, ofOperations = (_, rows) => rows } = this.#options;
+    const readings = await this.#readings(timeoutMs);
+    const rowsOf = (name: ProbeName): readonly Row[] | null => {
+      const reading = readings.get(name);
+      return reading === undefined ? null : checkedRows(name, reading);
+    };
+    const effects = rowsOf("effects")?.map((row) => effectOf(row, secrets)) ?? null;
+    const records = file.records === undefined ? null : (rowsOf("records")?.map(recordOf) ?? null);
+    const totals = rowsOf("totals")?.map((row) => effectOf(row, secrets));
+    return {
+      effects: effects && ofOperations("effects", effects).filter(({ operation }) => isOurs(operation)),
+      records: records?.filter(({ key }) => isOurKey(key)) ?? null,
+      ...(totals && { totals: ofOperations("totals", totals).filter(({ operation }) => isOurs(operation)) }),
+    };
+  }
+
+  /** Books in one database are read as of one moment. */
+  async #readings(timeoutMs: number): Promise<ReadonlyMap<ProbeName, Reading>> {
+    const { file, urls, databases, names = databases, sqlAt, directory = ".", signal } = this.#options;
+    const readings = new Map<ProbeName, Reading>();
+    const byUrl = new Map<string, { readonly name: ProbeName; readonly sql: string }[]>();
+    const others: Promise<unknown>[] = [];
+    for (const name of PROBES) {
+      const source = file[name];
+      if (source === undefined) continue;
+      if ("http" in source) {
+        const reading = readHttp(urls, source, signal, timeoutMs);
+        others.push(named(name, reading).then((found) => readings.set(name, found)));
+        continue;
+      }
+      if ("command" in source) {
+        const reading = readCommand(source.command, { directory, names }, signal, timeoutMs);
+        others.push(named(name, reading).then((found) => readings.set(name, found)));
+        continue;
+      }
+      for (const place of [source.on].flat()) {
+        const url = place.includes("://") ? place : databases[place];
+        if (url === undefined) throw new Error(`${name}: the books are in the lab's ${place}, but the lab has none`);
+        byUrl.set(url, [...(byUrl.get(url) ?? []), { name, sql: source.sql }]);
+      }
+    }
+    const overSql = [...byUrl].map(async ([url, books]) => {
+      const found = await readTogether(sqlAt(url).query, url, books, signal, timeoutMs);
+      for (const [index, { name }] of books.entries()) {
+        const reading = found[index];
+        const before = readings.get(name)?.rows ?? [];
+        if (reading) readings.set(name, { ...reading, rows: [...before, ...reading.rows] });
+      }
+    });
+    await Promise.all([...others, ...overSql]);
+    return readings;
+  }
+
+  async #account(): Promise<Account | null> {
+    const { processor, isOurs } = this.#options;
+    if (!processor) return null;
+    const { calls, charges } = await processor.account();
+    const keys = new Set(
+      calls.flatMap(({ key, reference }) => (key !== null && reference !== null && isOurs(reference) ? [key] : [])),
+    );
+    const isOurCall = ({ key, reference }: Account["calls"][number]): boolean =>
+      reference === null ? key !== null && keys.has(key) : isOurs(reference);
+    return { calls: calls.filter(isOurCall), charges: charges.filter(({ reference }) => isOurs(reference)) };
+  }
+}
+
+async function readTogether(
+  read: QueryReader,
+  url: string,
+  books: readonly { readonly name: ProbeName; readonly sql: string }[],
+  signal: AbortSignal,
+  timeoutMs: number,
+): Promise<readonly Reading[]> {
+  const queries = books.map(({ sql }) => sql);
+  try {
+    return await read(url, queries, signal, timeoutMs);
+  } catch (error) {
+    const failed = books[error instanceof QueryFailed ? error.index : 0];
+    throw new Error(`${failed?.name}: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+/** Errors begin with the name of the book. */
+function named<Value>(name: ProbeName, value: Promise<Value>): Promise<Value> {
+  return value.catch((error: unknown) => {
+    throw new Error(`${name}: ${messageOf(error)}`, { cause: error });
+  });
+}
+
+/**
+ * A query without an order may return the same rows in another order. Completed records do not count, because the
+ * target removes them when their retention ends.
+ */
+function isEqual(one: GroundTruthReader, other: GroundTruthReader, completed: readonly string[]): boolean {
+  const unfinished = ({ records }: GroundTruthReader): readonly KeyRecord[] | null =>
+    records?.filter(({ state }) => !completed.includes(state)) ?? null;
+  const sorted = (rows: readonly unknown[] | null): readonly string[] =>
+    (rows ?? []).map((row) => JSON.stringify(row)).sort();
+  const same = (some: readonly unknown[] | null, others: readonly unknown[] | null): boolean =>
+    JSON.stringify(sorted(some)) === JSON.stringify(sorted(others));
+  return (
+    one.failure === null &&
+    other.failure === null &&
+    same(one.effects, other.effects) &&
+    same(one.totals ?? null, other.totals ?? null) &&
+    same(unfinished(one), unfinished(other)) &&
+    same(one.account?.calls ?? null, other.account?.calls ?? null)
+  );
+}

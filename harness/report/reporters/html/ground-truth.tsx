@@ -1,0 +1,79 @@
+/** What the books hold for the operation, and what became of its key. */
+import type { VNode } from "preact";
+import type { ReportedViolation } from "../../report.ts";
+import type { Story, StoryEffect } from "../../story.ts";
+import { Scrollable } from "./scrollable.tsx";
+import { letterOf } from "./words.ts";
+
+const ROWS_MAX = 20;
+
+export function GroundTruthReader({
+  violation: { key },
+  story,
+}: {
+  violation: ReportedViolation;
+  story: Story;
+}): VNode {
+  const { effects, charges, records, more } = story;
+  return (
+    <>
+      <p class="after">
+        {key === null ? (
+          "The request had no key."
+        ) : (
+          <>
+            Key <code>{key}</code>,{" "}
+          </>
+        )}
+        {records === null ? "" : `in the books at the end: ${records.join(", ") || "no record"}. `}
+        {more > 0 && `${more} more requests had this key.`}
+      </p>
+      {effects !== null && <Rows title="The service’s own books" rows={effects} story={story} />}
+      {charges !== null && (
+        <Rows
+          title={story.route ? `The effects at ${story.route.dependency}` : "The processor’s books"}
+          rows={charges}
+          story={story}
+        />
+      )}
+    </>
+  );
+}
+
+function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffect[]; story: Story }): VNode {
+  const columns = Object.keys(rows[0]?.columns ?? {});
+  if (rows.length === 0) return <p class="soft">{`${title} have nothing for this operation.`}</p>;
+  return (
+    <Scrollable label={`${title}, ${story.violation}`}>
+      <table class="small">
+        <caption>{title}</caption>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th key={column}>{column}</th>
+            ))}
+            <th>Told to the client</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.slice(0, ROWS_MAX).map(({ name, columns: values, request }) => (
+            <tr key={name}>
+              {columns.map((column) => (
+                <td key={column} class="mono">
+                  {values[column]}
+                </td>
+              ))}
+              <td>{toldBy(request, story)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {rows.length > ROWS_MAX && <p class="soft">{`and ${rows.length - ROWS_MAX} more rows, see history.ndjson`}</p>}
+    </Scrollable>
+  );
+}
+
+function toldBy(request: string | null, { requests }: Story): string {
+  const index = requests.findIndex(({ id }) => id === request);
+  return index < 0 ? "by no answer above" : `by the answer to ${letterOf(index)}`;
+}

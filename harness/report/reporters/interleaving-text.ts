@@ -1,0 +1,80 @@
+/** The statements of an interleaving side by side, and how many interleavings were run. */
+import type { Report, ReportedViolation } from "../report.ts";
+import { counted } from "./counted.ts";
+
+type Interleaving = NonNullable<ReportedViolation["order"]>;
+type Explored = NonNullable<Report["orders"]>[number];
+
+const STARTS: Readonly<Record<Interleaving["start"], string>> = {
+  fresh: "a fresh key",
+  finished: "a finished key",
+  orphaned: "a key whose first request was lost",
+};
+
+/** Such as `interleaving 2 of 23 (1 switch), failed 10 of 10 times`. */
+export function interleavingTitle({ number, of, switches, start, again }: Interleaving): string {
+  const which = `interleaving ${number}${of === undefined ? "" : ` of ${of}`} from ${STARTS[start]}`;
+  const times = again === undefined ? "" : `, failed ${again.failed} of ${again.times} times`;
+  return `${which} (${counted(switches, "switch", "switches")})${times}`;
+}
+
+/** Two columns, one for each request. `width`: of the first column. */
+export function sideBySide({ steps, moreSteps }: Interleaving, width: number): readonly string[] {
+  const replicas = [0, 1].map((request) => steps.find((step) => step.request === request)?.replica ?? request);
+  const texts = steps.map(({ request, text, result, hasWaited }) => {
+    const after = `${hasWaited ? " → waited for a lock" : ""}${resultText(result)}`;
+    return { request, text: shortened(text, width - after.length - 2) + after };
+  });
+  return [
+    `${`replica ${replicas[0]}`.padEnd(width)}replica ${replicas[1]}`,
+    ...texts.map(({ request, text }) => (request === 0 ? text : " ".repeat(width) + text)),
+    ...(moreSteps === undefined ? [] : [`and ${counted(moreSteps, "more statement")}; history.ndjson has them all`]),
+  ];
+}
+
+/** Such as `create-order, a fresh key`. */
+export function caseText({ endpoint, start }: Pick<Interleaving, "endpoint" | "start">): string {
+  return `${endpoint}, ${STARTS[start]}`;
+}
+
+/** Such as `create-order, a fresh key: 26 of 26 interleavings`. */
+export function scenariosRunText({ endpoint, start, played, left, switches, reason }: Explored): string {
+  const name = caseText({ endpoint, start });
+  if (played === 0) return `${name}: no interleaving, because ${reason ?? "no time was left"}`;
+  const warning = reason === undefined ? "" : ` (${reason})`;
+  if (left === 0) return `${name}: ${played} of ${played} interleavings${warning}`;
+  const whole =
+    switches === null || switches < 1
+      ? counted(played, "interleaving")
+      : `all interleavings with at most ${counted(switches, "switch", "switches")}`;
+  return `${name}: ${whole}; ${left} left${warning}`;
+}
+
+/** `INSERT 0 1` becomes ` → 1 row`. Errors stay as they are. */
+function resultText(result: string): string {
+  const [, count] = /^(?:INSERT \d+|SELECT|UPDATE|DELETE|MERGE) (\d+)$/.exec(result) ?? [];
+  if (count !== undefined) return ` → ${count === "0" ? "no row" : counted(Number(count), "row")}`;
+  return /^[A-Z ]*$/.test(result) ? "" : ` → ${result}`;
+}
+
+/** Lists of columns and values go first, because the table and the condition show the race. */
+function shortened(text: string, characters: number): string {
+  const most = Math.max(20, characters);
+  let short = text;
+  for (const [long, brief] of LONG_PARTS) {
+    if (short.length <= most) return short;
+    short = short.replace(long, brief);
+  }
+  return short.length <= most ? short : `${short.slice(0, most - 1)}…`;
+}
+
+const LONG_PARTS: readonly (readonly [RegExp, string])[] = [
+  [/::[a-z]+( varying)?/g, ""],
+  [/^with\b.*?\b(?=(insert into|update|delete from) [a-z])/, "with … "],
+  // An ORM may look at a made-up table first.
+  [/^select\b.*?\bfrom (?=[a-z])/, "select … from "],
+  [/\b(insert into [^ (]+) ?\(.*?(?= on conflict\b|$)/, "$1 …"],
+  // `keys as keys where keys.key = $1`
+  [/\b(from|update) ([^ (]+) (?:as )?\2\b/, "$1 $2"],
+  [/\b[a-z0-9_]+\.(?=[a-z])/g, ""],
+];

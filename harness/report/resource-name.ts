@@ -1,0 +1,19 @@
+/** What an operation creates, in the user's own word, taken from the path of its request. */
+
+const WORD = /^[a-z][a-z_-]{1,23}$/i;
+/** Parts of a path that name no thing. */
+const OTHER = /^(api|rest|v\d+|create|new|submit)$/i;
+
+/** `POST /v1/orders` creates an `order`. `operation` if the path does not tell. */
+export function resourceNameOf(path: string): string {
+  const parts = (path.split(/[?#]/)[0] ?? "").split("/");
+  const word = parts.findLast((part) => WORD.test(part) && !OTHER.test(part));
+  // Only a plural names things: `/webhooks/stripe` and `/carts/1/complete` do not.
+  return word === undefined || !word.endsWith("s") ? "operation" : singular(word.toLowerCase().replace(/[_-]+/g, " "));
+}
+
+function singular(word: string): string {
+  if (/(ss|us|is)$/.test(word)) return word;
+  if (word.endsWith("ies")) return `${word.slice(0, -3)}y`;
+  return word.replace(/(?<=x|ch|sh|ss)es$|s$/, "");
+}

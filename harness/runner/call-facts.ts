@@ -1,0 +1,37 @@
+/** What plans and histories know about the calls of an operation. */
+import type { CallPlan } from "../environment/dependencies/call-plans.ts";
+import type { EndpointFacts } from "../model/run/event.ts";
+import { CALL_PHASES, siteOf } from "../model/run/outbound.ts";
+import type { Endpoint } from "../model/run/scenario.ts";
+import type { TargetFile, TargetOperation } from "../model/target/target.ts";
+
+/** Most services call after the claim, and write the effect afterwards. */
+const BEFORE_CALLS = ["before-claim", "taking-over", "claimed"];
+
+export function withCalls(endpoint: Endpoint, plan: CallPlan | undefined): Endpoint {
+  if (plan === undefined || plan.sites.length === 0) return endpoint;
+  const { sites, usual, secondOperation } = plan;
+  const split = endpoint.phases.findLastIndex((phase) => BEFORE_CALLS.includes(phase)) + 1;
+  return {
+    ...endpoint,
+    phases: endpoint.phases.toSpliced(split, 0, ...plan.phases),
+    calls: sites,
+    ...(usual !== undefined && { usualCall: usual, isDownstream: true }),
+    ...(secondOperation && { secondOperation }),
+  };
+}
+
+export function callFactsOf(
+  { downstream }: TargetOperation,
+  plan: CallPlan | undefined,
+): Pick<EndpointFacts, "isDownstream" | "mainCall"> {
+  if (plan?.main === undefined) return { isDownstream: downstream && plan?.usual === undefined };
+  return { isDownstream: true, mainCall: plan.main };
+}
+
+/** A run learns this from the calls of a request. A dry run assumes one call to the first dependency. */
+export function usualCallPlan({ dependencies = {} }: TargetFile): CallPlan {
+  const [dependency = ""] = Object.keys(dependencies);
+  const site = { dependency, route: "POST /*", noun: "call", count: 1, isAwaited: true, isNamed: true };
+  return { sites: [site], usual: siteOf(site), phases: Object.values(CALL_PHASES) };
+}

@@ -1,0 +1,18 @@
+/** What a program talks to during one round: the failing processor, or the proxy of `stutter`. */
+
+import type { KeyedRequest } from "../../environment/processor/keyed-request.ts";
+import type { Reaction } from "../../environment/processor/processor-server.ts";
+import type { Treated } from "../../environment/processor/response-faults.ts";
+import type { ApiResponse, PlacedFault } from "../../model/client/client-history.ts";
+
+export interface Handled extends Treated {
+  readonly disturbance: PlacedFault | null;
+  readonly apiAnswers?: readonly ApiResponse[];
+}
+
+export interface Counterpart {
+  /** Is the request recorded and judged? Then it goes to `handle`, and else to `pass`. */
+  isJudged(request: KeyedRequest): boolean;
+  handle(request: KeyedRequest): Promise<Handled>;
+  pass(request: KeyedRequest): Promise<Reaction>;
+}

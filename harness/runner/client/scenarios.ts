@@ -1,0 +1,139 @@
+/** The situations into which a client is brought, in the order in which they are played. */
+import { CHAINS_MAX, chainsOf, growthIn, jitterIn, pauseIn, waitsOf, wasBusy } from "../../model/client/backoff.ts";
+import {
+  type ClientScenarioFacts,
+  type PlacedFault,
+  type Round,
+  UNDISTURBED,
+} from "../../model/client/client-history.ts";
+import type { Contract } from "../../model/target/contract.ts";
+
+/** What happens to the first attempts of an operation. Later attempts are answered plainly. */
+export interface Script {
+  readonly steps: readonly PlacedFault[];
+  /** The rest of the steps is dropped so long after the first one. */
+  readonly forMs?: number;
+  /** Strikes only one operation of a start, because it ends the work of the client. Default: the first on each route. */
+  readonly only?: "first" | "middle" | "last";
+}
+
+export interface ClientScenario extends ClientScenarioFacts {
+  /** The script of the next round, after the rounds of this scenario so far. Null: it is done. */
+  next(played: readonly Round[]): Script | null;
+}
+
+/** A client with long waits would need many minutes for all chains. */
+const CHAINS_MS_MAX = 180_000;
+/** Chains that take longer get one failure less. */
+const CHAIN_MS_MAX = 4_000;
+
+export function inTurn(...rounds: readonly (readonly PlacedFault[])[]): ClientScenario["next"] {
+  return oneByOne(...rounds.map((steps) => ({ steps })));
+}
+
+function oneByOne(...scripts: readonly Script[]): ClientScenario["next"] {
+  return ({ length }) => scripts[length] ?? null;
+}
+
+/** Where the operation takes effect, at most two attempts fail: most clients make three. */
+export function clientScenarios({ inFlight: { answers } }: Contract): readonly ClientScenario[] {
+  return [
+    {
+      id: UNDISTURBED,
+      title: "Nothing fails",
+      requirement: "Each operation has a key of its own, and the client reports its success.",
+      next: inTurn([], [], []),
+    },
+    {
+      id: "answer-lost",
+      title: "The answer is lost after the operation took effect, once and twice",
+      requirement: "A retry has the same key and the same body.",
+      next: inTurn(["lost"], ["lost", "lost"]),
+    },
+    {
+      id: "connection-reset",
+      title: "The connection is reset before the operation takes effect",
+      requirement: "The client keeps its key, and waits before further attempts.",
+      next: (played) => {
+        const isOpen = played.length === 0 || pauseIn(chainsOf(played, "reset").map(waitsOf)) === "open";
+        return isOpen && played.length < CHAINS_MAX ? { steps: times(3, "reset") } : null;
+      },
+    },
+    {
+      id: "server-error",
+      title: "500, and 502 and 504 in HTML, after the operation took effect",
+      requirement: "A server error does not say that nothing happened. A retry has the same key.",
+      next: inTurn(["500"], ["502"], ["504"]),
+    },
+    {
+      id: "told-to-wait",
+      title: "429 and 503 with Retry-After",
+      requirement: "The client waits at least as long as it was told.",
+      next: inTurn(["429"], ["503"]),
+    },
+    {
+      id: "still-in-progress",
+      title: "The API says that the operation is still in progress",
+      requirement: "The client asks again with the same key.",
+      ...((answers === "undocumented" || answers.length === 0) && {
+        skipped: "the contract promises no such answer (contract.inFlight.answers)",
+      }),
+      next: inTurn(["in-progress"]),
+    },
+    {
+      id: "slow-answer",
+      title: "The answer comes late",
+      requirement: "The client waits, or it retries with the same key.",
+      next: inTurn(["slow"]),
+    },
+    {
+      id: "truncated-answer",
+      title: "The answer ends in the middle",
+      requirement: "The client ends, and does not claim that the operation failed.",
+      next: inTurn(["truncated"]),
+    },
+    {
+      id: "refused",
+      title: "422, 400, and 402",
+      requirement: "The client does not repeat a refused request, and reports no success.",
+      next: oneByOne(
+        { steps: times(2, "422"), only: "last" },
+        { steps: times(2, "400"), only: "middle" },
+        { steps: times(2, "402"), only: "first" },
+      ),
+    },
+    {
+      id: "client-killed",
+      title: "The client is killed while it waits for its answer, and starts again",
+      requirement: "The operation takes effect once, although the program starts twice.",
+      // At its last operation, a client has the most that it could repeat.
+      next: oneByOne({ steps: ["kill-after-effect"], only: "last" }, { steps: ["kill-before-effect"], only: "first" }),
+    },
+    {
+      id: "short-outages",
+      title: "Several 503 in a row, for many operations",
+      requirement: "The waits between attempts grow, and differ from one operation to the next.",
+      next: nextOutage,
+    },
+    {
+      id: "long-outage",
+      title: "503 until most clients give up, and then a start without faults",
+      requirement: "A client that gives up reports no success.",
+      next: oneByOne({ steps: times(30, "outage"), forMs: 10_000 }, { steps: [] }),
+    },
+  ];
+}
+
+function nextOutage(played: readonly Round[]): Script | null {
+  const chains = chainsOf(played, "outage").map(waitsOf);
+  const spentMs = played.reduce((sum, { startedAt, endedAt }) => sum + (endedAt - startedAt) / 1000, 0);
+  const signs = [growthIn, jitterIn].map((signIn) => signIn(chains, wasBusy(played)));
+  const isOpen = played.length === 0 || (signs.includes("open") && !signs.includes("absent"));
+  if (!isOpen || played.length >= CHAINS_MAX || spentMs > CHAINS_MS_MAX) return null;
+  const firstMs = (chains[0] ?? []).reduce((sum, ms) => sum + ms, 0);
+  return { steps: times(firstMs > CHAIN_MS_MAX ? 3 : 4, "outage") };
+}
+
+function times(count: number, step: PlacedFault): readonly PlacedFault[] {
+  return Array.from({ length: count }, () => step);
+}

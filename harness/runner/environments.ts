@@ -1,0 +1,116 @@
+import { join } from "node:path";
+import type { Backends } from "../environment/backend.ts";
+import { usesGivenBroker } from "../environment/broker/rabbitmq.ts";
+import { SharedRabbitmq } from "../environment/broker/shared-rabbitmq.ts";
+import { ClusterTemplate } from "../environment/cluster-template.ts";
+import { Environment } from "../environment/environment.ts";
+import { failingTogether } from "../environment/failing-together.ts";
+import { Preparation } from "../environment/preparation.ts";
+import type { StageName } from "../model/run/event.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import type { Target } from "../model/target/target.ts";
+import { STORES, sqliteControls } from "../stores/list.ts";
+import { LINKED_STAGE } from "./faulty-queue.ts";
+import { needsStatements } from "./learn-statements.ts";
+import type { RunSize } from "./plan-context.ts";
+import type { Progress } from "./progress.ts";
+
+export interface EnvironmentsOptions {
+  readonly size: RunSize;
+  /** Where the lab takes its parts from. */
+  readonly backends?: Partial<Backends>;
+  readonly directory: string;
+  readonly signal: AbortSignal;
+  readonly progress: Progress;
+}
+
+/** More copies wait for leases at the same time. But each must be started, which a short run has less time for. */
+const FAULTY_ENVIRONMENTS_MAX = { usual: 3, quick: 2 };
+
+/** One for each copy of the target, by the name of its stage. */
+export class Environments implements AsyncDisposable {
+  readonly byStage: ReadonlyMap<StageName, Environment>;
+  readonly #over: AbortController;
+  #end: Promise<unknown> | null = null;
+
+  constructor(byStage: ReadonlyMap<StageName, Environment>, over: AbortController) {
+    this.byStage = byStage;
+    this.#over = over;
+  }
+
+  /** Can be called again, to wait for the end. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#over.abort();
+    this.#end ??= Promise.all([...this.byStage.values()].map((environment) => environment[Symbol.asyncDispose]()));
+    await this.#end;
+  }
+}
+
+export async function openEnvironments(
+  target: Target,
+  scenarios: readonly Scenario[],
+  secrets: readonly string[],
+  { directory, backends, size, signal: interrupted, progress }: EnvironmentsOptions,
+): Promise<Environments> {
+  // Toxiproxy may still be on its way when the run is over.
+  const over = new AbortController();
+  const { signal, orFail } = failingTogether(interrupted);
+  const shared = {
+    ...backends,
+    template: new ClusterTemplate(),
+    preparation: new Preparation(),
+    rabbitmq: new SharedRabbitmq(),
+    logs: join(directory, "logs"),
+    secrets,
+    signal,
+    over: over.signal,
+    onStep: progress.step,
+    showsChanges: target.file.tables?.watch !== false,
+  };
+  const apart = scenarios.filter(({ faulty }) => faulty);
+  const usesLinks = apart.some((scenario) => scenario.usesLinks);
+  const isAtBarrier = Object.values(target.file.operations).some(needsStatements);
+  const usesStoreProxy = isAtBarrier || apart.some((scenario) => scenario.usesGate);
+  const opening: Promise<readonly [StageName, Environment]>[] = [];
+  for (const stage of stageNames(target, scenarios, size)) {
+    // What is to run once before the replicas may not run twice at once.
+    if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
+    if (signal.aborted) break;
+    const environment = Environment.open(target, {
+      ...shared,
+      stores: STORES,
+      sqliteControls,
+      stage,
+      usesLinks: usesLinks && stage === LINKED_STAGE,
+      // The gate costs the calm copy time, so it is there only if it is needed.
+      usesGate: stage === "calm" ? isAtBarrier : usesStoreProxy,
+    });
+    opening.push(orFail(environment).then((opened) => [stage, opened]));
+  }
+  const settled = await Promise.allSettled(opening);
+  const environments = new Environments(
+    new Map(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []))),
+    over,
+  );
+  if (!signal.aborted) return environments;
+  await environments[Symbol.asyncDispose]();
+  throw signal.reason;
+}
+
+function faultyEnvironmentsMax({ file }: Target, { takesTurns, orders }: RunSize): number {
+  // Copies are prepared one after the other, which can take longer than the waits that a second one saves.
+  if (orders?.isWhole || (takesTurns && file.start?.prepare !== undefined)) return 1;
+  return FAULTY_ENVIRONMENTS_MAX[takesTurns ? "quick" : "usual"];
+}
+
+function stageNames(target: Target, scenarios: readonly Scenario[], size: RunSize): readonly StageName[] {
+  // Two copies would take each other's messages.
+  if (usesGivenBroker(target.file)) return ["faulty-1"];
+  const faulty = scenarios.filter((scenario) => scenario.faulty);
+  // One copy plays all scenarios with links.
+  const useful = Math.min(faulty.length, faulty.filter(({ usesLinks }) => !usesLinks).length + 1);
+  // A target that the lab does not start exists once, and only the links of its clients can be disturbed.
+  const length = Math.min(useful, target.file.start === undefined ? 1 : faultyEnvironmentsMax(target, size));
+  const names = Array.from({ length }, (_, index) => `faulty-${index + 1}` as const);
+  return length === 0 || faulty.length < scenarios.length ? ["calm", ...names] : names;
+}

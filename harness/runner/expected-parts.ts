@@ -1,0 +1,71 @@
+/** The lab as a run would start it for a target file. Plans only ask which of its parts are there. */
+
+import { linkedDatabase } from "../environment/routes.ts";
+import { alreadyRunning } from "../environment/running-target.ts";
+import { databasesOf, hasDependencies, namesInStart } from "../environment/servers.ts";
+import { skewedClock } from "../environment/skewed-clock.ts";
+import { sqliteFileOf } from "../environment/sqlite-file.ts";
+import { type Database, databasesIn } from "../environment/store.ts";
+import type { Controls } from "../model/run/controls.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import { STORES } from "../stores/list.ts";
+import { usualCallPlan } from "./call-facts.ts";
+import type { EnvironmentParts } from "./plan-context.ts";
+
+/** A run learns this from the statements of a request. Here it is what most services show. */
+const USUAL_STATEMENTS: EnvironmentParts["statements"] = {
+  phasesOf: () => ["before-claim", "claimed", "before-effect", "before-commit", "committed", "replaying"],
+  slowMsOf: () => 250,
+  canFail: () => true,
+  habits: new Map(),
+};
+
+export function expectedParts(file: TargetFile): EnvironmentParts {
+  const given = alreadyRunning(file);
+  if (file.start === undefined) {
+    const isPlain = given.urls.every(({ protocol }) => protocol === "http:");
+    return { ...given, links: { ...given.links, client: isPlain ? "there" : "absent" } };
+  }
+  const names = namesInStart(file);
+  const urls = Array.from({ length: file.start.replicas }, () => new URL("http://127.0.0.1"));
+  const databases = Object.fromEntries(databasesOf(file, STORES).map((name) => [name, ""]));
+  const stores = databasesIn(STORES, databases);
+  return {
+    urls,
+    http2Urls: file.http2 === undefined ? [] : urls,
+    databases,
+    gates: stores.length === 0 ? [] : urls,
+    failpoints: names.has("failpoints") ? {} : null,
+    statements: stores.length === 0 ? null : USUAL_STATEMENTS,
+    links: {
+      client: "there",
+      database: linkedDatabase(stores) === null ? "absent" : "there",
+      processor: names.has("processor") ? "there" : "absent",
+    },
+    ...(hasDependencies(file) && { dependencies: { plans: { of: () => usualCallPlan(file) } } }),
+    powers: expectedControls(file, stores),
+  };
+}
+
+function expectedControls(file: TargetFile, databases: readonly Database[]): Controls {
+  const database = databases.flatMap(({ store }) => store.faults.database ?? []);
+  const store = databases.flatMap(({ store }) => store.faults.store ?? []);
+  const skewed = skewedClock();
+  return {
+    ...{ pause: never, resume: never, kill: never, stop: never, restart: never },
+    ...(skewed && { skewedClock: { env: skewed, isWrong: never } }),
+    ...(file.start?.redeploy && { redeployed: file.start.redeploy.env }),
+    ...((namesInStart(file).has("processor") || hasDependencies(file)) && { instruct: never }),
+    ...(database.length > 0 && { database: placeholders(database) }),
+    ...(database.length === 0 && sqliteFileOf(file) && { sqlite: placeholders(["learnWrites", "failOnce"]) }),
+    ...(store.length > 0 && { store: placeholders(store) }),
+  };
+}
+
+function placeholders<Name extends string>(names: readonly Name[]): Record<Name, typeof never> {
+  return Object.fromEntries(names.map((name) => [name, never])) as Record<Name, typeof never>;
+}
+
+function never(): Promise<never> {
+  return Promise.reject(new Error("a dry run plays nothing"));
+}

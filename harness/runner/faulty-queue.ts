@@ -1,0 +1,80 @@
+/** Which faulty copy plays which scenario next. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { StageName } from "../model/run/event.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import { harmRankOf } from "./budget.ts";
+import type { Progress } from "./progress.ts";
+import type { Stage } from "./stage.ts";
+
+/** Only this copy has links, because Toxiproxy costs every statement time. */
+export const LINKED_STAGE: StageName = "faulty-1";
+
+const LOOK_EVERY_MS = 50;
+
+export interface Turn {
+  readonly stage: Stage;
+  readonly scenario: Scenario;
+}
+
+export class FaultyQueue {
+  readonly #waiting: Scenario[];
+  readonly #needsToxiproxy: (turn: Turn) => boolean;
+
+  constructor(
+    scenarios: readonly Scenario[],
+    rank: (scenario: Scenario) => number,
+    needsToxiproxy: (turn: Turn) => boolean,
+  ) {
+    this.#needsToxiproxy = needsToxiproxy;
+    this.#waiting = scenarios.filter(({ faulty }) => faulty).sort((one, other) => rank(one) - rank(other));
+  }
+
+  /** The turns of one copy. */
+  async *turnsOf(given: Stage, progress: Progress): AsyncIterable<Turn> {
+    const stage = yield* this.#untilLinked(given, progress);
+    yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE);
+  }
+
+  /** The turns while Toxiproxy is fetched. Returns the stage with its links, if they are needed and come in time. */
+  async *#untilLinked(stage: Stage, progress: Progress): AsyncGenerator<Turn, Stage> {
+    const { lateLinks } = stage.running;
+    if (lateLinks === undefined) return stage;
+    let isFetching = true;
+    const stop = (): void => {
+      isFetching = false;
+    };
+    // `open` throws what went wrong.
+    lateLinks.fetching.then(stop, stop);
+    yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks);
+    if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
+    if (isFetching) progress.step("the faults of the network wait for Toxiproxy");
+    while (isFetching && !stage.signal.aborted) await sleep(LOOK_EVERY_MS);
+    return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };
+  }
+
+  *#take(stage: Stage, canRun: (scenario: Scenario) => boolean): Iterable<Turn> {
+    for (;;) {
+      const scenario = this.#waiting.find(canRun);
+      if (scenario === undefined) return;
+      this.#waiting.splice(this.#waiting.indexOf(scenario), 1);
+      yield { stage, scenario };
+    }
+  }
+}
+
+/**
+ * Orders come first, since they need whole connections. Long scenarios come last: the others need requests that feel
+ * nothing of an earlier fault. Among the long ones, those with links come first, since only one copy can play them.
+ */
+export function rankOf({ usesGate, isLong, usesLinks, exercises }: Scenario): number {
+  if (usesGate) return 0;
+  if (!isLong || exercises.includes("unrelated-keys-are-unaffected")) return 1;
+  return usesLinks ? 2 : 3;
+}
+
+/** The rank under a budget: the interleavings, the core's checks for double effects, and then the rest by harm. */
+export function urgencyOf(scenario: Scenario, isCore: boolean): number {
+  if (scenario.usesGate) return 0;
+  return 1 + 2 * harmRankOf(scenario) + (isCore ? 0 : 1);
+}

@@ -1,0 +1,189 @@
+/**
+ * What a plan may know: facts from the target file, without its texts, what the lab can do, and the size of the run.
+ */
+
+import { randomOf } from "../core/random.ts";
+import type { CallPlans } from "../environment/dependencies/call-plans.ts";
+import type { RunningTarget } from "../environment/running-target.ts";
+import type { StatementFailpoints } from "../environment/statement-failpoints.ts";
+import type { StoreProxy } from "../model/run/event.ts";
+import { FLOOR_MS_MAX, type InterleavingLimits } from "../model/run/interleaving.ts";
+import type { LoadLimits } from "../model/run/load.ts";
+import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { otherSubscribers } from "../model/target/fan-out.ts";
+import { changeableFields, freeTexts, invalidListText, spellingsOf, variedFields } from "../model/target/payload.ts";
+import type { Target, TargetOperation } from "../model/target/target.ts";
+import { withCalls } from "./call-facts.ts";
+
+export interface RunSize extends LoadLimits {
+  readonly seed: number;
+  readonly rounds: number;
+  readonly samples: number;
+  /** The largest burst. */
+  readonly concurrency: number;
+  /** A quick run of all scenarios: of the long ones it includes only the core. Reports store it under this name. */
+  readonly takesTurns?: boolean | undefined;
+  /** Which orders of statements are played. Default: a fixed number of those with the fewest switches. */
+  readonly orders?: InterleavingLimits | undefined;
+  /** The run ends by this time, by the clock of `performance.now`. */
+  readonly scenariosUntil?: number | undefined;
+  /** False: the target was seen to refuse a reference that it already has, even with a new key. */
+  readonly repeatsReference?: boolean;
+  /** A duplicate of a request in flight was not told to wait, whatever the contract says. */
+  readonly holdsDuplicates?: boolean;
+}
+
+/** What plans ask of a running target. A dry run describes these parts without starting them. */
+export interface EnvironmentParts extends Pick<RunningTarget, "urls" | "http2Urls" | "powers" | "links" | "databases"> {
+  readonly gates: { readonly length: number };
+  readonly failpoints: object | null;
+  readonly dependencies?: { readonly plans: Pick<CallPlans, "of"> };
+  readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail" | "habits"> | null;
+}
+
+/** Bursts that are played beside the largest one: a pair, and enough requests to fill an ordinary connection pool. */
+const SMALLER_BURSTS = [2, 10];
+
+export function planContextOf(
+  target: Target,
+  running: EnvironmentParts,
+  size: RunSize,
+  scenario: Scenario,
+): PlanContext {
+  const { file, contract } = target;
+  const gates: [StoreProxy, ...StoreProxy[]] = ["last-body-byte", "last-header-byte"];
+  if (running.http2Urls.length > 0) gates.push("http2");
+  return {
+    random: randomOf(size.seed).fork(scenario.id),
+    rounds: size.rounds,
+    samples: size.samples,
+    isCoreOnly: size.takesTurns ?? false,
+    repeatsReference: size.repeatsReference ?? true,
+    holdsDuplicates: size.holdsDuplicates ?? false,
+    bursts: burstSizes(size.concurrency),
+    inFlightMax: size.inFlightMax,
+    share: size.share,
+    crowdMax: size.crowdMax,
+    gates,
+    replicas: running.urls.length,
+    canPause: running.powers.pause !== undefined,
+    canKill: running.powers.kill !== undefined,
+    canSkewClock: running.powers.skewedClock !== undefined,
+    canRedeploy: running.powers.redeployed !== undefined,
+    hasDatabase: running.powers.database !== undefined,
+    hasSqlite: running.powers.sqlite !== undefined,
+    canCrashDatabase: running.powers.database?.crash !== undefined,
+    canRestartStore: running.powers.store !== undefined,
+    canEvict: running.powers.store?.evict !== undefined,
+    canFailOver: running.powers.store?.fallBehind !== undefined,
+    hasProcessor: running.powers.instruct !== undefined,
+    // A message takes no link from the harness to a replica.
+    links: {
+      ...running.links,
+      ...(Object.keys(file.operations).every((name) => wayOf(file, name) === "queue") ? { client: "absent" } : {}),
+    },
+    seesStatements:
+      running.statements !== null && Object.values(file.operations).every(({ failpoints }) => failpoints === undefined),
+    unrecognisedWrite: [...(running.statements?.habits.values() ?? [])].flatMap(
+      ({ unrecognised }) => unrecognised ?? [],
+    )[0],
+    orders: ordersOf(target, running, size),
+    callers: nonEmpty(Object.keys(file.callers)),
+    credentials: Object.fromEntries(
+      Object.entries(file.callers).flatMap(([name, { also = [], login }]) => {
+        const count = also.length + (login === undefined ? 0 : 1);
+        return count === 0 ? [] : [[name, count]];
+      }),
+    ),
+    endpoints: nonEmpty(
+      Object.entries(file.operations).map(([name, operation]) =>
+        withCalls(endpointOf(name, operation, target, running), running.dependencies?.plans.of(name)),
+      ),
+    ),
+    contract,
+  };
+}
+
+function wayOf({ deliveries }: Target["file"], name: string): Endpoint["delivery"] {
+  const delivery = deliveries?.[name];
+  if (delivery === undefined) return null;
+  return delivery.queue === undefined ? "webhook" : "queue";
+}
+
+/** One switch shows most races. The counts apply to each pair of requests. */
+const INTERLEAVING_LIMITS = {
+  usual: { switchesMax: 2, counts: { fresh: 32, finished: 8, orphaned: 8 } },
+  quick: { switchesMax: 1, counts: { fresh: 16, finished: 2, orphaned: 0 } },
+};
+
+/** Each scenario of interleavings gets this share of the remaining budget, so that the faults get most of it. */
+const INTERLEAVINGS_SHARE = 0.1;
+const FLOOR_SHARE = 0.3;
+
+function ordersOf({ file }: Target, { gates, databases }: EnvironmentParts, size: RunSize): PlanContext["orders"] {
+  if (file.start === undefined) return { skip: "the lab did not start the target, so it cannot hold its statements" };
+  if (file.start.replicas < 2) return { skip: "orders of statements need a second replica (start.replicas)" };
+  if (Object.keys(databases).length === 0) {
+    return {
+      skip: "the target uses no store of the lab, such as ${postgres} in start.env, so no statement can be held",
+    };
+  }
+  if (gates.length < 2) {
+    return { skip: "the URL of the database asks for TLS, where no statement can be held" };
+  }
+  const kind = size.takesTurns ? "quick" : "usual";
+  const leftMs = (size.scenariosUntil ?? Infinity) - performance.now();
+  const floorMs = Math.min(FLOOR_MS_MAX, Math.max(0, leftMs) * FLOOR_SHARE);
+  return (
+    size.orders ?? {
+      ...INTERLEAVING_LIMITS[kind],
+      floorMs,
+      ms: Math.max(0, leftMs) * INTERLEAVINGS_SHARE,
+      isWhole: false,
+    }
+  );
+}
+
+function endpointOf(
+  name: string,
+  operation: TargetOperation,
+  { file, contract }: Target,
+  { failpoints, statements }: EnvironmentParts,
+): Endpoint {
+  return {
+    name,
+    fields: changeableFields(operation),
+    variations: variedFields(operation),
+    texts: freeTexts(operation),
+    spellings: spellingsOf(operation, contract),
+    pairs: operation.different.length,
+    hasInvalid: operation.invalid !== undefined && file.deliveries?.[name] === undefined,
+    hasList: file.deliveries?.[name] === undefined && invalidListText(operation) !== null,
+    delivery: wayOf(file, name),
+    ...(file.deliveries && { subscribers: otherSubscribers(file.deliveries, name) }),
+    hasBody: operation.request.body !== undefined,
+    hasSetup: operation.setup !== undefined,
+    query: operation.query ?? null,
+    slowMs: operation.slow?.ms ?? statements?.slowMsOf(name) ?? null,
+    canFail: operation.fails !== undefined || (statements?.canFail(name) ?? false),
+    isSigned: operation.sign !== undefined,
+    hasLarge: operation.large !== undefined,
+    phases:
+      operation.failpoints === undefined
+        ? (statements?.phasesOf(name) ?? [])
+        : failpoints === null
+          ? []
+          : operation.failpoints.phases,
+    isDownstream: operation.downstream,
+  };
+}
+
+function burstSizes(largest: number): readonly [number, ...number[]] {
+  return nonEmpty([...SMALLER_BURSTS.filter((size) => size < largest), largest]);
+}
+
+function nonEmpty<Value>(values: readonly Value[]): readonly [Value, ...Value[]] {
+  const [first, ...others] = values;
+  if (first === undefined) throw new Error("a target has at least one caller, one operation, and one size of bursts");
+  return [first, ...others];
+}

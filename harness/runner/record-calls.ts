@@ -1,0 +1,83 @@
+/** Writes the calls of an environment into the history, tied to their operations and without secrets. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Dependencies } from "../environment/dependencies/dependencies.ts";
+import { candidatesOf, type SettledCall, settledCalls } from "../environment/dependencies/settled-calls.ts";
+import { digestOf } from "../environment/processor/keyed-request.ts";
+import { type Outbound, type OutboundCall, type Route, siteOf } from "../model/run/outbound.ts";
+import { redacted } from "../model/target/secrets.ts";
+import type { Stage } from "./stage.ts";
+
+/** The calls are over when none has come for this long. Background jobs get more time. */
+const QUIET_MS = { awaited: 250, late: 2_000 };
+const QUIET_WITHIN_MS = 10_000;
+const LOOK_EVERY_MS = 50;
+
+export async function recordCalls(stage: Stage): Promise<void> {
+  const { name, journal, now, running, signal } = stage;
+  const { dependencies } = running;
+  const lesson = dependencies?.plans.lesson;
+  if (dependencies === undefined || !lesson) return;
+  await untilQuiet(dependencies, signal);
+  const footprints = lesson.footprints();
+  dependencies.plans.noteSites(Object.values(footprints).flat());
+  const outbound = outboundOf(stage, dependencies, footprints, lesson.endedAt);
+  journal.record({ type: "calls", at: now(), stage: name, outbound });
+}
+
+async function untilQuiet(dependencies: Dependencies, signal: AbortSignal): Promise<void> {
+  const hasJobs = dependencies.log.calls.some(
+    ({ noun, isAwaited, isFired }) => noun !== null && !isAwaited && !isFired,
+  );
+  const end = performance.now() + QUIET_WITHIN_MS;
+  const quietMs = QUIET_MS[hasJobs ? "late" : "awaited"];
+  while (dependencies.log.quietMs < quietMs && performance.now() < end && !signal.aborted) await sleep(LOOK_EVERY_MS);
+}
+
+function outboundOf(
+  stage: Stage,
+  { log, plans }: Dependencies,
+  footprints: Outbound["footprints"],
+  from: number,
+): Outbound {
+  const clean = (text: string): string => redacted(text, stage.secrets);
+  const sites = Object.values(footprints).flat();
+  // Where operations always name themselves, a call without a name is that of the setup in flight.
+  const isNamed = (call: Route): boolean => sites.every((site) => site.isNamed || siteOf(site) !== siteOf(call));
+  const isOfSetup = ({ call, tie }: SettledCall): boolean =>
+    tie === null
+      ? call.flights.some(({ owner }) => owner.isSetup) &&
+        (isNamed(call) || candidatesOf(call).every(({ isSetup }) => isSetup))
+      : tie.owner.isSetup && !plans.isLate(siteOf(call));
+  const kept = settledCalls(log, plans.awaited).filter(
+    (one) =>
+      one.call.result === "undeclared" ||
+      (one.call.at >= from && !isOfSetup(one) && (one.tie !== null || one.call.noun !== null)),
+  );
+  const untied = kept.filter(({ tie }) => tie === null).flatMap(({ call }) => candidatesOf(call));
+  return {
+    calls: kept.map((one) => callOf(stage, one, clean)),
+    uncertain: [...new Set(untied.map(({ reference }) => reference))],
+    footprints,
+    called: [...new Set(log.calls.map(({ dependency }) => dependency))],
+    refusedHosts: [...log.refusedHosts].map(clean),
+  };
+}
+
+function callOf({ now }: Stage, { call, tie, sharedWith }: SettledCall, clean: (text: string) => string): OutboundCall {
+  const { dependency, route, noun, key, result, isGuarded, made } = call;
+  return {
+    at: Math.round(now() - (performance.now() - call.at) * 1000),
+    dependency,
+    route,
+    noun: noun ?? "read",
+    // Two keys may differ only in a secret.
+    key: key === null || clean(key) === key ? key : `${clean(key)} (${digestOf(key)})`,
+    result,
+    ...(made.id !== undefined && { id: clean(made.id) }),
+    ...(made.amount !== undefined && { amount: clean(made.amount) }),
+    ...(made.undoes !== undefined && { undoes: clean(made.undoes) }),
+    ...(isGuarded && { isGuarded }),
+    ...(tie && { tie: { reference: tie.owner.reference, endpoint: tie.owner.endpoint, by: tie.by } }),
+    ...(sharedWith && { sharedWith: sharedWith.reference }),
+  };
+}

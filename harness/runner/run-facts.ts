@@ -1,0 +1,82 @@
+/** What a run knows of its target when it begins, as the history keeps it. No secrets. */
+
+import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
+import type { ReplaySettings } from "../model/run/replay-settings.ts";
+import type { Contract } from "../model/target/contract.ts";
+import { redacted } from "../model/target/secrets.ts";
+import { callFactsOf } from "./call-facts.ts";
+import type { Found } from "./readiness.ts";
+import type { Stage } from "./stage.ts";
+
+export interface FactsOptions {
+  readonly seed: number;
+  readonly version: string;
+  readonly command: string;
+  readonly recipe?: ReplaySettings;
+  /** What the plain requests showed. */
+  readonly found?: Pick<Found, "notes" | "foreignColumns" | "totals">;
+}
+
+export function runFactsOf({ runId, target, running, secrets, sessions }: Stage, options: FactsOptions): RunFacts {
+  const { file, contract } = target;
+  const { found } = options;
+  const notes = [...sessions.notes, ...(found?.notes ?? [])];
+  return {
+    runId,
+    seed: options.seed,
+    startedAt: new Date().toISOString(),
+    version: options.version,
+    target: file.name,
+    command: options.command,
+    ...(options.recipe && { recipe: options.recipe }),
+    urls: running.urls.map((url) => redacted(withoutPassword(url), secrets)),
+    callers: Object.keys(file.callers),
+    callerHeaders: mapValues(file.callers, (_, name) => Object.keys(sessions.headersOf(name))),
+    endpoints: mapValues(
+      file.operations,
+      (operation, name): EndpointFacts => ({
+        success: operation.success,
+        invalidStatus: operation.invalidStatus,
+        ...(operation.refused && { refused: operation.refused }),
+        ...(operation.pending && { pending: operation.pending }),
+        ...(operation.setup && { hasSetup: true }),
+        answer: operation.answer ?? null,
+        slowMs: operation.slow?.ms ?? running.statements?.slowMsOf(name) ?? null,
+        writes: (running.statements?.writes.get(name) ?? []).map((write) => ({
+          ...write,
+          text: redacted(write.text, secrets),
+        })),
+        ...callFactsOf(operation, running.dependencies?.plans.of(name)),
+        ...(found?.totals[name] && { totals: found.totals[name] }),
+        ...(found?.foreignColumns[name]?.length && { foreignColumns: found.foreignColumns[name] }),
+      }),
+    ),
+    contract: contract satisfies Contract,
+    books: {
+      effects: file.effects !== undefined,
+      records: file.records !== undefined,
+      downstream: running.processor !== null,
+      ...(file.totals && { totals: true }),
+    },
+    ...(running.dependencies?.plans.lesson && { dependencies: running.dependencies.facts }),
+    ...(notes.length > 0 && { notes: notes.map((note) => redacted(note, secrets)) }),
+    ...(file.deliveries && { isReceiver: true as const }),
+    ...(file.limits && { limits: file.limits }),
+    ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),
+    completedStates: file.records?.completed ?? [],
+  };
+}
+
+function withoutPassword(url: URL): string {
+  const copy = new URL(url);
+  copy.username = "";
+  copy.password = "";
+  return copy.href;
+}
+
+function mapValues<Value, Result>(
+  record: Readonly<Record<string, Value>>,
+  map: (value: Value, name: string) => Result,
+): Record<string, Result> {
+  return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value, name)]));
+}

@@ -1,0 +1,166 @@
+/**
+ * The order in which a run plays its scenarios. The calm copy of the target plays one scenario after another, and the
+ * background scenarios at the same time. Meanwhile the faulty copies play the scenarios whose faults others would feel,
+ * one at a time on each copy.
+ */
+
+import { setMaxListeners } from "node:events";
+import { Failure } from "../core/fail.ts";
+import type { Plan, Scenario } from "../model/run/scenario.ts";
+import { Budget, harmRankOf } from "./budget.ts";
+import { FaultyQueue, rankOf, type Turn, urgencyOf } from "./faulty-queue.ts";
+import { planContextOf, type RunSize } from "./plan-context.ts";
+import type { Progress } from "./progress.ts";
+import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
+import { type Again, play } from "./scenario-runner.ts";
+import type { Stage } from "./stage.ts";
+
+/** One of them is `calm`, unless every scenario is `faulty`. The others play the faulty scenarios. */
+export type Stages = readonly [Stage, ...Stage[]];
+
+interface Setting {
+  readonly size: RunSize;
+  readonly budget: Budget;
+  readonly progress: Progress;
+}
+
+const ENDED_EARLY = "left out, because the run ended early";
+const BUDGET_SPENT = "left out, because the time of --budget was over";
+
+/** Throws the first error, which also stops all other scenarios. The history names every scenario, even then. */
+export async function runAll(
+  stages: Stages,
+  scenarios: readonly Scenario[],
+  given: RunSize,
+  progress: Progress,
+): Promise<void> {
+  const size = sizeFor(scenarios, given);
+  for (const { background, timeoutMs } of stages) background.fit(size.takesTurns ?? false, timeoutMs);
+  const waiting = new Set(scenarios);
+  const budget = new Budget(size.scenariosUntil);
+  try {
+    await runWaiting(stages, waiting, { size, budget, progress });
+  } finally {
+    for (const scenario of waiting) skip(stages[0], scenario, { reason: ENDED_EARLY });
+  }
+}
+
+/** Removes each scenario from `waiting` when its turn comes. */
+async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget, progress }: Setting): Promise<void> {
+  const hasBudget = size.scenariosUntil !== undefined;
+  const byHarm = (all: readonly Scenario[]) =>
+    all.toSorted((one, other) => (hasBudget ? harmRankOf(one) - harmRankOf(other) : 0));
+  const scenarios = [...waiting];
+  const calm = stages.find(({ name }) => name === "calm") ?? stages[0];
+  const faulty = stages.filter(({ name }) => name !== "calm");
+  const planFor = ({ stage, scenario }: Turn): Plan =>
+    planOf(scenario, planContextOf(stage.target, stage.running, size, scenario));
+  const runEach = async (turns: Iterable<Turn> | AsyncIterable<Turn>): Promise<void> => {
+    const again: Again[] = [];
+    for await (const { stage: on, scenario } of turns) {
+      waiting.delete(scenario);
+      const planned = planFor({ stage: on, scenario });
+      const plan = budget.signal.aborted && !("skip" in planned) ? { skip: BUDGET_SPENT } : planned;
+      if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
+      const missed = await runOne(
+        budget.timingRestarts(on),
+        { ...scenario, exercises: exercisesOf(scenario, size) },
+        plan,
+        budget,
+      );
+      if (missed !== null) again.push(missed);
+    }
+    if (again.length > AGAIN_MAX) return;
+    // The machine has less to do by now.
+    for (const runAgain of again) await runAgain();
+  };
+  const isCore = (scenario: Scenario): boolean =>
+    !scenario.isLong || (scenario.isCore?.(planContextOf(calm.target, calm.running, size, scenario)) ?? false);
+  const queue = new FaultyQueue(scenarios, hasBudget ? (one) => urgencyOf(one, isCore(one)) : rankOf, (turn) =>
+    hasNetworkFault(planFor(turn)),
+  );
+  const background = scenarios.filter((scenario) => scenario.isBackground && !scenario.faulty);
+  const others = scenarios.filter((scenario) => !scenario.isBackground && !scenario.faulty);
+  // Scenarios that share replicas would together exceed a limit.
+  const isLimited = size.inFlightMax !== undefined;
+  const faultFreeLanes = isLimited
+    ? [byHarm([...others, ...background])]
+    : [...background.map((one) => [one]), byHarm(others)];
+  const undisturbed = (signal: AbortSignal): readonly Promise<void>[] =>
+    faultFreeLanes.map((lane) => runEach(lane.map((scenario) => ({ stage: { ...calm, signal }, scenario }))));
+  const disturbed = (signal: AbortSignal): readonly Promise<void>[] =>
+    faulty.map((stage) => runEach(queue.turnsOf({ ...stage, signal }, progress)));
+  const stop = [calm.signal, budget.signal];
+  if (!faulty.includes(calm) && !(isLimited && calm.target.file.start === undefined)) {
+    await allOrNone(stop, (signal) => [...undisturbed(signal), ...disturbed(signal)]);
+    return;
+  }
+  // There is one copy, which feels every fault.
+  await allOrNone(stop, undisturbed);
+  await allOrNone(stop, disturbed);
+}
+
+/**
+ * For each copy. If faults miss in more scenarios, the target never reaches the phases, and playing again would not
+ * help.
+ */
+const AGAIN_MAX = 2;
+
+/** Resolves to a function that plays the scenario again, or to null when that is not needed. */
+async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budget): Promise<Again | null> {
+  if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip });
+  if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, isLacking: true });
+  const again = await orSkip(stage, scenario, budget, () => play(stage, scenario, plan));
+  return again && (() => orSkip(stage, scenario, budget, again));
+}
+
+async function orSkip<Value>(
+  stage: Stage,
+  scenario: Scenario,
+  budget: Budget,
+  playing: () => Promise<Value>,
+): Promise<Value | null> {
+  try {
+    const played = await playing();
+    // Requests of its last step may have been aborted.
+    budget.signal.throwIfAborted();
+    return played;
+  } catch (error) {
+    if (budget.signal.aborted) return skip(stage, scenario, { reason: BUDGET_SPENT, isCutShort: true });
+    if (!(error instanceof Failure && error.code === "unavailable")) throw error;
+    return skip(stage, scenario, { reason: error.message });
+  }
+}
+
+function skip(
+  { journal, now }: Stage,
+  { id, title }: Scenario,
+  why: { readonly reason: string; readonly isLacking?: boolean; readonly isCutShort?: true },
+): null {
+  journal.record({ type: "scenario", at: now(), id, state: "skipped", title, ...why });
+  return null;
+}
+
+/** Runs lanes at the same time. When one fails, the others are stopped, and the first error is thrown. */
+async function allOrNone(
+  outer: readonly AbortSignal[],
+  lanes: (signal: AbortSignal) => readonly Promise<void>[],
+): Promise<void> {
+  const stop = new AbortController();
+  const failures: unknown[] = [];
+  await Promise.all(
+    lanes(manyListeners(AbortSignal.any([...outer, stop.signal]))).map((lane) =>
+      lane.catch((error: unknown) => {
+        failures.push(error);
+        stop.abort();
+      }),
+    ),
+  );
+  if (failures.length > 0) throw failures[0];
+}
+
+/** Every waiting client listens to this signal. Node would report so many listeners as a leak. */
+function manyListeners(signal: AbortSignal): AbortSignal {
+  setMaxListeners(0, signal);
+  return signal;
+}

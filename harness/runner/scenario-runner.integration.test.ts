@@ -1,0 +1,221 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { serving, stageAt } from "../dev/testing/stage.ts";
+import { Failpoints } from "../environment/failpoints.ts";
+import type { Scenario, Step } from "../model/run/scenario.ts";
+import { readHistory } from "../recording/read-history.ts";
+import { play } from "./scenario-runner.ts";
+
+const SCENARIO: Scenario = { id: "tested", title: "", requirement: "", exercises: [], plan: () => ({ skip: "" }) };
+const STEPS: readonly Step[] = [
+  {
+    do: "during",
+    fault: { fault: "throw", at: { operation: "struck", phase: "claimed", pass: 1 } },
+    steps: [{ do: "send", attempts: [{ operation: "struck", endpoint: "create", caller: "alice" }] }],
+  },
+];
+
+test("a scenario whose fault never struck is played once more under fresh names, and counts as it went then", async () => {
+  await using failpoints = await Failpoints.open();
+  await using target = await asking(failpoints, { from: 2 });
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  const path = join(directory, "history.ndjson");
+  try {
+    {
+      await using stage = await stageAt(target.url, failpoints, path);
+      const again = await play(stage, SCENARIO, STEPS);
+      expect(again).not.toBeNull();
+      await again?.();
+    }
+    const [history] = (await readHistory(path)).scenarios;
+    expect(history?.scenario.finished).toBe(true);
+    expect(history?.missedFaults).toEqual([]);
+    expect(history?.faults.map(({ operation }) => operation)).toEqual(["tested/struck~2"]);
+    expect(history?.attempts.map(({ attempt }) => attempt.operation)).toEqual(["tested/struck", "tested/struck~2"]);
+    expect(new Set(target.keys).size).toBe(2);
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
+
+test("one whose fault struck is finished", async () => {
+  await using failpoints = await Failpoints.open();
+  await using target = await asking(failpoints, { from: 1 });
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  try {
+    await using stage = await stageAt(target.url, failpoints, join(directory, "history.ndjson"));
+    expect(await play(stage, SCENARIO, STEPS)).toBeNull();
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
+
+test("an attempt that fails on its way to the phase at which a fault waits for it is sent again, until it is there", async () => {
+  await using failpoints = await Failpoints.open();
+  const asked: string[] = [];
+  await using target = await serving(async (key, respond) => {
+    asked.push(key);
+    if (asked.length < 3) return respond({ status: "503" });
+    await fetch(failpoints.url, { method: "POST", body: JSON.stringify({ phase: "claimed", key, replica: "0" }) });
+    respond({ status: "500" });
+  });
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  const [step] = STEPS as readonly [Extract<Step, { do: "during" }>];
+  const patient = { operation: "struck", endpoint: "create", caller: "alice", patientUntilStruck: true };
+  try {
+    await using stage = await stageAt(target.url, failpoints, join(directory, "history.ndjson"));
+    expect(await play(stage, SCENARIO, [{ ...step, steps: [{ do: "send", attempts: [patient] }] }])).toBeNull();
+    expect(asked).toHaveLength(3);
+    expect(new Set(asked).size).toBe(1);
+    // Where no fault waits for it, a failure is its answer.
+    asked.length = 0;
+    await play(stage, SCENARIO, [{ do: "send", attempts: [{ ...patient, operation: "unplaced" }] }]);
+    expect(asked).toHaveLength(1);
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
+
+test("no operation is attempted again when its retention is over", async () => {
+  const asked: string[] = [];
+  await using target = await serving((key, respond) => {
+    asked.push(key);
+    respond({});
+  });
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  const one = { operation: "one", endpoint: "create", caller: "alice" };
+  const retry: readonly Step[] = [
+    { do: "send", attempts: [one] },
+    { do: "persist", attempts: [one] },
+    { do: "burst", gate: "none", mayMiss: true, attempts: [one, one] },
+  ];
+  try {
+    await using stage = await stageAt(target.url, null, join(directory, "history.ndjson"));
+    const contract = { ...stage.target.contract, retentionMs: 1_000 };
+    const forgetful = { ...stage, target: { ...stage.target, contract } };
+    await play(forgetful, SCENARIO, [{ do: "send", attempts: [one] }, { do: "wait", ms: 1_000 }, ...retry]);
+    expect(asked).toHaveLength(1);
+    await play(stage, SCENARIO, retry);
+    expect(asked).toHaveLength(5);
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
+
+test("what was sent while a fault was at work and is lost when it is healed says nothing of the target", async () => {
+  await using failpoints = await Failpoints.open();
+  const SILENT = 4;
+  let requests = 0;
+  await using target = await serving(async (key, respond) => {
+    requests += 1;
+    if (requests <= SILENT) return;
+    await fetch(failpoints.url, { method: "POST", body: JSON.stringify({ phase: "claimed", key, replica: "0" }) });
+    respond({});
+  });
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  const [step] = STEPS as readonly [Extract<Step, { do: "during" }>];
+  const silent = Array.from({ length: SILENT }, (_, number) => ({
+    operation: `silent-${number}`,
+    endpoint: "create",
+    caller: "alice",
+  }));
+  try {
+    await using stage = await stageAt(target.url, failpoints, join(directory, "history.ndjson"));
+    const steps: readonly Step[] = [
+      { ...step, steps: [{ do: "start", attempts: silent }, { do: "wait", ms: 100 }, ...step.steps] },
+      { do: "join" },
+      { do: "send", attempts: silent },
+    ];
+    expect(await play({ ...stage, timeoutMs: 400 }, SCENARIO, steps)).toBeNull();
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
+
+test("a fault that the target's own reconciler forestalled is told, and leaves no doubt", async () => {
+  await using failpoints = await Failpoints.open();
+  await using target = await serving(async (key, respond) => {
+    await fetch(failpoints.url, { method: "POST", body: JSON.stringify({ phase: "reconciling", key, replica: "" }) });
+    respond({});
+  });
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  const path = join(directory, "history.ndjson");
+  try {
+    {
+      await using stage = await stageAt(target.url, failpoints, path);
+      await play(stage, SCENARIO, STEPS);
+    }
+    const [history] = (await readHistory(path)).scenarios;
+    expect(history?.missedFaults).toEqual([]);
+    expect(history?.forestalledFaults).toEqual([expect.stringContaining("claimed of tested/struck")]);
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
+
+test("one whose burst on a used key never overlapped is played once more too, and a race in it then counts", async () => {
+  await using failpoints = await Failpoints.open();
+  // By its own clock the target has one request after another, and from the fourth on all of them at once.
+  let requests = 0;
+  await using target = await serving((_, respond) => {
+    requests += 1;
+    const [arrived, answered] = requests < 4 ? [requests * 10, requests * 10 + 1] : [100, 200];
+    respond({ arrived: `${arrived}`, answered: `${answered}` });
+  });
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  const path = join(directory, "history.ndjson");
+  const plan = { operation: "raced", endpoint: "create", caller: "alice" };
+  try {
+    {
+      await using stage = await stageAt(target.url, failpoints, path);
+      const again = await play(stage, SCENARIO, [
+        { do: "send", attempts: [plan] },
+        { do: "burst", gate: "last-body-byte", attempts: [plan, plan] },
+      ]);
+      expect(again).not.toBeNull();
+      await again?.();
+    }
+    const [history] = (await readHistory(path)).scenarios;
+    expect(history?.receipts.map(({ inFlight }) => inFlight)).toEqual([1, 2]);
+    expect(history?.scenario.unraced).toBe(0);
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
+
+test.each([
+  ["201", true],
+  ["409", false],
+])(
+  "one whose duplicates were to find the holder at work, and got %s, is played once more: %s",
+  async (status, isAgain) => {
+    await using target = await serving((_, respond) => respond({ status }));
+    const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+    const plan = { operation: "held", endpoint: "create", caller: "alice" };
+    try {
+      await using stage = await stageAt(target.url, null, join(directory, "history.ndjson"));
+      const burst = { do: "burst", gate: "last-body-byte", mayMiss: true, meetsHolders: true } as const;
+      const again = await play(stage, SCENARIO, [{ ...burst, attempts: [plan, plan] }]);
+      expect(again !== null).toBe(isAgain);
+    } finally {
+      await rm(directory, { recursive: true });
+    }
+  },
+);
+
+/** A server that asks the lab at its only phase from the given request on, as one that was late for the fault before. */
+async function asking(
+  failpoints: Failpoints,
+  { from }: { readonly from: number },
+): Promise<{ readonly url: URL; readonly keys: string[] } & AsyncDisposable> {
+  const keys: string[] = [];
+  const server = await serving(async (key, respond) => {
+    keys.push(key);
+    const question = JSON.stringify({ phase: "claimed", key, replica: "0" });
+    if (keys.length >= from) await fetch(failpoints.url, { method: "POST", body: question });
+    respond({});
+  });
+  return { ...server, keys };
+}

@@ -1,0 +1,308 @@
+/** Plays the steps of a plan, and writes down what happened. It knows nothing of right and wrong. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Flight, receiptOf } from "../burst/receipt.ts";
+import { settleAll } from "../core/settle-all.ts";
+import type { Watch } from "../environment/process/supervision.ts";
+import { hasLongLease, isRetryInTime } from "../model/run/retry-policy.ts";
+import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
+import { RETRY_MS } from "../model/run/tolerances.ts";
+import type { Outcome } from "../model/target/operation.ts";
+import { AttemptBuilder, type BuiltAttempt } from "./attempt-builder.ts";
+import { FaultRunner } from "./fault-runner.ts";
+import { runInterleavings } from "./interleavings.ts";
+import { conditionAtStore, type Landed } from "./message-record.ts";
+import { PlacedFaults } from "./placed-faults.ts";
+import { replicaWatch } from "./replica-watch.ts";
+import { askUntilFinal, type RetryingClient } from "./retrying-client.ts";
+import { Sender } from "./sender.ts";
+import type { Stage } from "./stage.ts";
+
+/** How often a burst that did not overlap is repeated before it counts as one that never does. */
+const BURST_TRIES = 5;
+/** Limit for the tries of a request that meets dead connections in a pool. */
+const APPROACHES_MAX = 10;
+
+/** Plays a scenario once more. */
+export type Again = () => Promise<unknown>;
+
+/**
+ * A busy machine can keep an attempt for too long from the phase at which a fault waits, or answer the attempts of a
+ * burst one after another. Then the scenario is worth playing once more, under fresh names: resolves to what does
+ * that, or to null.
+ */
+export async function play(stage: Stage, scenario: Scenario, steps: readonly Step[]): Promise<Again | null> {
+  const { journal, now } = stage;
+  const runner = new Runner(stage, scenario.id);
+  const { id, title, requirement, exercises } = scenario;
+  const started = {
+    id,
+    title,
+    requirement,
+    exercises,
+    stage: stage.name,
+    ...(scenario.batch && { batch: scenario.batch }),
+  } as const;
+  const finish = (): void => journal.record({ type: "scenario", at: now(), id, state: "finished" });
+  journal.record({ type: "scenario", at: now(), state: "started", ...started });
+  await runner.runAll(steps);
+  finish();
+  if (!runner.hasMissed) return null;
+  return async () => {
+    journal.record({ type: "scenario", at: now(), id, state: "repeated" });
+    runner.startAnew();
+    await runner.runAll(steps);
+    finish();
+  };
+}
+
+class Runner {
+  readonly #stage: Stage;
+  readonly #scenario: string;
+  readonly #builder: AttemptBuilder;
+  readonly #watch: Watch;
+  #started: Promise<unknown>[] = [];
+  readonly #faults: FaultRunner;
+  readonly #placedFaults: PlacedFaults;
+  readonly #sender: Sender;
+  #hasMissed = false;
+  /** How often the plan was played to its end. */
+  #plays = 0;
+
+  constructor(stage: Stage, scenario: string) {
+    this.#stage = stage;
+    this.#scenario = scenario;
+    this.#builder = new AttemptBuilder(stage, scenario);
+    this.#placedFaults = new PlacedFaults(stage.now);
+    this.#sender = new Sender(stage, this.#placedFaults, () => this.#builder.nextId());
+    this.#watch = replicaWatch(stage, scenario, () => this.#placedFaults.areFelt);
+    this.#faults = new FaultRunner({
+      stage,
+      scenario,
+      builder: this.#builder,
+      placedFaults: this.#placedFaults,
+      sender: this.#sender,
+      play: (steps) => this.play(steps),
+      onMiss: () => {
+        this.#hasMissed = true;
+      },
+    });
+  }
+
+  /** A fault did not strike or met no request, or a burst that cannot be repeated did not overlap. */
+  get hasMissed(): boolean {
+    return this.#hasMissed;
+  }
+
+  startAnew(): void {
+    this.#builder.startAnew();
+  }
+
+  async runAll(steps: readonly Step[]): Promise<void> {
+    this.#stage.running.supervision?.follow(this.#watch);
+    try {
+      await this.#faults.prepare(steps);
+      await this.play(steps);
+      await this.join();
+      await this.#faults.checkRecovery();
+    } finally {
+      await this.join();
+      this.#plays += 1;
+    }
+  }
+
+  async play(steps: readonly Step[]): Promise<void> {
+    for (const step of steps) {
+      this.#stage.signal.throwIfAborted();
+      // Under a fault a replica may be unable to start.
+      if (!this.#placedFaults.areAtWork) await this.#stage.running.supervision?.settled();
+      this.#sender.checkTarget();
+      await this.#step(step);
+    }
+  }
+
+  /** Waits for what was started and not waited for. */
+  async join(): Promise<void> {
+    const started = this.#started;
+    this.#started = [];
+    await Promise.all(started);
+  }
+
+  async #step(step: Step): Promise<void> {
+    switch (step.do) {
+      case "send":
+        for (const plan of this.#chosen(step)) {
+          this.#stage.signal.throwIfAborted();
+          if (this.#isInTime(plan)) await this.#approach(plan);
+          this.#sender.checkTarget();
+        }
+        return;
+      case "start":
+        return this.#startAll(step);
+      case "join":
+        return this.join();
+      case "together":
+        await settleAll(step.lanes.map((lane) => this.play(lane)));
+        return;
+      case "orders":
+        return this.#orders(step);
+      case "burst":
+        return this.#burst(step);
+      case "persist":
+        await Promise.all(this.#chosen(step).map((plan) => this.#persist(plan)));
+        return;
+      case "during":
+        return this.#faults.play(step);
+      case "while-struck":
+        return this.#faults.whileFired(step);
+      case "wait": {
+        const ms = step.sinceFault ? Math.max(0, step.ms - this.#placedFaults.ageMs) : step.ms;
+        return sleep(ms, undefined, { signal: this.#stage.signal });
+      }
+      case "until-struck":
+        return this.#placedFaults.struck();
+      case "observe":
+        return this.#observe();
+    }
+  }
+
+  /** The next steps expect slow requests to be at work. On a busy machine it takes a while until the proxy holds one. */
+  async #startAll({ attempts, until }: Extract<Step, { do: "start" }>): Promise<void> {
+    const { target, running } = this.#stage;
+    const works = attempts.map((plan) => (until === "final" ? this.#persist(plan) : this.#approach(plan)));
+    for (const work of works) this.#start(work);
+    const keys = attempts
+      .filter(({ endpoint, condition = null }) => conditionAtStore(target, { endpoint, condition }) === "slow")
+      .map(({ operation }) => this.#builder.namesOf(operation).uuid);
+    if (keys.length > 0) await running.statements?.slow.untilHeld(keys, Promise.allSettled(works));
+  }
+
+  #orders(step: Extract<Step, { do: "orders" }>): Promise<void> {
+    return runInterleavings(step, {
+      stage: this.#stage,
+      scenario: this.#scenario,
+      prepare: (plans) => this.#builder.prepare(plans),
+      build: (plan) => this.#builder.build(plan),
+      send: async (built) => (await this.#sender.send([built], "none"))[0],
+      whileCutting: async (work) => {
+        const end = this.#placedFaults.injectRequest();
+        return work().finally(end);
+      },
+      recordFault: (fault, { attempt }, from) => this.#faults.record(fault, attempt, from),
+    });
+  }
+
+  #chosen({ attempts, only }: Extract<Step, { do: "send" | "persist" | "burst" }>): readonly AttemptPlan[] {
+    const inTime = attempts.filter((plan) => this.#isInTime(plan));
+    if (only === undefined) return inTime;
+    const begun = inTime.filter((plan) => !this.#builder.isFresh([plan]));
+    if (only === "begun") return begun;
+    return begun.filter((plan) => !this.#hasResponse(plan));
+  }
+
+  #isInTime({ operation }: AttemptPlan): boolean {
+    const { now, target } = this.#stage;
+    const begunAt = this.#sender.begunAt.get(this.#builder.namesOf(operation).operation);
+    return begunAt === undefined || isRetryInTime(target.contract, begunAt, now());
+  }
+
+  #hasResponse({ operation }: AttemptPlan): boolean {
+    return this.#sender.answered.has(this.#builder.namesOf(operation).operation);
+  }
+
+  /** A burst is worth something only if it overlapped; if it did not, it is run again under fresh names. */
+  async #burst(step: Extract<Step, { do: "burst" }>): Promise<void> {
+    const { gate, mayMiss, meetsHolders } = step;
+    const plans = this.#chosen(step);
+    if (plans.length === 0) return;
+    const lacksSetup = this.#placedFaults.areAtWork && plans.some((plan) => this.#builder.hasSetup(plan));
+    const canRepeat = this.#builder.isFresh(plans) && !lacksSetup;
+    for (let tries = 1; ; tries += 1) {
+      const built = plans.map((plan) => this.#builder.build(plan));
+      const landed = await this.#sender.send(built, gate);
+      const flights = built.map((one, index) => flightOf(one, landed[index]));
+      const receipt = receiptOf(this.#scenario, gate, flights, this.#stage.target.file.arrival);
+      this.#stage.journal.record({ type: "released", at: this.#stage.now(), receipt });
+      this.#sender.checkTarget();
+      if (meetsHolders && plans.every((plan) => this.#hasResponse(plan))) this.#hasMissed = true;
+      if (receipt.inFlight >= 2 || plans.length < 2 || mayMiss) return;
+      if (!canRepeat || tries >= BURST_TRIES) {
+        this.#stage.journal.record({ type: "unraced", at: this.#stage.now(), scenario: this.#scenario, tries });
+        if (!canRepeat) this.#hasMissed = true;
+        return;
+      }
+      this.#stage.signal.throwIfAborted();
+      this.#builder.renew(plans);
+      await this.#builder.prepare(plans);
+    }
+  }
+
+  /**
+   * Sends it, and again where it failed on its way to the phase at which a fault waits for it: a pool may still hold
+   * connections that an earlier fault has cut, or that fault has ended the replica.
+   */
+  async #approach(plan: AttemptPlan): Promise<void> {
+    for (let tries = 1; ; tries += 1) {
+      const built = this.#builder.build(plan);
+      const [landed] = await this.#sender.send([built], "none");
+      if (!plan.patientUntilStruck || tries >= APPROACHES_MAX || this.#stage.signal.aborted) return;
+      const hasFailed = landed !== undefined && isFailure(landed.outcome);
+      const placed = this.#placedFaults.placedAt(built.attempt.operation);
+      if (!hasFailed || placed.length === 0 || placed.some(({ hasStruck }) => hasStruck)) return;
+      if (landed.outcome.kind !== "responded") await this.#awaitRestart();
+    }
+  }
+
+  async #awaitRestart(): Promise<void> {
+    // The end of a process is noticed a moment after its connections close.
+    await sleep(RETRY_MS);
+    await this.#stage.running.supervision?.settled();
+  }
+
+  #persist(plan: AttemptPlan): Promise<void> {
+    const { target, running, now, signal, background } = this.#stage;
+    const { contract, file } = target;
+    const plays = this.#plays;
+    let last: BuiltAttempt | null = null;
+    const client: RetryingClient = {
+      contract,
+      slowMs: file.operations[plan.endpoint]?.slow?.ms ?? running.statements?.slowMsOf(plan.endpoint) ?? null,
+      patienceMs: file.patienceMs,
+      now,
+      signal,
+      send: async () => {
+        // After the scenario the plan's names can belong to its repetition, so the last request is sent again.
+        const isOver = this.#plays !== plays;
+        last = isOver && last !== null ? this.#builder.again(last, plan) : this.#builder.build(plan, true);
+        const [landed] = await this.#sender.send([last], "none");
+        return landed ?? null;
+      },
+    };
+    if (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) return askUntilFinal(client);
+    return background.waitFor(this.#builder.namesOf(plan.operation).operation, client);
+  }
+
+  async #observe(): Promise<void> {
+    if (!this.#stage.books.exists) return;
+    const from = this.#stage.now();
+    const books = await this.#stage.books.read();
+    this.#stage.journal.record({ type: "observed", at: this.#stage.now(), from, scenario: this.#scenario, books });
+  }
+
+  /** `join` throws its error. Until then the error must not end the process. */
+  #start(work: Promise<unknown>): void {
+    work.catch(() => undefined);
+    this.#started.push(work);
+  }
+}
+
+function isFailure(outcome: Outcome): boolean {
+  if (outcome.kind === "responded") return outcome.status >= 500;
+  return outcome.kind === "refused" || outcome.reason === "reset";
+}
+
+function flightOf({ attempt }: BuiltAttempt, landed: Landed | undefined): Flight {
+  if (landed === undefined) throw new Error(`attempt ${attempt.id} has no outcome`);
+  const race = JSON.stringify([attempt.caller, attempt.endpoint, attempt.query, attempt.key]);
+  return { attemptId: attempt.id, race, ...landed };
+}

@@ -1,0 +1,225 @@
+/**
+ * One connection of a replica to a store, which passes through the gate. While the gate is closed, the session holds
+ * every statement until it is released, and keeps the answer back until it is delivered.
+ */
+import type { Socket } from "node:net";
+import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
+import type { HeldSession, SessionEvents, Step, StepResult } from "./held-session.ts";
+import { COMMIT, isEnd, lockedBy } from "./statement.ts";
+import { type Upstream, Wire } from "./wire.ts";
+
+export interface ProxiedStore {
+  /** Its name in the target file, such as `postgres.eu`. */
+  readonly name: string;
+  readonly upstream: Upstream;
+  readonly dialect: DialectClass;
+}
+
+export class ProxiedSession implements HeldSession {
+  readonly database: string;
+  readonly #wire: Wire;
+  readonly #dialect: Dialect;
+  readonly #events: SessionEvents;
+  readonly #waiting: Command[] = [];
+  /** Tables that a request has changed or locked in the open transaction. */
+  readonly #locked = new Set<string>();
+  #held: Step | null = null;
+  /** What the held step executes, unless it is a split commit. */
+  #heldPart: Part | null = null;
+  /** The open transaction has made a plain read. Its snapshot is taken by then at the latest. */
+  #hasRead = false;
+  /** The step that the store works on. `isLeft`: the gate was opened meanwhile, so no `deliver` will come. */
+  #working: { readonly resolve: (result: StepResult) => void; isLeft: boolean } | null = null;
+  #isBackground = false;
+  /** The open transaction is that of a worker, which has looked for a job as it does while the replica is idle. */
+  #isWorker = false;
+  #isEnded = false;
+
+  constructor(client: Socket, { name, upstream, dialect: StoreDialect }: ProxiedStore, events: SessionEvents) {
+    this.database = name;
+    this.#events = events;
+    this.#wire = new Wire(client, upstream, {
+      clientSent: (bytes) => this.#clientSent(bytes),
+      storeSent: (bytes) => this.#storeSent(bytes),
+      ended: (byStore) => this.cut(byStore),
+    });
+    this.#dialect = new StoreDialect(this.#wire);
+  }
+
+  get pid(): number | null {
+    return this.#dialect.pid;
+  }
+
+  get held(): Step | null {
+    return this.#held;
+  }
+
+  get isEnded(): boolean {
+    return this.#isEnded;
+  }
+
+  get isInTransaction(): boolean {
+    return this.#dialect.isInTransaction;
+  }
+
+  get standsStill(): boolean {
+    return this.#held !== null || (this.#working === null && !this.#isBackground);
+  }
+
+  get keepsOthersWaiting(): boolean {
+    return !this.isInTransaction && this.#waiting.length > (this.#held === null ? 0 : 1);
+  }
+
+  get isPreparing(): boolean {
+    return this.#working === null && !this.#isBackground && !this.#dialect.isQuiet;
+  }
+
+  release(): Promise<StepResult> {
+    const part = this.#heldPart;
+    const whole = this.#takeHeld();
+    return this.#await(this.#some(part ?? whole).execute());
+  }
+
+  refuse(): Promise<StepResult> {
+    return this.#await(this.#some(this.#takeHeld()).refuse());
+  }
+
+  /** Gives the client its response. If the proxy has split the command, it holds the next part instead. */
+  deliver(): void {
+    if (this.#isEnded || this.#working !== null) return;
+    if (this.#dialect.splitCommit !== null) {
+      this.#hold({ statement: COMMIT, publishes: [...this.#locked], identity: "commit", isSplitCommit: true });
+      return;
+    }
+    const { nextPart } = this.#dialect;
+    if (nextPart) {
+      this.#holdPart(nextPart, true);
+      return;
+    }
+    this.#wire.flush();
+    this.#advance();
+  }
+
+  open(): void {
+    if (this.#isEnded) return;
+    this.#held = null;
+    this.#heldPart = null;
+    const rest = this.#dialect.splitCommit ?? this.#dialect.nextPart;
+    if (this.#working === null && rest) void this.#await(rest.execute());
+    if (this.#working === null) this.deliver();
+    else this.#working.isLeft = true;
+  }
+
+  cut(byStore = false): void {
+    if (this.#isEnded) return;
+    const isUnanswered = this.#held !== null || this.#working !== null;
+    this.#isEnded = true;
+    this.#waiting.length = 0;
+    this.#held = null;
+    this.#wire.cut();
+    this.#working?.resolve({ result: "the connection ended", hasFailed: true });
+    this.#working = null;
+    this.#events.onEnded(this, isUnanswered || (byStore && !this.#dialect.hasSaidGoodbye));
+  }
+
+  #clientSent(bytes: Buffer): void {
+    for (const command of this.#dialect.clientSent(bytes)) {
+      this.#waiting.push(command);
+      this.#advance();
+    }
+  }
+
+  #storeSent(bytes: Buffer): void {
+    this.#dialect.storeSent(bytes);
+    if (this.#working === null) this.#forgetTransaction();
+    this.#advance();
+  }
+
+  #forgetTransaction(): void {
+    if (!this.#dialect.isQuiet || this.isInTransaction) return;
+    this.#locked.clear();
+    this.#isWorker = false;
+    this.#hasRead = false;
+  }
+
+  /** Holds the first command that decides something, once all that was sent before it is answered. */
+  #advance(): void {
+    while (this.#held === null && !this.#wire.isKeeping && !this.#isEnded) {
+      const [next] = this.#waiting;
+      if (next === undefined) return;
+      const isDecision = this.#isDecision(next);
+      if (isDecision && this.#events.isClosed()) {
+        if (this.#dialect.isQuiet) this.#holdPart((this.#events.splitsBatches() && next.split?.()) || next, false);
+        return;
+      }
+      this.#waiting.shift();
+      if (isDecision) this.#lock(next);
+      next.pass();
+    }
+  }
+
+  /** `begin` decides nothing, and neither does the end of a transaction in which no request has changed anything. */
+  #isDecision({ statement, identity }: Command): boolean {
+    if (this.#isWorker || statement.kind === "none" || statement.kind === "begin") return false;
+    if (isEnd(statement) && this.#locked.size > 0) return true;
+    if (isEnd(statement) && !statement.locks && statement.reads.length === 0) return false;
+    this.#isBackground = this.#events.isBackground(statement, identity);
+    this.#isWorker = this.#isBackground && this.#locked.size === 0 && /\bskip locked\b/.test(statement.text);
+    return !this.#isBackground;
+  }
+
+  #holdPart(part: Part, isPart: boolean): void {
+    const { statement, identity } = part;
+    const publishes = isEnd(statement) ? [...this.#locked, ...lockedBy(statement)] : part.publishes();
+    const snapshot = this.#snapshotOf(part);
+    this.#heldPart = part;
+    this.#hold({ statement, identity, publishes, isSplitCommit: false, isPart, snapshot, whole: part.whole?.() });
+  }
+
+  #snapshotOf({ statement }: Part): Step["snapshot"] {
+    const { isAutocommit = true, usesSnapshots } = this.#dialect;
+    const isInTransaction = this.isInTransaction || !isAutocommit || /^(begin|start)\b/.test(statement.text);
+    if (!isInTransaction || this.#hasRead || isEnd(statement)) return undefined;
+    return usesSnapshots ? "taken" : "by-default";
+  }
+
+  #hold(step: Omit<Step, "session" | "heldAt">): void {
+    this.#held = { ...step, session: this, heldAt: performance.now() };
+    this.#events.onHeld(this.#held);
+  }
+
+  /** Returns the client's command or the split commit. Null: a further part of a batch was held. */
+  #takeHeld(): Pick<Command, "execute" | "refuse"> | null {
+    const { isSplitCommit, isPart, statement } = this.#some(this.#held);
+    if (this.#heldPart !== null) this.#lock(this.#heldPart);
+    this.#hasRead ||= statement.kind === "read";
+    this.#held = null;
+    this.#heldPart = null;
+    this.#wire.keep();
+    if (isSplitCommit) return this.#dialect.splitCommit;
+    return isPart ? null : (this.#waiting.shift() ?? null);
+  }
+
+  #some<Value>(held: Value | null): Value {
+    if (held === null) throw new Error("no statement is held here");
+    return held;
+  }
+
+  #lock({ statement }: Part): void {
+    for (const table of lockedBy(statement)) this.#locked.add(table);
+  }
+
+  /** Resolves with the answer, or when the connection ends. */
+  #await(answer: Promise<StepResult>): Promise<StepResult> {
+    return new Promise((resolve) => {
+      const working = { resolve, isLeft: false };
+      this.#working = working;
+      void answer.then((result) => {
+        this.#working = null;
+        this.#forgetTransaction();
+        if (working.isLeft) this.open();
+        resolve(result);
+      });
+    });
+  }
+}

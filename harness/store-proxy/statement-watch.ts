@@ -1,0 +1,114 @@
+/**
+ * Lets the statements of all replicas go on one by one, and says whose each of them is. Statements of the same name stand
+ * at the same place of an operation, whichever request sends them.
+ */
+
+import type { HeldSession, Step } from "./held-session.ts";
+import type { StoreProxy } from "./store-proxy.ts";
+
+/** A statement on its way to the database. */
+export interface Passing {
+  readonly step: Step;
+  readonly replica: number;
+  /** Its text without values. A commit is named after the last write before it. */
+  readonly name: string;
+  /** The request that sent it. Null: it shows nothing by which a request can be known. */
+  readonly owner: string | null;
+}
+
+export type Position = "before" | "after";
+
+/** What happens to a statement, or to its answer. */
+export type Decision = "go" | "cut" | "refuse";
+
+export interface WatchHooks {
+  /** The request whose key or reference is among these values. */
+  readonly ownerOf: (values: string) => string | null;
+  /** A weaker guess, for a transaction without an owner so far. */
+  readonly likelyOwnerOf: (values: string) => string | null;
+  /** Resolves when the statement, or after it its answer, may go on. Null: at once. */
+  readonly decide: (passing: Passing, position: Position) => Promise<Decision> | null;
+}
+
+interface Transaction {
+  owner: string | null;
+  lastWrite: string | null;
+}
+
+export class StatementWatch {
+  /** One for each gate, which begins to watch it and returns what ends that. */
+  readonly #watch: readonly (() => () => void)[];
+  readonly #hooks: WatchHooks;
+  readonly #transactions = new WeakMap<HeldSession, Transaction>();
+  #users = 0;
+  #stop: readonly (() => void)[] = [];
+
+  constructor(storeProxies: readonly StoreProxy[], hooks: WatchHooks) {
+    this.#watch = storeProxies.map((gate, replica) => {
+      const escort = (step: Step): void => void this.#accompany(step, replica);
+      return () => gate.watch(escort, (values) => hooks.ownerOf(values) !== null);
+    });
+    this.#hooks = hooks;
+  }
+
+  /** Watches every statement until the returned function is called. */
+  begin(): () => void {
+    this.#users += 1;
+    // The player of orders may have closed and opened the gates since then.
+    this.#stop = this.#watch.map((watch) => watch());
+    let isOver = false;
+    return () => {
+      if (isOver) return;
+      isOver = true;
+      this.#users -= 1;
+      if (this.#users === 0) for (const stop of this.#stop) stop();
+    };
+  }
+
+  async #accompany(step: Step, replica: number): Promise<void> {
+    const { session } = step;
+    const passing = this.#passing(step, replica);
+    const decision = (await this.#hooks.decide(passing, "before")) ?? "go";
+    if (session.held !== step) return;
+    if (decision === "cut") {
+      session.cut();
+      return;
+    }
+    const { hasFailed } = await (decision === "refuse" ? session.refuse() : session.release());
+    if (!hasFailed) {
+      // What was executed can no longer be refused.
+      const after = (await this.#hooks.decide(passing, "after")) ?? "go";
+      if (after !== "go") session.cut();
+    }
+    if (session.isEnded) return;
+    if (!session.isInTransaction) this.#transactions.delete(session);
+    session.deliver();
+  }
+
+  #passing(step: Step, replica: number): Passing {
+    const { session, statement, identity } = step;
+    const transaction = this.#transactions.get(session) ?? { owner: null, lastWrite: null };
+    this.#transactions.set(session, transaction);
+    transaction.owner = this.#hooks.ownerOf(identity) ?? transaction.owner ?? this.#hooks.likelyOwnerOf(identity);
+    const { kind } = statement;
+    // A Redis command has values behind its key.
+    const text = SQL.test(statement.text) ? statement.text : statement.text.split(" ", 2).join(" ");
+    const name = kind === "commit" ? `${COMMIT_OF}${transaction.lastWrite ?? ""}` : text;
+    if (kind === "write") transaction.lastWrite = text;
+    return { step, replica, name, owner: transaction.owner };
+  }
+}
+
+const COMMIT_OF = "commit of ";
+const SQL = /^(select|insert|update|delete|merge|replace|with|call)\b/;
+
+/** Texts are cut to what tells statements apart: "insert into ledger", "the commit of update keys". */
+export function shortName(name: string): string {
+  if (name.startsWith(COMMIT_OF)) return `the commit of ${shortName(name.slice(COMMIT_OF.length))}`;
+  const write = /^(with\b.*?\()?\s*((?:insert into|update|delete from|merge into)\s+(?:only\s+)?[\w.$]+)/.exec(name);
+  if (write !== null) return `\`${write[1] === undefined ? "" : "with … "}${write[2]}\``;
+  const from = /^(select|with)\b.*?\bfrom\s+([\w.$]+)/.exec(name);
+  return from === null ? `\`${name.slice(0, NAME_CHARACTERS)}\`` : `\`${from[1]} … from ${from[2]}\``;
+}
+
+const NAME_CHARACTERS = 60;

@@ -1,0 +1,156 @@
+/**
+ * The store proxy of one replica, with a listener for each store. Open, it forwards bytes unchanged. Closed, it holds
+ * every statement until it is released.
+ */
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Server } from "node:net";
+import { type HeldSession, mentions, type SessionEvents, type Step } from "./held-session.ts";
+import { ProxiedSession, type ProxiedStore } from "./proxied-session.ts";
+import type { Statement } from "./statement.ts";
+
+export class StoreProxy implements AsyncDisposable {
+  readonly #listeners: Server[] = [];
+  readonly #sessions = new Set<HeldSession>();
+  /** Statements that the replica sends by itself, such as a cleanup on a timer. They pass a closed gate. */
+  readonly #background = new Set<string>();
+  /** The tables that those statements write. */
+  readonly backgroundWrites = new Set<string>();
+  #isOfRequest: (identity: string) => boolean = () => false;
+  #isClosed = false;
+  #splitsBatches = false;
+  #isLearning = false;
+  readonly #waiters = new Set<() => void>();
+  #escort: ((step: Step) => void) | null = null;
+  #hasLostSession = false;
+
+  /**
+   * Adds a source of steps, such as a connection to a store or an outbound call. While `events.isClosed()`, the session
+   * holds its step and calls `onHeld`. It calls `onEnded` when it has no further step.
+   */
+  admit(open: (events: SessionEvents) => HeldSession): void {
+    this.#sessions.add(
+      open({
+        isBackground: (statement, identity) => this.#isBackground(statement, identity),
+        isClosed: () => this.#isClosed,
+        splitsBatches: () => this.#splitsBatches,
+        onHeld: (step) => {
+          this.#escort?.(step);
+          this.#change();
+        },
+        onEnded: (ended, isLost) => {
+          this.#sessions.delete(ended);
+          if (isLost) this.#hasLostSession = true;
+          this.#change();
+        },
+      }),
+    );
+  }
+
+  /** Listens for connections to a store, and resolves to the port on this machine. */
+  async addListener(store: ProxiedStore): Promise<number> {
+    const door = createServer({ noDelay: true }, (client) =>
+      this.admit((events) => new ProxiedSession(client, store, events)),
+    );
+    this.#listeners.push(door);
+    door.listen(0, "127.0.0.1").unref();
+    await once(door, "listening");
+    return (door.address() as AddressInfo).port;
+  }
+
+  /** The scheduler of an interleaving releases the steps, not an escort that only watches them. */
+  get isScheduled(): boolean {
+    return this.#isClosed && this.#escort === null;
+  }
+
+  get storeCount(): number {
+    return this.#listeners.length;
+  }
+
+  get sessions(): Iterable<HeldSession> {
+    return this.#sessions;
+  }
+
+  /** The statements that wait here, the one that came first at the front. */
+  get held(): readonly Step[] {
+    return [...this.#sessions].flatMap(({ held }) => held ?? []).sort((one, other) => one.heldAt - other.heldAt);
+  }
+
+  /** Has the store ended a session, or a client given up on a step, since the gate was closed? */
+  get hasLostSession(): boolean {
+    return this.#hasLostSession;
+  }
+
+  /** Holds every statement from now on. One with a name of `keyNames` is held even if a timer sends the same text. */
+  close(keyNames: readonly string[] = [], { splitsBatches = false } = {}): void {
+    this.#splitsBatches = splitsBatches;
+    this.#isOfRequest = (identity) => mentions(identity, keyNames);
+    this.#hasLostSession = false;
+    this.#escort = null;
+    this.#isClosed = true;
+  }
+
+  /** Lets everything pass, beginning with what is held. */
+  reopen(): void {
+    this.#splitsBatches = false;
+    this.#isClosed = false;
+    for (const session of this.#sessions) session.open();
+  }
+
+  /**
+   * Gives every statement from now on to `escort`, which lets it go on. The function that it returns ends that, and the
+   * escort still gets what waits by then.
+   */
+  watch(escort: (step: Step) => void, isOfRequest: (identity: string) => boolean = () => false): () => void {
+    this.#isOfRequest = isOfRequest;
+    this.#escort = escort;
+    this.#isClosed = true;
+    return () => {
+      // Meanwhile the gate may have been closed for good.
+      if (this.#escort === escort) this.#isClosed = false;
+    };
+  }
+
+  /** Remembers what passes, until `stopLearning`, as statements that no request sends. */
+  learnBackground(): void {
+    this.#isLearning = true;
+  }
+
+  stopLearning(): void {
+    this.#isLearning = false;
+  }
+
+  /** Resolves when a statement is held or a session ends, and after `ms` at the latest. */
+  change(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        clearTimeout(timer);
+        this.#waiters.delete(finish);
+        resolve();
+      };
+      const timer = setTimeout(finish, ms);
+      this.#waiters.add(finish);
+    });
+  }
+
+  /** Calls `listener` whenever a statement is held or a session ends, until the returned function is called. */
+  onChange(listener: () => void): () => void {
+    this.#waiters.add(listener);
+    return () => void this.#waiters.delete(listener);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const session of this.#sessions) session.cut();
+    await Promise.all(this.#listeners.map((door) => once(door.close(), "close")));
+  }
+
+  #isBackground({ text, writes, waitsInStore }: Statement, identity: string): boolean {
+    if (this.#isLearning) this.#background.add(text);
+    if (this.#isLearning) for (const table of writes) this.backgroundWrites.add(table);
+    // A worker that waits for a job would never end its step.
+    return (waitsInStore === true || this.#background.has(text)) && !this.#isOfRequest(identity);
+  }
+
+  #change(): void {
+    for (const finish of this.#waiters) finish();
+  }
+}

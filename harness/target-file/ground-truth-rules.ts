@@ -1,0 +1,44 @@
+/** Rules for the books: effects and key records, read from a database or over HTTP. */
+import { kindOf } from "../core/placeholder.ts";
+import { SQL_STORES } from "../stores/list.ts";
+import { isMap, type Json, valueIn } from "./file-value.ts";
+import type { Mistake } from "./mistake.ts";
+import { namesGivenToReplicas } from "./start-texts.ts";
+
+export function groundTruthRules(file: Json): readonly Mistake[] {
+  return [...columns(file), ...environmentDatabase(file)];
+}
+
+const COLUMNS = [
+  { books: "effects", column: "operation", meaning: "with the text that the request had as ${operation}" },
+  { books: "totals", column: "operation", meaning: "with the text that the request had as ${operation}" },
+  { books: "records", column: "key", meaning: "with the key" },
+  { books: "records", column: "state", meaning: "with the record's state" },
+];
+
+/** Books over HTTP name their columns in the file. Those of a query are only known when it has run. */
+function columns(file: Json): readonly Mistake[] {
+  return COLUMNS.flatMap(({ books, column, meaning }) => {
+    const path = [books, "columns"];
+    const given = valueIn(file, path);
+    if (!isMap(given) || Object.hasOwn(given, column)) return [];
+    return [{ path, problem: `found no column ${column}, expected one ${meaning}` }];
+  });
+}
+
+/** The lab must read the database that the target writes to. */
+function environmentDatabase(file: Json): readonly Mistake[] {
+  const problemOf = (name: string): string =>
+    isMap(file["start"])
+      ? `found ${name}, the lab's database, expected \${${name}} in start.env or start.command too, so that the target uses it`
+      : `found ${name}, the lab's database, expected a ${kindOf(name)}:// URL: the lab does not start this target`;
+  const given = namesGivenToReplicas(file);
+  return ["effects", "totals", "records", "tables"].flatMap((books) => {
+    const path = [books, "on"];
+    return [valueIn(file, path)]
+      .flat()
+      .filter((name): name is string => typeof name === "string" && !given.has(name))
+      .filter((name) => SQL_STORES.some(({ id }) => id === kindOf(name)))
+      .map((name) => ({ path, problem: problemOf(name) }));
+  });
+}
