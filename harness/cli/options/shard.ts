@@ -1,0 +1,27 @@
+/** `--shard i/n` and `--run-name`: this process does one part of a run that several machines share. */
+import { type Command, InvalidArgumentError } from "commander";
+import { EXPECTED_SHARD, type Shard, shardIn } from "../../model/run/shard.ts";
+
+/** `work` is what the shards divide, such as "the scenarios". */
+export function addShardOptions(command: Command, work: string): Command {
+  return command
+    .option("--shard <i/n>", `run part i of n of ${work}; \`idemproof merge\` joins the folders`, shardOf)
+    .option(
+      "--run-name <text>",
+      "with --shard: a name that all shards of this run share, such as the id of the CI run. It sets the default seed",
+      runNameOf,
+    );
+}
+
+function shardOf(text: string): Shard {
+  const shard = shardIn(text);
+  if (shard !== null) return shard;
+  const hint = /^0+\//.test(text) ? " Add 1 to an index that starts at 0, such as JOB_COMPLETION_INDEX." : "";
+  throw new InvalidArgumentError(`Expected ${EXPECTED_SHARD}.${hint}`);
+}
+
+/** A script may pass a variable that it never set. All its runs would then look like one. */
+function runNameOf(text: string): string {
+  if (text.trim() === "") throw new InvalidArgumentError("Expected a name, such as the id of the CI run.");
+  return text;
+}

@@ -1,0 +1,47 @@
+/** The folder of a shard: its `shard.json`, and what earlier starts of the same run left in it. */
+import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { Failure, messageOf } from "../core/fail.ts";
+import { differencesBetween, type ShardMark, shardMarkSchema } from "../model/run/shard.ts";
+
+export const SHARD_FILE = "shard.json";
+/** Has one folder for each earlier start, named by its id. */
+export const EARLIER_STARTS = "earlier-starts";
+
+/**
+ * Marks a claimed folder as a shard. `files` are the names that the command writes. If an earlier start of the same
+ * run wrote them, they are moved aside, so that a later pass cannot hide an earlier failure.
+ */
+export async function markShard(directory: string, mark: ShardMark, files: readonly string[]): Promise<void> {
+  try {
+    const before = await readMark(directory).catch(() => null);
+    if (before !== null && differencesBetween(before, mark).length === 0) await moveAside(directory, before, files);
+    else if (before !== null) await rm(join(directory, EARLIER_STARTS), { recursive: true, force: true });
+    await writeMark(directory, mark);
+  } catch (error) {
+    const message = `the report directory ${directory} cannot be used (${messageOf(error)})`;
+    throw new Failure("usage", message, { cause: error });
+  }
+}
+
+export async function readMark(directory: string): Promise<ShardMark> {
+  return shardMarkSchema.parse(JSON.parse(await readFile(join(directory, SHARD_FILE), "utf8")));
+}
+
+/** The mark moves last. If this process is killed before that, the next start completes the move. */
+async function moveAside(directory: string, { shard }: ShardMark, files: readonly string[]): Promise<void> {
+  const aside = join(directory, EARLIER_STARTS, shard.id);
+  await mkdir(aside, { recursive: true });
+  for (const name of [...files, SHARD_FILE]) {
+    await rename(join(directory, name), join(aside, name)).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== "ENOENT") throw error;
+    });
+  }
+}
+
+/** A killed process leaves the whole file or no file. */
+async function writeMark(directory: string, mark: ShardMark): Promise<void> {
+  const path = join(directory, SHARD_FILE);
+  await writeFile(`${path}.new`, `${JSON.stringify(mark, null, 2)}\n`);
+  await rename(`${path}.new`, path);
+}
