@@ -5,15 +5,16 @@ import { renderToString } from "preact-render-to-string";
 import { SCRIPT } from "./script.ts";
 import { STYLE } from "./style.ts";
 
-export function documentOf(title: string, content: VNode): string {
+export function documentOf(title: string, content: VNode, moreStyle = ""): string {
+  const style = STYLE + moreStyle;
   const page = (
     <html lang="en">
       <head>
         <meta charset="utf-8" />
-        <meta http-equiv="Content-Security-Policy" content={POLICY} />
+        <meta http-equiv="Content-Security-Policy" content={policyOf(style)} />
         <meta name="viewport" content="width=device-width, initial-scale=1" />
         <title>{`${title} · Idemproof`}</title>
-        <style dangerouslySetInnerHTML={{ __html: STYLE }} />
+        <style dangerouslySetInnerHTML={{ __html: style }} />
       </head>
       <body>
         {content}
@@ -25,13 +26,15 @@ export function documentOf(title: string, content: VNode): string {
 }
 
 /** Only our own style and script are allowed, by their hashes. Nothing can be loaded or sent. */
-const POLICY = [
-  "default-src 'none'",
-  `style-src '${hashOf(STYLE)}'`,
-  `script-src '${hashOf(SCRIPT)}'`,
-  "base-uri 'none'",
-  "form-action 'none'",
-].join("; ");
+function policyOf(style: string): string {
+  return [
+    "default-src 'none'",
+    `style-src '${hashOf(style)}'`,
+    `script-src '${hashOf(SCRIPT)}'`,
+    "base-uri 'none'",
+    "form-action 'none'",
+  ].join("; ");
+}
 
 function hashOf(text: string): string {
   return `sha256-${createHash("sha256").update(text).digest("base64")}`;
