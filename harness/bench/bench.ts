@@ -1,11 +1,11 @@
 /**
  * A bench, from its targets to its report:
  *
- * 1. start the lab of each target
+ * 1. start the environment of each target
  * 2. measure exact costs and storage, with single requests
  * 3. send the scheduled load to all targets at the same time
  * 4. measure the cleanup of each target, if asked for
- * 5. read the books, and take everything down
+ * 5. read the ground truth, and stop everything
  * 6. judge the recorded histories, and make the report
  */
 import { join } from "node:path";
@@ -13,6 +13,7 @@ import { Failure, messageOf } from "../core/fail.ts";
 import { judge } from "../judge/judge.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
+import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { readHistory } from "../recording/read-history.ts";
@@ -45,14 +46,13 @@ export async function bench(
   const began = performance.now();
   const now = (): number => Math.round((performance.now() - began) * 1000);
   const benches: TargetBench[] = [];
-  let generated: Generated | null = null;
+  let loaded: Loaded | null = null;
   try {
     for (const operation of operations) {
       benches.push(await TargetBench.open(operation, operations.length > 1, now, options));
     }
     for (const one of benches) await one.prepare(options);
-    const loaded = await underLoad(benches, schedule, options);
-    generated = loaded.generated;
+    loaded = await underLoad(benches, schedule, options);
     // One after another, because a cleanup slows down every database on this machine.
     if (loaded.lost === null) for (const one of benches) await one.measureCleanup(options);
     options.progress.step("waiting until the system is quiet");
@@ -61,7 +61,7 @@ export async function bench(
     const ending: Ending = lost === null ? "done" : "target-lost";
     for (const one of benches) one.end(options.signal.aborted ? "interrupted" : ending, lost);
   } catch (error) {
-    if (generated === null) throw error;
+    if (loaded === null) throw error;
     const ending = options.signal.aborted ? "interrupted" : "failed";
     for (const one of benches) one.end(ending, redacted(messageOf(error), one.stage.secrets));
   } finally {
@@ -70,13 +70,14 @@ export async function bench(
   }
   options.progress.step("judging");
   const measured: MeasuredTarget[] = [];
-  for (const { operation, loadTarget, exactCosts, storage, cleanup, history } of benches) {
+  for (const [index, { operation, loadTarget, exactCosts, storage, cleanup, history }] of benches.entries()) {
     const judgement = judge(await readHistory(join(options.directory, history)), invariants);
     const { measurements } = loadTarget;
-    measured.push({ operation, measurements, exactCosts, storage, cleanup, history, judgement });
+    const planned = loaded.planned[index] ?? [];
+    measured.push({ operation, planned, measurements, exactCosts, storage, cleanup, history, judgement });
   }
   const durationMs = Math.round(now() / 1000);
-  return finishedReport(measured, generated, blocksIn(schedule), { ...options, startedAt, durationMs });
+  return finishedReport(measured, loaded.generated, blocksIn(schedule), { ...options, startedAt, durationMs });
 }
 
 function checkNames(operations: readonly MeasuredOperation[]): void {
@@ -87,7 +88,7 @@ function checkNames(operations: readonly MeasuredOperation[]): void {
   }
 }
 
-/** Which process of a target or of the lab has ended, in words. */
+/** Describes the process of a target or of its environment that has ended. Null if all are running. */
 function lossIn(benches: readonly TargetBench[]): string | null {
   for (const { stage } of benches) {
     const ended = stage.running.environmentEnded() ?? stage.running.ended();
@@ -98,7 +99,9 @@ function lossIn(benches: readonly TargetBench[]): string | null {
 
 interface Loaded {
   readonly generated: Generated;
-  /** Which process ended during the load, in words. The load stops then, and its measurements are kept. */
+  /** For each target, when its measured requests were planned to start. */
+  readonly planned: readonly (readonly Micros[])[];
+  /** Describes the process that ended during the load. The load stops then, and its measurements are kept. */
   readonly lost: string | null;
 }
 
@@ -128,5 +131,9 @@ async function underLoad(
     benches.map(({ loadTarget }) => loadTarget),
     { sender, inFlightMax: inFlightMaxOf(load), signal: AbortSignal.any([signal, loss.signal]), onStart },
   );
-  return { generated, lost: lost ?? lossIn(benches) };
+  const measured = starts.slice(0, generated.started).filter(({ request }) => request !== null && request.block >= 0);
+  const planned = benches.map((_, index) =>
+    measured.filter(({ target }) => target === index).map(({ at }) => generated.began + at),
+  );
+  return { generated, planned, lost: lost ?? lossIn(benches) };
 }

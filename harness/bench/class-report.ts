@@ -8,7 +8,7 @@ import type { MeasuredOperation } from "./measured-operation.ts";
 import { type ClassMeasurement, type Measurements, strayedOf } from "./measurements.ts";
 import { compare, type Sample } from "./statistics.ts";
 
-/** The percentile curve has a point for each of these shares with at least ten requests beyond it. */
+/** The percentile curve has a point for each of these shares that has at least ten slower requests. */
 const CURVE = [0.01, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.75, 0.8, 0.85, 0.9, 0.925, 0.95, 0.975, 0.99, 0.995];
 const CURVE_TAIL = [0.9975, 0.999, 0.9995, 0.9999, 0.99995, 0.99999];
 const BEYOND_MIN = 10;
@@ -29,6 +29,8 @@ export function classReportOf(name: BenchClass, measured: Measured, blocks: numb
     strayed = [],
     unmeasured = 0,
     unanswered = 0,
+    shedAt = [],
+    timedOut = 0,
     impossible = 0,
     histogram = null,
   } = measurement ?? {};
@@ -40,6 +42,8 @@ export function classReportOf(name: BenchClass, measured: Measured, blocks: numb
     strayedAs: [...strayed].map(([status, count]) => ({ status, count })),
     unmeasured,
     unanswered,
+    shed: shedAt.length,
+    timedOut,
     impossible,
     figures: measurement === undefined ? [] : figuresOf(measurement, reference, blocks, seed),
     maxMicros: values.length === 0 ? null : values.reduce((most, value) => Math.max(most, value), 0),

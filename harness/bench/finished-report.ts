@@ -1,9 +1,11 @@
 /** Makes the finished report of everything that a bench has measured and judged. */
 import { cpus, release, totalmem, type } from "node:os";
 import type { Judgement } from "../judge/judge.ts";
+import type { Micros } from "../model/target/operation.ts";
 import { BENCH_CLASSES } from "../report/bench-class.ts";
 import type { BenchReport, BenchTarget } from "../report/bench-report.ts";
 import type { Volume } from "../report/storage-report.ts";
+import { benchTimelineOf } from "./bench-timeline.ts";
 import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";
 import type { ExactCosts } from "./exact-costs.ts";
@@ -18,10 +20,12 @@ import { generatorWarnings, type LoadLimits } from "./warnings.ts";
 
 export interface MeasuredTarget {
   readonly operation: MeasuredOperation;
+  /** When its measured requests were planned to start. */
+  readonly planned: readonly Micros[];
   readonly measurements: Measurements;
   readonly exactCosts: ExactCosts;
   readonly storage: MeasuredStorage;
-  /** Null: not asked for. */
+  /** Null without `--expired`. */
   readonly cleanup: MeasuredCleanup | null;
   /** Path of its history, relative to the report's directory. */
   readonly history: string;
@@ -103,6 +107,7 @@ function targetReportOf(measured: MeasuredTarget, blocks: number, options: Repor
       file.effects === undefined ? `${file.name} names no books (effects), so that effects were not checked` : null,
     againHoldsZero: difference === null ? null : difference.low <= 0 && difference.high >= 0,
     classes,
+    timeline: benchTimelineOf(measured.planned, measured.measurements, operation.comparedWith),
     costsNote: exactCosts.note,
     ...storageReportOf(measured.storage, volume),
     ...cleanupReportOf(measured.cleanup),

@@ -1,8 +1,9 @@
 /**
  * Sends the requests of a schedule, each at its time, and records them like any other attempt. A latency lasts from the
- * moment at which the request should have started to the end of its answer.
+ * planned start of a request to the end of its response.
  */
 import type { Micros, Outcome } from "../model/target/operation.ts";
+import { SHED_STATUSES } from "../report/bench-shed.ts";
 import type { Start } from "./key-holders.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { type ClassMeasurement, measure, newHistogram } from "./measurements.ts";
@@ -18,23 +19,25 @@ export interface GeneratorOptions {
 }
 
 export interface Generated {
+  /** The time from which the times of the schedule count. */
+  readonly began: Micros;
   readonly started: number;
   /** How late requests were started, in microseconds. */
   readonly lateness: { readonly p50: Micros; readonly p99: Micros; readonly max: Micros };
-  /** Because too many were in flight, or the bench was interrupted. */
+  /** Requests that were never sent, because too many were in flight or the bench was interrupted. */
   readonly notStarted: number;
   /** The load ended because too many requests were in flight. */
   readonly isOverrun: boolean;
   readonly mostInFlight: number;
   readonly inFlightHalfway: number;
   /**
-   * The fewest in flight while the last tenth was started. After a short pause of the target this number is small
-   * again; if the target falls behind, it stays large.
+   * The lowest number of requests in flight during the last tenth of the load. It is small after a short pause of the
+   * target, and stays large if the target falls behind.
    */
   readonly inFlightAtEnd: number;
 }
 
-/** The end of a load begins here. */
+/** `inFlightAtEnd` is measured after this share of the requests. */
 const LAST_SHARE = 0.9;
 
 export async function generate(
@@ -47,7 +50,7 @@ export async function generate(
   const { now } = first.stage;
   const lateness = newHistogram();
   const pending = new Set<Promise<void>>();
-  const holdersInFlight = new Set<string>();
+  const sending: Sending = { sender: options.sender, holdersInFlight: new Set(), shedHolders: new Set() };
   const began = now();
   let failure: { readonly error: unknown } | null = null;
   let started = 0;
@@ -66,12 +69,12 @@ export async function generate(
       if (failure !== null || options.signal.aborted || isOverrun) return false;
       lateness.recordValue(Math.max(1, Math.round(late)));
       options.onStart(index);
-      const sending = send(target, start, began + start.at, { sender: options.sender, holdersInFlight })
+      const request = send(target, start, began + start.at, sending)
         .catch((error: unknown) => {
           failure ??= { error };
         })
-        .finally(() => pending.delete(sending));
-      pending.add(sending);
+        .finally(() => pending.delete(request));
+      pending.add(request);
       started += 1;
       mostInFlight = Math.max(mostInFlight, pending.size);
       if (started === Math.floor(starts.length / 2)) inFlightHalfway = pending.size;
@@ -83,6 +86,7 @@ export async function generate(
   // For example, the history cannot be written any more.
   if (failure !== null) throw (failure as { error: unknown }).error;
   return {
+    began,
     started,
     lateness: {
       p50: lateness.getValueAtPercentile(50),
@@ -99,25 +103,28 @@ export async function generate(
 
 interface Sending {
   readonly sender: Sender;
-  /** Key holders without an answer so far. */
+  /** Key holders that have no response yet. */
   readonly holdersInFlight: Set<string>;
+  /** Key holders that the target shed. Their conflicts are not sent, because they would find the key free. */
+  readonly shedHolders: Set<string>;
 }
 
 /** `intended`: when the request should have started. */
 async function send(target: LoadTarget, { request, holder }: Start, intended: Micros, sending: Sending): Promise<void> {
-  const { sender, holdersInFlight } = sending;
+  const { sender, holdersInFlight, shedHolders } = sending;
   const { stage, traffic, measurements } = target;
   if (request === null) {
     if (holder === null) return;
     holdersInFlight.add(holder);
-    await sendAndRecord(target, traffic.holder(holder), sender);
+    const { outcome } = await sendAndRecord(target, traffic.holder(holder), sender);
+    if (isShed(outcome)) shedHolders.add(holder);
     holdersInFlight.delete(holder);
     return;
   }
   const measurement = measurements.get(request.class);
   if (measurement === undefined) throw new Error(`the schedule contains ${request.class}, which is not measured`);
   const isCounted = request.block >= 0;
-  const plan = traffic.plan(request.class, stage.now(), holder);
+  const plan = holder !== null && shedHolders.has(holder) ? null : traffic.plan(request.class, stage.now(), holder);
   if (plan === null) {
     if (isCounted) measurement.impossible += 1;
     return;
@@ -126,33 +133,46 @@ async function send(target: LoadTarget, { request, holder }: Start, intended: Mi
   const { outcome, at } = await sendAndRecord(target, traffic.build(plan), sender);
   const belongs = traffic.belongs(request.class, outcome);
   if (request.class === "first-use" && belongs) traffic.remember(plan, at);
-  // The client of a cut connection has no answer, as if it had waited until its time limit.
+  // A cut connection gives the client no response, so it counts like a timeout.
   const latency = outcome.kind === "responded" ? at - intended : Math.max(at - intended, stage.timeoutMs * 1000);
   const hasWaitedForHolder = wasHeld && !holdersInFlight.has(holder);
   const foundKeyFree = holder !== null && !hasWaitedForHolder;
-  if (isCounted) count(measurement, request.block, latency, { outcome, belongs, foundKeyFree });
+  if (isCounted) count(measurement, request.block, { outcome, intended, at, latency, belongs, foundKeyFree });
 }
 
 interface Result {
   readonly outcome: Outcome;
-  /** It is what the class is about. */
+  readonly intended: Micros;
+  /** When the outcome was known. */
+  readonly at: Micros;
+  readonly latency: Micros;
+  /** The response is the one that its class expects. */
   readonly belongs: boolean;
-  /** A conflict that came too late for its holder, and did not wait for it either. */
+  /** A conflict that was not in flight when its key holder finished. */
   readonly foundKeyFree: boolean;
 }
 
-/**
- * Refused requests and those without an answer are samples, too. Without them, the worst latencies would be missing.
- */
-function count(measurement: ClassMeasurement, block: number, latency: Micros, result: Result): void {
-  const { outcome, belongs, foundKeyFree } = result;
-  if (outcome.kind !== "responded") measurement.unanswered += 1;
-  else if (!belongs) {
+/** Refusals and timeouts are samples too. Dropping them would hide the worst latencies. */
+function count(measurement: ClassMeasurement, block: number, result: Result): void {
+  const { outcome, intended, at, latency, belongs, foundKeyFree } = result;
+  // A contract may name 429 or 503 as its response to a conflict. That is not shed load.
+  const wasShed = !belongs && isShed(outcome);
+  if (wasShed) measurement.shedAt.push(at);
+  if (outcome.kind !== "responded") {
+    measurement.unanswered += 1;
+    if (wasShed) measurement.timedOut += 1;
+  } else if (belongs) measurement.servedAt.push(at);
+  else {
     measurement.strayed.set(outcome.status, (measurement.strayed.get(outcome.status) ?? 0) + 1);
-    if (foundKeyFree) {
+    if (foundKeyFree && !wasShed) {
       measurement.unmeasured += 1;
       return;
     }
   }
-  measure(measurement, block, latency);
+  measure(measurement, block, intended, latency);
+}
+
+function isShed(outcome: Outcome): boolean {
+  if (outcome.kind === "responded") return SHED_STATUSES.includes(outcome.status);
+  return outcome.kind === "indeterminate" && outcome.reason === "timeout";
 }

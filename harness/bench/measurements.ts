@@ -4,26 +4,29 @@ import type { Micros } from "../model/target/operation.ts";
 import type { BenchClass } from "../report/bench-class.ts";
 import type { Sample } from "./statistics.ts";
 
-/** The longest time limit of an answer (`--timeout`). */
+/** The largest value of `--timeout`. */
 const LATENCY_MICROS_MAX = 600_000_000;
 
-/** The counts have the names that they have in the report. */
+/** The counts have the same names as in the report. */
 export interface ClassMeasurement extends Sample {
   readonly values: number[];
   readonly blocks: number[];
+  /** For each of `values`, when its request was planned to start. */
+  readonly plannedAt: Micros[];
   readonly histogram: Histogram;
-  /**
-   * By status, how many requests got an answer that their class is not about, such as a conflict that came too late.
-   */
+  /** When each expected response arrived. */
+  readonly servedAt: Micros[];
+  /** When each shed request ended: with 429, 503, or a timeout. */
+  readonly shedAt: Micros[];
+  /** By status, the responses that are not expected for this class, such as a replay for a conflict that came late. */
   readonly strayed: Map<number, number>;
-  /**
-   * How many of those were conflicts that found their key free, so that they waited for nothing. The others are
-   * samples.
-   */
+  /** How many of those were conflicts that found their key free. They are not samples; all others are. */
   unmeasured: number;
-  /** Requests without an answer. They are samples, with the time that their client would have waited. */
+  /** Requests without a response. They are samples, with the time that their client would have waited. */
   unanswered: number;
-  /** Requests that were not sent because they needed a used key, and there was none. */
+  /** How many of those timed out. */
+  timedOut: number;
+  /** Requests that were not sent because they needed a used key, and no such key existed. */
   impossible: number;
 }
 
@@ -31,10 +34,14 @@ export function newMeasurement(): ClassMeasurement {
   return {
     values: [],
     blocks: [],
+    plannedAt: [],
     histogram: newHistogram(),
+    servedAt: [],
+    shedAt: [],
     strayed: new Map(),
     unmeasured: 0,
     unanswered: 0,
+    timedOut: 0,
     impossible: 0,
   };
 }
@@ -43,7 +50,7 @@ export function strayedOf({ strayed }: ClassMeasurement): number {
   return [...strayed.values()].reduce((sum, count) => sum + count, 0);
 }
 
-/** Of microseconds, exact to a thousandth of their value. */
+/** A histogram of microseconds, with three significant digits. */
 export function newHistogram(): Histogram {
   return build({
     lowestDiscernibleValue: 1,
@@ -54,9 +61,10 @@ export function newHistogram(): Histogram {
   });
 }
 
-export function measure(measurement: ClassMeasurement, block: number, latency: Micros): void {
+export function measure(measurement: ClassMeasurement, block: number, plannedAt: Micros, latency: Micros): void {
   measurement.values.push(latency);
   measurement.blocks.push(block);
+  measurement.plannedAt.push(plannedAt);
   measurement.histogram.recordValue(Math.min(Math.max(1, Math.round(latency)), LATENCY_MICROS_MAX));
 }
 

@@ -1,4 +1,4 @@
-/** The format of a finished bench report, which is published as JSON. Reporters see nothing else. */
+/** The format of a finished bench report, which is published as JSON. Reporters use only this data. */
 import { z } from "zod";
 import { BENCH_CLASSES } from "./bench-class.ts";
 import { cleanupSchema } from "./cleanup-report.ts";
@@ -21,7 +21,7 @@ export const SAMPLES_MIN: Readonly<Record<Quantile, number>> = { p50: 6, p90: 40
 
 const figure = z.strictObject({
   quantile: z.enum(QUANTILES),
-  /** Microseconds from the intended start to the end of the answer. */
+  /** Microseconds from the intended start to the end of the response. */
   absolute: estimate,
   /** Microseconds more than the class that it is compared with. Null if that class has too few samples. */
   difference: estimate.nullable(),
@@ -47,13 +47,18 @@ const benchClass = z.strictObject({
   /** Why this class was not measured, or null. */
   left: z.string().nullable(),
   samples: z.int(),
-  /** Requests that got another answer than this class is about. */
+  /** Requests that got a response that is not expected for this class. */
   strayed: z.int(),
-  /** The statuses of those answers. */
+  /** The statuses of those responses. */
   strayedAs: z.array(z.strictObject({ status: z.int(), count: z.int() })),
-  /** Of these, conflicts that met a free key. All others are among the samples. */
+  /** Of these, conflicts that found their key free. All others are among the samples. */
   unmeasured: z.int(),
+  /** Requests that got no response. */
   unanswered: z.int(),
+  /** Shed load: those of `strayed` that got 429 or 503, and `timedOut`. Left out by older releases. */
+  shed: z.int().optional(),
+  /** Those of `unanswered` that timed out. Left out by older releases. */
+  timedOut: z.int().optional(),
   /** Requests that were not sent, because no suitable key was ready. */
   impossible: z.int(),
   /** The quantiles for which there are enough samples. */
@@ -67,6 +72,24 @@ const benchClass = z.strictObject({
   costs: costs.nullable(),
   /** The costs of the class that it is compared with. */
   costsOfReference: costs.nullable(),
+});
+
+/** Microseconds, of the requests that were planned to start during a point. With under 100 samples, p99 is the max. */
+const latency = z.strictObject({ samples: z.int(), p50: z.number(), p99: z.number() });
+
+/** One slice of the measured time. Rates are requests per second, of all classes. */
+const point = z.strictObject({
+  /** Since the end of the warm-up. */
+  atMs: z.number(),
+  durationMs: z.number(),
+  /** Requests that were planned to start. */
+  offered: z.number(),
+  /** Expected responses that arrived. */
+  achieved: z.number(),
+  shed: z.number(),
+  firstUse: latency.nullable(),
+  /** The class that `comparedWith` names. */
+  compared: latency.nullable(),
 });
 
 const verdict = z.enum(["pass", "fail", "inconclusive", "skip"]);
@@ -100,6 +123,8 @@ const benchTarget = z.strictObject({
   /** Whether the interval of A/A at p50 contains zero. Null if A/A was not requested or had too few samples. */
   againHoldsZero: z.boolean().nullable(),
   classes: z.array(benchClass),
+  /** Left out by older releases. */
+  timeline: z.array(point).optional(),
   /** Why there are no exact costs, or what they leave out. Null if neither applies. */
   costsNote: z.string().nullable(),
   /** The size of key records on disk. Null if it was not measured. */
@@ -159,6 +184,7 @@ export const benchSchema = z.strictObject({
 
 export type BenchReport = z.output<typeof benchSchema>;
 export type BenchTarget = z.output<typeof benchTarget>;
+export type BenchPoint = z.output<typeof point>;
 export type ClassReport = z.output<typeof benchClass>;
 export type Estimated = z.output<typeof estimate>;
 export type ThresholdResult = z.output<typeof threshold>;

@@ -1,4 +1,4 @@
-/** Results of a bench in words, the same in the terminal and in Markdown. */
+/** Results of a bench in words, the same in the terminal, in Markdown, and in HTML. */
 import {
   type BenchReport,
   type BenchTarget,
@@ -9,6 +9,7 @@ import {
   type Quantile,
   statusesText,
 } from "../bench-report.ts";
+import { isDistortedByShed, percentText, SHED_STATUSES, shedIn, shedShareOf } from "../bench-shed.ts";
 
 export const SHOWN_QUANTILES: readonly Quantile[] = ["p50", "p90", "p99", "p99.9"];
 export const COST_NAMES: Readonly<Record<Cost, string>> = {
@@ -66,12 +67,22 @@ export function costText({ costs, costsOfReference }: ClassReport, cost: Cost): 
   return `${text(value)} (${more < 0 ? "−" : "+"}${text(Math.abs(more))})`;
 }
 
-/** Requests that got no answer or another one than their class is about, and requests that were not sent. */
-export function asideText({ strayed, strayedAs, unmeasured, unanswered, impossible }: ClassReport): string {
+/** Requests that were shed, got an unexpected response or none, or were not sent. */
+export function asideText(report: ClassReport): string {
+  const { unmeasured, impossible, shed = 0, timedOut = 0 } = report;
+  const refusals = report.strayedAs.filter(({ status }) => shed > 0 && SHED_STATUSES.includes(status));
+  const others = report.strayedAs.filter((one) => !refusals.includes(one));
+  const strayed = report.strayed - (shed - timedOut);
+  const unanswered = report.unanswered - timedOut;
+  const kinds = [
+    ...refusals.map(({ status, count }) => `${countOf(count)} got ${status}`),
+    ...(timedOut > 0 ? [`${countOf(timedOut)} timed out`] : []),
+  ];
   return [
-    ...(strayed > 0 ? [`${countOf(strayed)} got another answer${statusesText(strayedAs)}`] : []),
+    ...(shed > 0 ? [`${percentText(shedShareOf(report))} shed (${kinds.join(", ")})`] : []),
+    ...(strayed > 0 ? [`${countOf(strayed)} got an unexpected response${statusesText(others)}`] : []),
     ...(unmeasured > 0 ? [`${countOf(unmeasured)} of them not measured because the key was free`] : []),
-    ...(unanswered > 0 ? [`${countOf(unanswered)} got no answer`] : []),
+    ...(unanswered > 0 ? [`${countOf(unanswered)} got no response`] : []),
     ...(impossible > 0 ? [`${countOf(impossible)} not sent because no key was ready`] : []),
   ].join(", ");
 }
@@ -109,10 +120,15 @@ export function costsIn(target: BenchTarget): readonly Cost[] {
   return COSTS.filter((cost) => countedIn(target).some(({ costs }) => costs?.[cost] !== undefined));
 }
 
-/** What this bench did not check. It is shown with every verdict. */
-export function unseenIn({ target, booksNote, classes }: BenchTarget): string[] {
+/** What this bench did not check or could not measure. It is shown with every verdict. */
+export function unseenIn(measured: BenchTarget): string[] {
+  const { target, booksNote, classes } = measured;
+  const shed = percentText(shedShareOf(shedIn([measured])));
   const hasConflicts = classes.some(({ class: name, left }) => name === "conflict" && left === null);
   return [
+    ...(classes.some(isDistortedByShed)
+      ? [`${target} shed ${shed} of the requests, so its latencies include refusals or timeouts: lower --rate`]
+      : []),
     ...(booksNote === null ? [] : [booksNote]),
     ...(hasConflicts
       ? []

@@ -1,0 +1,33 @@
+/**
+ * Shed load in a bench: requests that the target refused with 429 or 503, or that timed out. It is a figure, and no
+ * failure. But if a class has much of it, its latencies describe refusals and timeouts, and not the key layer.
+ */
+import type { BenchTarget, ClassReport } from "./bench-report.ts";
+
+export const SHED_STATUSES: readonly number[] = [429, 503];
+
+/** A larger share of shed requests moves the p99. */
+const SHED_SHARE_MAX = 0.01;
+
+/** From 0 to 1. Every shed request is a sample. */
+export function shedShareOf({ shed = 0, samples }: Pick<ClassReport, "shed" | "samples">): number {
+  return samples === 0 ? 0 : shed / samples;
+}
+
+/** The counts of all classes together. */
+export function shedIn(targets: readonly BenchTarget[]): { readonly shed: number; readonly samples: number } {
+  const classes = targets.flatMap((target) => target.classes);
+  return {
+    shed: classes.reduce((sum, { shed = 0 }) => sum + shed, 0),
+    samples: classes.reduce((sum, { samples }) => sum + samples, 0),
+  };
+}
+
+export function isDistortedByShed(report: ClassReport): boolean {
+  return shedShareOf(report) > SHED_SHARE_MAX;
+}
+
+/** `0 %`, `0.0038 %`, `12.5 %` */
+export function percentText(share: number): string {
+  return `${Number((share * 100).toPrecision(share < 0.1 ? 2 : 3))} %`;
+}
