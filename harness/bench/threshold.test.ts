@@ -116,6 +116,9 @@ test.each([
     "found the unknown comparison diference, expected one of absolute, difference, ratio; did you mean difference?",
   ],
   ["first-use.max.difference < 5ms", "a single request has no interval"],
+  ["first-use.shed < 0.01", "expected a percentage, such as 'first-use.shed < 1%'"],
+  ["first-use.shed.ratio < 1%", "expected shed without a difference or ratio"],
+  ["first-use.p99 < 5%", "found the unit %, expected us, ms or s"],
   ["first-use.p99 < 5", "found no unit, expected us, ms or s"],
   ["first-use.p99 < 5min", "found the unit min, expected us, ms or s"],
   ["first-use.p99 < 5constructor", "found the unit constructor, expected us, ms or s"],
@@ -138,6 +141,28 @@ test.each([
   ["first-use.commits <= 2", "met"],
 ])("if the load was not the one that was asked for, %s is %s", (text, result) => {
   expect(judgeThreshold(thresholdOf(text), target, false).result).toBe(result);
+});
+
+function shedding(shed: number, name: ClassReport["class"] = "first-use"): BenchTarget {
+  const classes = [measured, { ...measured, class: "baseline" as const }];
+  return { ...target, classes: classes.map((one) => (one.class === name ? { ...one, shed } : one)) };
+}
+
+test.each([
+  ["first-use.shed < 1%", 19, "met"],
+  ["first-use.shed < 1%", 20, "missed"],
+  ["first-use.shed <= 0.7 %", 14, "met"],
+  ["first-use.shed <= 0%", 0, "met"],
+  ["first-use.p50 < 22ms", 20, "met"],
+  ["first-use.p50 < 22ms", 21, "unknown"],
+  ["first-use.commits <= 2", 1_000, "met"],
+])("%s, with %d of 2,000 requests shed, is %s", (text, shed, result) => {
+  expect(judged(text, shedding(shed)).result).toBe(result);
+});
+
+test("a shed baseline makes differences unknown, but not absolute latencies", () => {
+  expect(judged("first-use.p50.difference < 5ms", shedding(100, "baseline")).reason).toContain("5 % of the baseline");
+  expect(judged("first-use.p50 < 22ms", shedding(100, "baseline")).result).toBe("met");
 });
 
 test("without a baseline, limits for differences and ratios are unknown", () => {

@@ -15,12 +15,13 @@ import {
   SAMPLES_MIN,
   type ThresholdResult,
 } from "../report/bench-report.ts";
+import { isDistortedByShed, percentText, shedShareOf } from "../report/bench-shed.ts";
 import { nearestName } from "../target-file/nearest-name.ts";
 
 const KINDS = ["absolute", "difference", "ratio"] as const;
 type Kind = (typeof KINDS)[number];
-type Figure = Quantile | "max" | Cost;
-const FIGURES: readonly Figure[] = [...QUANTILES, "max", ...COSTS];
+type Figure = Quantile | "max" | Cost | "shed";
+const FIGURES: readonly Figure[] = [...QUANTILES, "max", ...COSTS, "shed"];
 
 /** In microseconds. */
 const UNITS: Readonly<Record<string, number>> = { us: 1, µs: 1, ms: 1_000, s: 1_000_000 };
@@ -31,7 +32,7 @@ export interface Threshold {
   readonly figure: Figure;
   readonly kind: Kind;
   readonly isInclusive: boolean;
-  /** Microseconds, or a number without a unit. */
+  /** Microseconds, a share from 0 to 1 for `shed`, or a number without a unit. */
   readonly limit: number;
 }
 
@@ -41,7 +42,7 @@ const FORM =
 /** Throws a `usage` failure that lists the known names. */
 export function thresholdOf(text: string): Threshold {
   const [, name, sign, digits, unit = ""] =
-    /^\s*([a-z0-9.-]+)\s*(<=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ]*)\s*$/i.exec(text) ?? [];
+    /^\s*([a-z0-9.-]+)\s*(<=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ%]*)\s*$/i.exec(text) ?? [];
   if (name === undefined || digits === undefined) throw mistake(text, `expected ${FORM}`);
   const [className = "", ...rest] = name.split(".");
   const last = rest.at(-1) ?? "";
@@ -51,6 +52,11 @@ export function thresholdOf(text: string): Threshold {
   const kind = hasKind ? (last as Kind) : "absolute";
   if (known.figure === "max" && kind !== "absolute") {
     throw mistake(text, "expected max without a difference or ratio, because a single request has no interval");
+  }
+  if (known.figure === "shed") {
+    if (kind !== "absolute") throw mistake(text, "expected shed without a difference or ratio");
+    if (unit !== "%") throw mistake(text, `expected a percentage, such as '${known.class}.shed < 1%'`);
+    return { text, ...known, kind, isInclusive: sign === "<=", limit: Number(`${digits}e-2`) };
   }
   const scale = scaleOf(text, known.figure, kind, unit);
   return { text, ...known, kind, isInclusive: sign === "<=", limit: Number(digits) * scale };
@@ -120,6 +126,16 @@ function estimateIn(threshold: Threshold, { classes, comparedWith }: BenchTarget
   if (measured === undefined) return { reason: `${threshold.class} is not measured` };
   // Without this check, a target file that loses its baseline would silently change what the threshold means.
   if (threshold.kind !== "absolute" && comparedWith !== "baseline") return { reason: NO_BASELINE };
+  const { figure, kind } = threshold;
+  const involved = classes.filter((one) => one === measured || (kind !== "absolute" && one.class === comparedWith));
+  const shedding = isCost(figure) || figure === "shed" ? undefined : involved.find(isDistortedByShed);
+  // Fast refusals would let a slow key layer meet its limit.
+  if (shedding !== undefined) {
+    const share = percentText(shedShareOf(shedding));
+    return {
+      reason: `${share} of the ${shedding.class} requests were shed, which distorts the latencies: lower --rate`,
+    };
+  }
   return estimateOf(threshold, measured);
 }
 
@@ -130,6 +146,7 @@ function estimateOf({ figure, kind }: Threshold, measured: ClassReport): Found {
   if (measured.left !== null) return { reason: `${measured.class}: ${measured.left}` };
   if (isCost(figure)) return costOf(figure, kind, measured);
   if (measured.samples === 0) return { reason: `${measured.class} has no samples` };
+  if (figure === "shed") return exact(shedShareOf(measured));
   if (figure === "max") {
     const value = measured.maxMicros;
     return value === null ? { reason: `${measured.class} has no samples` } : exact(value);
@@ -165,6 +182,7 @@ function exact(value: number): Found {
 }
 
 function inWords({ figure, kind }: Threshold, value: number): string {
+  if (figure === "shed") return percentText(value);
   if (isCost(figure) || kind === "ratio") return String(Math.round(value * 1000) / 1000);
   return `${(value / 1000).toFixed(3)} ms`;
 }

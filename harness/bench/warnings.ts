@@ -1,5 +1,6 @@
 /** Why the figures of a bench cannot be trusted, with what to do about it. */
 import { type BenchTarget, type ClassReport, statusesText } from "../report/bench-report.ts";
+import { SHED_STATUSES } from "../report/bench-shed.ts";
 import type { Generated } from "./generator.ts";
 import type { Load } from "./schedule.ts";
 
@@ -17,7 +18,6 @@ const UNMEASURED_SHARE_MAX = 0.1;
 const UNANSWERED_SHARE_MAX = 0.01;
 /** From the middle of a load to its end, the requests in flight double if the target falls behind. */
 const GROWTH_MAX = 1.5;
-const TOO_MANY_REQUESTS = 429;
 
 export function generatorWarnings(generated: Generated | null, { load, lateMicrosMax }: LoadLimits): string[] {
   if (generated === null) return ["no load was generated"];
@@ -46,7 +46,7 @@ function inFlightOfSlowMoments({ rate }: Load): number {
 
 export function targetWarnings({ target, verdict, reasons, againHoldsZero, classes }: BenchTarget): string[] {
   const samples = classes.reduce((sum, one) => sum + one.samples, 0);
-  const unanswered = classes.reduce((sum, one) => sum + one.unanswered, 0);
+  const unanswered = classes.reduce((sum, one) => sum + one.unanswered - (one.timedOut ?? 0), 0);
   const warnings: string[] = [];
   if (verdict !== "pass") warnings.push(...(reasons.length === 0 ? ["nothing was judged"] : reasons));
   if (againHoldsZero === false) {
@@ -63,20 +63,24 @@ export function targetWarnings({ target, verdict, reasons, againHoldsZero, class
 }
 
 function classWarnings(report: ClassReport): string[] {
-  const { class: name, left, samples, strayed, strayedAs, unmeasured, impossible } = report;
+  const { class: name, left, samples, strayed, unmeasured, impossible, shed = 0, timedOut = 0 } = report;
   if (samples + strayed === 0 && impossible > 0) {
     return [
       `no ${name} request was sent, because there was no used key that the target still remembers: raise --rate, or start the target with a longer retention`,
     ];
   }
+  if (shed > 0 && shed === samples) {
+    return [`every ${name} request was shed (429, 503, or a timeout): switch the rate limit off, or lower --rate`];
+  }
   const sent = samples + unmeasured;
+  // Shed load is a figure for thresholds, and no reason for a warning.
+  const unexpected = strayed - (shed - timedOut);
+  const strayedAs = report.strayedAs.filter(({ status }) => !SHED_STATUSES.includes(status));
   const isAllowed =
-    name === "conflict" ? unmeasured <= sent * UNMEASURED_SHARE_MAX : strayed <= sent * STRAYED_SHARE_MAX;
+    name === "conflict" ? unmeasured <= sent * UNMEASURED_SHARE_MAX : unexpected <= sent * STRAYED_SHARE_MAX;
   if (left !== null || isAllowed) return [];
-  const isLimited = strayedAs.some(({ status }) => status === TOO_MANY_REQUESTS);
-  const advice = isLimited ? ": switch the rate limit off, or lower --rate" : "";
   return [
-    `${strayed} of ${sent} ${name} requests got an answer that the class is not about${statusesText(strayedAs)}${advice}`,
+    `${unexpected} of ${sent} ${name} requests got an answer that the class is not about${statusesText(strayedAs)}`,
   ];
 }
 
