@@ -30,6 +30,7 @@ import { Traffic } from "./traffic.ts";
 
 /** What an earlier bench may have left: its figures must not be taken for this one's. */
 const REPORT_FILES = [
+  "bench.html",
   "bench.json",
   "bench.md",
   "percentiles.svg",
