@@ -5,6 +5,7 @@ import { type BenchReport, benchSchema } from "../../report/bench-report.ts";
 import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
 import { differencesPlot, percentilesPlot } from "../../report/reporters/bench-plots.ts";
 import { benchTerminal } from "../../report/reporters/bench-terminal.ts";
+import { benchPage } from "../../report/reporters/html/bench-page.tsx";
 import { storagePlot } from "../../report/reporters/storage-plot.ts";
 import { hasColor } from "../output/color.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
@@ -17,6 +18,7 @@ export async function writeBench(report: BenchReport, directory: string): Promis
   const markdown = benchMarkdown(report);
   await writeReportFiles(directory, {
     "bench.json": jsonOf(report),
+    "bench.html": benchPage(report),
     "bench.md": markdown,
     "percentiles.svg": percentilesPlot(report),
     "differences.svg": differencesPlot(report),

@@ -1,0 +1,54 @@
+/** What the pages of `bench` and `load` add to the style of report.html. Red still means harm and nothing else. */
+export const CHART_STYLE = `h1 { -webkit-line-clamp: 3; }
+.verdict.missed svg, .verdict.interrupted svg { fill: var(--fault); }
+.next.charts { grid-template-columns: minmax(0, 760fr) minmax(0, 400fr); margin-top: 20px; }
+.next.half { grid-template-columns: repeat(2, minmax(0, 1fr)); }
+.next .pic { margin-block: 6px 4px; }
+.next .pic + p, .next .legend + p { font-size: 12px; line-height: 17px; }
+.next h2 span, .next h3 span { font-weight: 400; color: var(--soft); font-size: 12px; }
+.count.plain { column-gap: 24px; }
+.count.plain strong { font-weight: 620; }
+.reasons li + li { margin-top: 4px; }
+.reasons { overflow-wrap: anywhere; }
+.grid { fill: none; stroke: var(--line); }
+.zero { fill: none; stroke: var(--soft); }
+.curve { fill: none; stroke: var(--work); stroke-width: 2; stroke-linejoin: round; stroke-linecap: round; }
+.curve.light { stroke-width: 1.25; }
+.curve.dotted { stroke-width: 1.5; stroke-dasharray: 0.5 4; }
+.curve.plain { stroke: var(--soft); stroke-width: 1.25; }
+.curve.dashed { stroke: var(--soft); stroke-width: 1.5; stroke-dasharray: 5 4; stroke-linecap: butt; }
+.curve.shed { stroke: var(--fault); stroke-width: 1.5; }
+.area { fill: var(--work-tint); }
+.whisker { fill: none; stroke: var(--work); stroke-width: 2; }
+.dot { fill: var(--work); stroke: var(--work); }
+.open { fill: var(--bg); stroke: var(--work); stroke-width: 2; }
+.pic .w { fill: var(--work); }
+.pic .g { fill: var(--held); }
+.pic .halo { stroke-width: 5px; }
+.hover { fill: transparent; }
+.hover:hover { fill: var(--ink); fill-opacity: 0.08; }
+.legend li { display: inline-flex; align-items: center; gap: 6px; margin-inline-end: 14px; font-size: 12px; color: var(--soft); }
+.part { fill: var(--work-tint); stroke: var(--work); }
+.part.indexes { fill: var(--raised); }
+.part.bloat { fill: var(--bg); stroke-dasharray: 3 3; }
+.naive { stroke: var(--ink); stroke-width: 2; }
+.stack { max-width: 780px; margin-top: 16px; }
+.notes { margin-top: 12px; color: var(--soft); overflow-wrap: anywhere; }
+.warn { color: var(--fault); }
+td.n { white-space: nowrap; }
+td strong { font-weight: 620; }
+.violation { margin-top: 24px; overflow-wrap: anywhere; }
+.violation .count { justify-content: start; }
+.command { margin-top: 20px; }
+.command h2, .command h3 { font-size: 14px; line-height: 20px; letter-spacing: 0; display: flex; gap: 12px; margin-bottom: 6px; }
+@media (max-width: 1040px) {
+h1 { -webkit-line-clamp: 6; }
+.next.charts, .next.half { grid-template-columns: minmax(0, 1fr); }
+.pic.small { max-width: 460px; }
+}
+@media (forced-colors: active) {
+.curve, .whisker, .zero, .open, .naive { stroke: CanvasText !important; }
+.dot { fill: CanvasText; }
+.area { fill: none; }
+}
+`;
