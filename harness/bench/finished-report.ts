@@ -1,5 +1,5 @@
 /** Makes the finished report of everything that a bench has measured and judged. */
-import { cpus, release, totalmem, type } from "node:os";
+
 import type { Judgement } from "../judge/judge.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { BENCH_CLASSES } from "../report/bench-class.ts";
@@ -10,6 +10,7 @@ import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";
 import type { ExactCosts } from "./exact-costs.ts";
 import type { Generated } from "./generator.ts";
+import { machineFacts } from "./machine-facts.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { Measurements } from "./measurements.ts";
 import { projectionOf } from "./projection.ts";
@@ -65,13 +66,7 @@ export function finishedReport(
     durationMs,
     seed: load.seed,
     load: { rate: load.rate, durationMs: load.durationMs, pace: load.pace, blocks },
-    machine: {
-      processors: cpus().length,
-      model: cpus()[0]?.model ?? "unknown",
-      memoryBytes: totalmem(),
-      system: `${type()} ${release()}`,
-      node: process.version,
-    },
+    machine: machineFacts(),
     generator: {
       started: generated?.started ?? 0,
       notStarted: generated?.notStarted ?? 0,

@@ -45,7 +45,7 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
   if (operation.pending !== undefined) {
     throw new Failure(
       "usage",
-      `${file.name}: found \`pending\` in ${name}, expected an operation that is done when it is answered: a bench does not follow jobs. Choose another one with --operation`,
+      `${file.name}: found \`pending\` in ${name}, expected an operation that is done when it responds: \`bench\` and \`load\` do not follow jobs. Choose another one with --operation`,
     );
   }
   if (operation.setup !== undefined) {

@@ -2,7 +2,7 @@
  * Starts every request at its time, whether or not earlier ones have their answers. This way a target that stalls is
  * charged for every request that it delays. If the generator itself is late, it starts the overdue requests at once.
  */
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { Micros } from "../model/target/operation.ts";
 
 export interface LoopClock {
@@ -20,12 +20,14 @@ const TIMER_MICROS = 1_200;
 
 /** `start` gets the index of the time, and by how much it is late. It returns false to end the loop. */
 export async function openLoop(
-  times: readonly Micros[],
+  times: Iterable<Micros>,
   clock: LoopClock,
   start: (index: number, lateMicros: Micros) => boolean,
 ): Promise<void> {
   let startsAtOnce = 0;
-  for (const [index, time] of times.entries()) {
+  let index = -1;
+  for (const time of times) {
+    index += 1;
     for (let left = time - clock.now(); left > 0; left = time - clock.now()) {
       startsAtOnce = 0;
       await (left > TIMER_MICROS ? clock.sleepMs(Math.floor((left - TIMER_MICROS) / 1000) + 1) : clock.turnUntil(time));
@@ -66,5 +68,14 @@ export function loopClock(now: () => Micros): LoopClock {
         };
         setImmediate(turn);
       }),
+  };
+}
+
+/** Starts requests up to a timer's tick late, and leaves the processor to the target while it waits. */
+export function timerClock(now: () => Micros): LoopClock {
+  return {
+    now,
+    sleepMs: async (ms) => void (await sleep(ms)),
+    turnUntil: async (time) => void (await (now() >= time ? nextTurn() : sleep(1))),
   };
 }

@@ -2,7 +2,6 @@
  * `--threshold 'first-use.p99.difference < 5ms'`: a limit that the key layer must keep. It is met if the whole interval
  * of the figure is within the limit, and missed if the whole interval is beyond it. Otherwise the result is unknown.
  */
-import { Failure } from "../core/fail.ts";
 import { BENCH_CLASSES, type BenchClass } from "../report/bench-class.ts";
 import {
   type BenchTarget,
@@ -16,15 +15,12 @@ import {
   type ThresholdResult,
 } from "../report/bench-report.ts";
 import { isDistortedByShed, percentText, shedShareOf } from "../report/bench-shed.ts";
-import { nearestName } from "../target-file/nearest-name.ts";
+import { microsIn, mistake, oneOf } from "./threshold-text.ts";
 
 const KINDS = ["absolute", "difference", "ratio"] as const;
 type Kind = (typeof KINDS)[number];
 type Figure = Quantile | "max" | Cost | "shed";
 const FIGURES: readonly Figure[] = [...QUANTILES, "max", ...COSTS, "shed"];
-
-/** In microseconds. */
-const UNITS: Readonly<Record<string, number>> = { us: 1, µs: 1, ms: 1_000, s: 1_000_000 };
 
 export interface Threshold {
   readonly text: string;
@@ -74,23 +70,7 @@ function scaleOf(text: string, figure: Figure, kind: Kind, unit: string): number
     if (unit === "") return 1;
     throw mistake(text, `found the unit ${unit}, expected a number without one`);
   }
-  const scale = Object.hasOwn(UNITS, unit) ? UNITS[unit] : undefined;
-  if (scale === undefined)
-    throw mistake(text, `found ${unit === "" ? "no unit" : `the unit ${unit}`}, expected us, ms or s`);
-  return scale;
-}
-
-function oneOf<Name extends string>(text: string, what: string, name: string, known: readonly Name[]): Name {
-  const found = known.find((one) => one === name);
-  if (found !== undefined) return found;
-  const near = nearestName(name, known);
-  const question = near === undefined ? "" : `; did you mean ${near}?`;
-  const words = name === "" ? `found no ${what}` : `found the unknown ${what} ${name}`;
-  throw mistake(text, `${words}, expected one of ${known.join(", ")}${question}`);
-}
-
-function mistake(text: string, words: string): Failure {
-  return new Failure("usage", `--threshold ${JSON.stringify(text)}: ${words}`);
+  return microsIn(text, unit);
 }
 
 /**

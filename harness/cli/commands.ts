@@ -41,6 +41,13 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => withVerbose((await import("./fuzz.ts")).fuzzCommand()),
   },
   {
+    name: "load",
+    group: "Test an API",
+    usage: "[options] [target]",
+    description: "find the rate at which an API breaks, and check for duplicates beyond it",
+    load: async () => withVerbose((await import("./load/load.ts")).loadCommand()),
+  },
+  {
     name: "replay",
     group: "Work on a failure",
     usage: "[options] <report> <violation>",

@@ -26,6 +26,7 @@ import { situationOf } from "./evidence/situation.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
 import { withFootprints } from "./footprints/with-footprints.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
+import { invariantsFor, withoutLateExecutions } from "./overload.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
@@ -138,9 +139,13 @@ function judgeScenario(
   const { scenario } = history;
   if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
   const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
-  const checked = invariants.map((invariant): Finding => {
+  const checked = invariantsFor(history, invariants).map((invariant): Finding => {
     const level = history.contract.levels[invariant.id] ?? invariant.level;
-    const found = withoutExhaustion(history, exhaustion, checkSafely(invariant, history));
+    const found = withoutExhaustion(
+      history,
+      exhaustion,
+      withoutLateExecutions(history, checkSafely(invariant, history)),
+    );
     if (isOutlived && found.result === "fail")
       return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
     return { invariant, history, level, ...withoutLimits(history, found) };

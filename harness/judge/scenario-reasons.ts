@@ -2,6 +2,8 @@
 
 import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
+import { LOAD_SCENARIO } from "../model/run/scenario.ts";
+import { isShed, isUnderLoad } from "../model/run/shed-load.ts";
 import { UNANSWERED_SHARE_MAX } from "../model/run/tolerances.ts";
 import { describe } from "../model/target/operation.ts";
 import { gaveUpReasons } from "./evidence/abandoned-keys.ts";
@@ -53,6 +55,7 @@ function isUnexplained(history: History, recorded: Recorded): boolean {
   const { outcome } = recorded;
   if (outcome.kind === "responded") return false;
   if (outcome.kind === "indeterminate" && outcome.reason === "aborted") return false;
+  if (history.scenario.id === LOAD_SCENARIO || (isUnderLoad(history.scenario) && isShed(outcome))) return false;
   return explanationOf(history, recorded, ["fault"]) === null;
 }
 

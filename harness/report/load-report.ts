@@ -1,5 +1,6 @@
 /** The format of `load.json`. Reporters and `merge` see nothing else of a load. */
 import { z } from "zod";
+import { shardStartSchema } from "../model/run/shard.ts";
 import { HARM_IDS } from "../model/target/harm.ts";
 import { benchSchema, PACES } from "./bench-report.ts";
 
@@ -173,6 +174,8 @@ export const loadSchema = z.strictObject({
   thresholds: z.array(
     z.strictObject({ text: z.string(), result: z.enum(["met", "missed", "unknown"]), reason: z.string() }),
   ),
+  /** Of one shard. */
+  shard: shardStartSchema.optional(),
   /** Of a merged report: its shards. */
   shards: z
     .array(

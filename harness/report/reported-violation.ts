@@ -1,6 +1,6 @@
 /** One violation as the report lists it, with the attempts that prove it. */
 import type { History, Recorded } from "../model/run/history.ts";
-import { BENCH_SCENARIO } from "../model/run/scenario.ts";
+import { isUnderLoad } from "../model/run/shed-load.ts";
 import { describe } from "../model/target/operation.ts";
 import { faultWords } from "./advice/faults.ts";
 import type { Finding } from "./advice/grouping.ts";
@@ -61,7 +61,7 @@ function adviceOf({
 
 /** A bench has only one scenario, and its command already contains the seed. */
 function repeatOf({ run: { command, seed }, scenario }: History): string {
-  return scenario.id === BENCH_SCENARIO ? command : `${command} --seed ${seed} --only ${scenario.id}`;
+  return isUnderLoad(scenario) ? command : `${command} --seed ${seed} --only ${scenario.id}`;
 }
 
 /** Points out spaces around a key, which the reader cannot see. */

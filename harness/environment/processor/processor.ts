@@ -86,23 +86,28 @@ export class Processor {
     return async () => ({ hasStruck: (await this.#tell({ reference, behaviours: [] })).carriedOut > 0 });
   }
 
-  async account(): Promise<Account> {
-    return accountSchema.parse(await this.#ask("/lab/account"));
+  account(): Promise<Account> {
+    return accountAt(this.url);
   }
 
   async #tell(instruction: Instruction): Promise<CarriedOut> {
-    const answer = await this.#ask("/lab/instructions", { method: "POST", body: JSON.stringify(instruction) });
+    const answer = await ask(this.url, "/lab/instructions", { method: "POST", body: JSON.stringify(instruction) });
     return answer as CarriedOut;
   }
+}
 
-  async #ask(path: string, init: RequestInit = {}): Promise<unknown> {
-    const asked = fetch(new URL(path, this.url), { ...init, signal: AbortSignal.timeout(ASK_MS) });
-    const response = await asked.catch((error: unknown) => {
-      // `fetch` only says that it failed. Its cause has the reason.
-      const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
-      throw new Error(`the processor does not answer ${path} (${messageOf(reason)})`, { cause: error });
-    });
-    if (!response.ok) throw new Error(`the processor answered ${response.status} to ${path}`);
-    return response.json();
-  }
+/** What the processor at this URL has done so far. */
+export async function accountAt(url: string): Promise<Account> {
+  return accountSchema.parse(await ask(url, "/lab/account"));
+}
+
+async function ask(url: string, path: string, init: RequestInit = {}): Promise<unknown> {
+  const asked = fetch(new URL(path, url), { ...init, signal: AbortSignal.timeout(ASK_MS) });
+  const response = await asked.catch((error: unknown) => {
+    // `fetch` only says that it failed. Its cause has the reason.
+    const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
+    throw new Error(`the processor does not answer ${path} (${messageOf(reason)})`, { cause: error });
+  });
+  if (!response.ok) throw new Error(`the processor answered ${response.status} to ${path}`);
+  return response.json();
 }

@@ -1,5 +1,6 @@
 /** Gives each server error and timeout of a scenario its one excuse. The verdict and the report's counts both use it. */
 import type { History, Recorded } from "../../model/run/history.ts";
+import { isShed, isUnderLoad } from "../../model/run/shed-load.ts";
 import { isErrorOrTimeout, isTimeout, repeatedErrors } from "./errors.ts";
 import { type Explanation, explanationOf } from "./explanation.ts";
 import { faultReach } from "./fault-reach.ts";
@@ -24,6 +25,7 @@ export const EXCUSES = {
     "A 502, 503, or 504 after `PROCESSOR_PATIENCE_MS`, from an operation that calls a provider. Limited by `SLOW_ERRORS_MAX`.",
   "busy-machine": "A server error after `OWN_TIMEOUT_MS`, while the machine lacked CPU. Limited by `SLOW_ERRORS_MAX`.",
   "slow-machine": "The request ran out of time while others were slow too. The scenario is inconclusive.",
+  "shed-load": "A 503 or a timeout in `bench` or `load`. It is a figure for thresholds there.",
 } as const;
 
 export type Excuse = keyof typeof EXCUSES;
@@ -53,6 +55,7 @@ function excuseOf(history: History, error: Recorded, isStored: boolean): Excuse 
   const fault = explanationOf(history, error, OF_FAULTS);
   if (fault === "fault" && !faultReach(history).reachesDirectly(error)) return "blocked";
   if (fault !== null) return fault;
+  if (isUnderLoad(history.scenario) && isShed(error.outcome)) return "shed-load";
   if (isStored) return "stored-error";
   if (!isTimeout(error) && isVariation(error.attempt)) return "unusual-value";
   return explanationOf(history, error, OF_LOAD);

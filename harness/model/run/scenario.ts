@@ -18,6 +18,8 @@ import type { Batch } from "./sequence.ts";
 
 /** The only scenario of a bench. The bench plays it itself; `--only` does not know it. */
 export const BENCH_SCENARIO = "bench";
+/** The only scenario in each history of a load. */
+export const LOAD_SCENARIO = "load";
 
 export interface Scenario {
   /** The same as the file's name. */

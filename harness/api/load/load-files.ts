@@ -1,0 +1,46 @@
+/** The files of a load. */
+import { readdir } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
+import { type LoadReport, loadSchema } from "../../report/load-report.ts";
+import { loadMarkdown } from "../../report/reporters/load-markdown.ts";
+import { PAGE, saveReports, writeReportFiles } from "../save-reports.ts";
+import { storedRun } from "../stored-run.ts";
+
+/** A load removes them first, so that it does not leave the result of an earlier one. */
+export const LOAD_FILES = ["load.json", "load.md", "load.html", WINDOWS_FOLDER, "logs"];
+
+export function loadJson(report: LoadReport): string {
+  return `${JSON.stringify(loadSchema.parse(report), null, 2)}\n`;
+}
+
+export async function saveLoad(report: LoadReport, directory: string): Promise<void> {
+  await writeReportFiles(directory, { "load.json": loadJson(report), "load.md": loadMarkdown(report) });
+}
+
+/** The folder may be a project that has a folder "windows" of its own. */
+export async function checkWindowsAreOurs(directory: string): Promise<void> {
+  const found = await readdir(join(directory, WINDOWS_FOLDER)).catch((): string[] => []);
+  if (found.every((name) => /^\d{6,}$|^\.DS_Store$/.test(name))) return;
+  throw new Failure(
+    "usage",
+    `${directory} has a folder "${WINDOWS_FOLDER}" that no load wrote: give another --report-dir`,
+  );
+}
+
+/** Writes the usual reports beside the history of the worst violation. They draw its requests, and advise a repair. */
+export async function withEvidencePage(report: LoadReport, directory: string): Promise<LoadReport> {
+  const history = report.violations[0]?.history ?? null;
+  if (history === null) return report;
+  try {
+    const stored = await storedRun(join(directory, history));
+    await saveReports(stored.report, stored.judgement, join(directory, dirname(history)));
+  } catch (error) {
+    warn(`warning: the page of ${history} could not be written: ${messageOf(error)}`);
+    return report;
+  }
+  const page = join(dirname(history), PAGE);
+  return { ...report, violations: report.violations.map((one) => (one.history === history ? { ...one, page } : one)) };
+}

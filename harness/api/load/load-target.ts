@@ -1,0 +1,79 @@
+/** What `idemproof load` and `load()` do: check the choices, run the load, and save its reports. */
+import { resolve } from "node:path";
+import { measuredOperationOf } from "../../bench/measured-operation.ts";
+import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { runLoad } from "../../load/load.ts";
+import type { DescribedTarget } from "../../model/target/target.ts";
+import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
+import type { LoadReport } from "../../report/load-report.ts";
+import { backendsOf } from "../backends.ts";
+import type { Observer } from "../finished-run.ts";
+import { checkHosts } from "../hosts.ts";
+import { ownCommand } from "../own-command.ts";
+import { version } from "../package.ts";
+import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
+import { argumentsOf, flagsOf, type LoadChoices, planOf } from "./load-choices.ts";
+import { checkWindowsAreOurs, LOAD_FILES, saveLoad, withEvidencePage } from "./load-files.ts";
+
+export interface LoadObserver extends Pick<Observer, "signal" | "progress"> {
+  /** Called before the reports are saved, so that a full disk does not hide the result. */
+  readonly onConcluded?: (report: LoadReport, directory: string) => void;
+}
+
+/** `words`: what names the target on a command line. */
+export async function loadTarget(
+  target: DescribedTarget,
+  words: readonly string[],
+  given: LoadChoices,
+  { signal, progress, onConcluded }: LoadObserver,
+): Promise<LoadReport> {
+  const choices = given.runName === undefined ? given : withSharedSeed(given);
+  const plan = planOf(choices);
+  checkHosts(target.file, choices.allowHost ?? []);
+  const operation = measuredOperationOf(target, { operation: choices.operation, again: false });
+  checkTarget(target, operation.name, plan.shard.count);
+  const directory = resolve(choices.reportDir);
+  await using _ = await ReportDirectory.claim(directory);
+  await checkWindowsAreOurs(directory);
+  const settings = {
+    ...Object.fromEntries(Object.entries(flagsOf(choices)).map(([flag, values]) => [flag, values.join(" ")])),
+    "--faults": choices.faults === true,
+    "--start-at": plan.startAt === null ? undefined : new Date(plan.startAt).toISOString(),
+  };
+  const shard = await beginShard(
+    directory,
+    { ...choices, seed: plan.seed },
+    { command: "load", target, files: LOAD_FILES, settings },
+  );
+  await emptyOf(directory, LOAD_FILES);
+  const command = [ownCommand("load"), ...[...words, ...argumentsOf(choices, plan.seed)].map(shellWord)].join(" ");
+  const found = await runLoad(operation, {
+    plan,
+    backends: backendsOf(choices),
+    directory,
+    version,
+    command,
+    signal,
+    progress,
+  });
+  const report = await withEvidencePage({ ...found, ...(shard && { shard }) }, directory);
+  onConcluded?.(report, directory);
+  await saveLoad(report, directory);
+  return report;
+}
+
+function checkTarget({ file }: DescribedTarget, operation: string, shards: number): void {
+  if (file.deliveries?.[operation]?.queue !== undefined) {
+    throw new Failure(
+      "usage",
+      `${file.name}: found a queue in ${operation}, expected an HTTP operation: a load publishes no messages`,
+    );
+  }
+  if (shards > 1 && file.start !== undefined) {
+    throw new Failure(
+      "usage",
+      `${file.name}: found \`start\`, so each shard would start a service of its own. Expected \`urls\`: start the service once, and name its address`,
+    );
+  }
+}

@@ -1,0 +1,98 @@
+/** `idemproof load [target]`: finds the rate at which a service breaks, and checks that it does no harm beyond it. */
+import { Command, Option } from "commander";
+import { DEFAULTS, type LoadChoices } from "../../api/load/load-choices.ts";
+import { loadTarget } from "../../api/load/load-target.ts";
+import { SEED_MAX } from "../../api/run-size.ts";
+import { partsAt } from "../../api/target-parts.ts";
+import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
+import { CONNECTIONS_MAX } from "../../load/load-plan.ts";
+import { PACES } from "../../report/bench-report.ts";
+import { loadMarkdown } from "../../report/reporters/load-markdown.ts";
+import { exitCodeOf, exitCodes } from "../exit.ts";
+import { interruption } from "../interruption.ts";
+import { durationMs } from "../options/duration.ts";
+import { addEnvironmentOptions } from "../options/environment-options.ts";
+import { collect, folderPath, several, upTo } from "../options/options.ts";
+import { addShardOptions } from "../options/shard.ts";
+import { writeJobSummary } from "../output/job-summary.ts";
+import { printLoad } from "../output/load-report.ts";
+import { progressOn } from "../output/progress.ts";
+import { faultsOf, millisecondsOf, mixOf, rateOf, stagesOf, startOf } from "./load-arguments.ts";
+
+interface Options extends LoadChoices {
+  readonly duration?: number;
+  readonly threshold?: readonly string[];
+  readonly fault?: readonly FaultId[];
+  readonly timeout?: number;
+  readonly lateness?: number;
+  readonly json?: boolean;
+}
+
+export function loadCommand(): Command {
+  const { mix, timeoutMs, latenessMs } = DEFAULTS;
+  const command = new Command("load")
+    .argument("[target]", "a target file, or a folder with a target.yaml (default: the reference target)")
+    .option("--rate <number>", "start so many operations per second (default: search for the highest rate)", rateOf)
+    .option("--stages <list>", "ramp from rate to rate, such as 30s:100,2m:1000", stagesOf)
+    .option("--connections <number>", "keep so many requests in flight, with autocannon", upTo(CONNECTIONS_MAX))
+    .option(
+      "--duration <time>",
+      "how long to send (default: 30s; 10s for --connections and for the rate that a search finds; 60s with faults)",
+      durationMs,
+    )
+    .option(
+      "--threshold <limit>",
+      "a limit such as 'p99 < 250ms', 'errors < 1%', or 'rate > 500' (repeatable)",
+      collect,
+    )
+    .option("--faults", "inject network faults and kill replicas, on a seeded schedule")
+    .option("--fault <id>", `inject only these faults: ${FAULT_IDS.join(", ")} (repeatable)`, faultsOf)
+    .option(
+      "--mix <shares>",
+      `percent of operations with a further request (default: duplicates=${mix.duplicates},retries=${mix.retries},mismatches=${mix.mismatches})`,
+      mixOf,
+    )
+    .addOption(new Option("--pace <gaps>", "the gaps between operations (default: constant)").choices(PACES))
+    .option("--operation <name>", "the operation to send (default: the first one of the target file)")
+    .option("--timeout <ms>", `how long a client waits before it retries (default: ${timeoutMs})`, millisecondsOf)
+    .option(
+      "--lateness <ms>",
+      `99 of 100 operations must start at most this late (default: ${latenessMs})`,
+      millisecondsOf,
+    )
+    .option("--seed <number>", "seed for the traffic and the faults (default: a new one)", upTo(SEED_MAX, 0))
+    .option("--keep-history", "keep the history of every request, however much disk that takes");
+  return addEnvironmentOptions(addShardOptions(command, "the load"))
+    .option("--start-at <time>", "when to start, such as 2030-01-31T12:00:00Z; the same for all shards", startOf)
+    .option("--allow-host <host>", "allow load on this host outside this machine (repeatable)", several)
+    .option("--report-dir <path>", "the folder for the histories and the reports", folderPath, "reports/latest/load")
+    .option("--json", "print load.json instead of the readable report")
+    .action(async (path: string | undefined, options: Options) => {
+      process.exitCode = await load(path, options);
+    });
+}
+
+async function load(path: string | undefined, options: Options): Promise<number> {
+  const { duration, threshold, fault, timeout, lateness, json, ...others } = options;
+  const choices: LoadChoices = {
+    ...others,
+    ...(duration && { durationMs: duration }),
+    ...(threshold && { thresholds: threshold }),
+    ...(fault && { faults: fault }),
+    ...(timeout && { timeoutMs: timeout }),
+    ...(lateness && { latenessMs: lateness }),
+  };
+  const [{ target }] = await partsAt(path);
+  const progress = progressOn(process.stderr);
+  const signal = interruption();
+  const report = await loadTarget(target, path === undefined ? [] : [path], choices, {
+    signal,
+    progress,
+    onConcluded: (concluded, directory) => {
+      progress.end();
+      printLoad(concluded, directory, json === true);
+    },
+  }).finally(progress.end);
+  await writeJobSummary(loadMarkdown(report));
+  return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.result);
+}

@@ -1,0 +1,13 @@
+/** Prints the report of a load. */
+import { join } from "node:path";
+import { loadJson } from "../../api/load/load-files.ts";
+import { shownPath } from "../../api/shown-path.ts";
+import { escaped } from "../../core/escaped.ts";
+import type { LoadReport } from "../../report/load-report.ts";
+import { loadTerminal } from "../../report/reporters/load-terminal.ts";
+import { hasColor } from "./color.ts";
+
+export function printLoad(report: LoadReport, directory: string, asJson: boolean): void {
+  const pathOf = (file: string): string => escaped(shownPath(join(directory, file)));
+  process.stdout.write(asJson ? loadJson(report) : loadTerminal(report, hasColor(), pathOf));
+}

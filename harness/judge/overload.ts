@@ -1,0 +1,61 @@
+/** What the judge may conclude from a load, in which the service may be slow, fail, and keep long queues. */
+import type { History, Recorded } from "../model/run/history.ts";
+import { type Invariant, type InvariantId, type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
+import { LOAD_SCENARIO } from "../model/run/scenario.ts";
+import type { Micros } from "../model/target/operation.ts";
+import { isSuccess } from "./evidence/responses.ts";
+
+/** No amount of traffic excuses these. `every-key-resolves` looks only at the retries after the load. */
+const AT_ANY_LOAD: readonly string[] = [
+  "at-most-one-effect",
+  "totals-count-once",
+  "acknowledged-effect-exists",
+  "no-effect-without-acceptance",
+  "refusal-is-true",
+  "effect-matches-answer",
+  "one-downstream-operation",
+  "replay-is-identical",
+  "no-replay-across-mismatch",
+  "distinct-keys-stay-distinct",
+  "every-key-resolves",
+] satisfies readonly InvariantId[];
+
+export function invariantsFor({ scenario }: History, invariants: readonly Invariant[]): readonly Invariant[] {
+  return scenario.id === LOAD_SCENARIO ? invariants.filter(({ id }) => AT_ANY_LOAD.includes(id)) : invariants;
+}
+
+/**
+ * A request stays in the queue of the service after its client has timed out. If it leaves the queue after the
+ * retention of its key, the service is right to execute it again.
+ */
+export function withoutLateExecutions(history: History, verdict: Verdict): Verdict {
+  const { retentionMs } = history.contract;
+  if (verdict.result !== "fail" || history.scenario.id !== LOAD_SCENARIO || retentionMs === "undocumented") {
+    return verdict;
+  }
+  const byKey = new Map(history.groups.map(({ key, attempts }) => [key, attempts]));
+  const mayBeLate = ({ harm, key }: Violation): boolean => {
+    const attempts = harm === "twice" ? (byKey.get(key ?? "") ?? []) : [];
+    const forgottenAt = (attempts[0]?.invokedAt ?? 0) + retentionMs * 1000;
+    return attempts.some((one) => one.outcome.kind === "indeterminate" && !isDoneBy(history, one, forgottenAt));
+  };
+  const certain = verdict.violations.filter((one) => !mayBeLate(one));
+  if (certain.length > 0) return verdictOf(verdict.checked, certain, "");
+  return {
+    result: "inconclusive",
+    reason: `${verdict.violations[0].message}. A request may have waited in the service for longer than the retention of ${retentionMs} ms, and then a second effect is right. Start the target with a longer retention, and set \`contract.retentionMs\``,
+  };
+}
+
+/** The replica has served a new operation that joined its queue later. */
+function isDoneBy(history: History, abandoned: Recorded, time: Micros): boolean {
+  if ((history.lastReadAt ?? Infinity) < time) return true;
+  return history.operations.some(
+    ({ attempts: [first] }) =>
+      first !== undefined &&
+      first.attempt.replica === abandoned.attempt.replica &&
+      first.invokedAt > abandoned.invokedAt &&
+      first.completedAt < time &&
+      isSuccess(history, first),
+  );
+}

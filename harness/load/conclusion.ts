@@ -1,0 +1,126 @@
+/** From what a load measured to its result. One process and the merge of several shards conclude in the same way. */
+import type { LoadReport, LoadStep } from "../report/load-report.ts";
+import { countText, rateText, timeText } from "../report/reporters/load-words.ts";
+import type { MeasuredStep } from "./figures/step-tally.ts";
+import { Tally } from "./figures/tally.ts";
+import { headlineOf } from "./headline.ts";
+import { RATE_MAX } from "./load-plan.ts";
+import { isHeld, judgeLoadThreshold, type LoadThreshold, withUsualLimits } from "./thresholds.ts";
+
+type Concluded = "result" | "headline" | "reasons" | "held" | "figures" | "peak" | "thresholds";
+
+export type MeasuredLoad = Omit<LoadReport, Concluded | "steps"> & { readonly steps: readonly MeasuredStep[] };
+
+/** Harm decides first, then what makes the figures worthless, then the thresholds. `gaps`: further reasons to doubt it. */
+export function conclude(
+  measured: MeasuredLoad,
+  given: readonly LoadThreshold[],
+  gaps: readonly string[] = [],
+): LoadReport {
+  const { load, violations, disruptions, stillDown } = measured;
+  const steps = measured.steps.map((step) => ({ ...step, isHeld: isHeld(step, given) }));
+  const held = heldStep(steps, load.mode);
+  const { kind: _, keepsUp: __, lateMicros: ___, isHeld: ____, ...ofHeld } = held ?? NO_STEP;
+  const figures =
+    held !== undefined && (load.mode === "search" || load.mode === "connections") ? ofHeld : measured.total;
+  const behind = generatorDoubt(measured, steps, held);
+  const isFound = load.mode !== "search" || held !== undefined;
+  const thresholds = (load.mode === "search" ? withUsualLimits(given) : given).map((threshold) =>
+    judgeLoadThreshold(threshold, figures, disruptions, behind === null ? null : "the generator fell behind"),
+  );
+  const ofThresholds = (result: string): string[] =>
+    thresholds.filter((one) => one.result === result).map(({ text, reason }) => `${text}: ${reason}`);
+  const doubts = [...gaps, ...endingReasons(measured), ...measured.judged.gaps, ...(behind === null ? [] : [behind])];
+  if (measured.total.completed === 0 && doubts.length === 0) doubts.push("no operation succeeded during the load");
+  const missed = [
+    ...(isFound
+      ? ofThresholds("missed")
+      : measured.ending === "done"
+        ? ["the service held none of the rates that were tried"]
+        : []),
+    ...disruptions
+      .filter(({ recovery }) => recovery === "not-recovered")
+      .map(({ label }) => `no recovery after: ${label}`),
+    ...(stillDown === null ? [] : [`the service did not recover: after the load, ${stillDown}`]),
+  ];
+  const unknown = ofThresholds("unknown");
+  const harms = violations.map(({ invariant, count }) => `${invariant} is violated (${countText(count)})`);
+  const lists = [
+    ["fail", harms],
+    ["inconclusive", doubts],
+    ["missed", missed],
+    ["inconclusive", unknown],
+  ] as const;
+  const report = {
+    ...measured,
+    result: lists.find(([, reasons]) => reasons.length > 0)?.[0] ?? ("pass" as const),
+    reasons: [...harms, ...doubts, ...missed, ...(behind === null ? unknown : [])],
+    steps,
+    held: held === undefined ? null : steps.indexOf(held),
+    figures,
+    peak: peakOf(steps),
+    thresholds,
+  };
+  return { ...report, headline: headlineOf(report, behind !== null) };
+}
+
+const NO_STEP: LoadStep = { ...new Tally(2).figures(0, 0), kind: "rate", keepsUp: false, isHeld: false, lateMicros: 0 };
+
+function heldStep(steps: readonly LoadStep[], mode: LoadReport["load"]["mode"]): LoadStep | undefined {
+  if (mode === "connections") return steps.find(({ kind }) => kind === "with-keys");
+  const held = steps.filter(
+    (step) => step.isHeld && (step.kind === "rate" || step.kind === "search" || step.kind === "confirm"),
+  );
+  if (mode !== "search") return held.toSorted((one, other) => other.offeredRate - one.offeredRate)[0];
+  // A search that was cut short has only its trials.
+  const confirmations = steps.filter(({ kind }) => kind === "confirm");
+  return confirmations.length > 0 ? confirmations.find((step) => step.isHeld) : held.at(-1);
+}
+
+function peakOf(steps: readonly LoadStep[]): LoadReport["peak"] {
+  const [withKeys, withoutKeys] = (["with-keys", "without-keys"] as const).map((kind) => {
+    const own = steps.filter((step) => step.kind === kind);
+    const seconds = own.reduce((sum, { durationMs }) => sum + durationMs, 0) / 1000;
+    return seconds === 0
+      ? undefined
+      : Math.round((own.reduce((sum, { completed }) => sum + completed, 0) / seconds) * 100) / 100;
+  });
+  return withKeys === undefined || withoutKeys === undefined ? null : { withKeys, withoutKeys };
+}
+
+function endingReasons({ ending, endingMessage }: MeasuredLoad): readonly string[] {
+  if (ending === "done") return [];
+  const what = {
+    interrupted: "the load was interrupted",
+    "target-lost": "the target was lost",
+    failed: "the load ended early",
+  };
+  return [endingMessage === null ? what[ending] : `${what[ending]}: ${endingMessage}`];
+}
+
+/** In a search, only the trials at the limit matter: the generator may fall behind in the overload. */
+function generatorDoubt(
+  { load, generatorFailure }: MeasuredLoad,
+  steps: readonly LoadStep[],
+  held: LoadStep | undefined,
+): string | null {
+  const advice = "Lower the rate, give it a machine of its own, or split the load with --shard";
+  if (generatorFailure !== null) return `the generator failed requests itself: ${generatorFailure}`;
+  if (load.mode === "search" && (held?.offeredRate ?? 0) >= RATE_MAX * 0.99)
+    return `the search ends at ${rateText(RATE_MAX)} operations/s`;
+  const isLate = ({ lateMicros, notStarted }: LoadStep): boolean => lateMicros > load.lateMicrosMax || notStarted > 0;
+  const nearest = steps
+    .filter(
+      (step) =>
+        !step.isHeld &&
+        (step.kind === "search" || step.kind === "confirm") &&
+        step.offeredRate > (held?.offeredRate ?? 0),
+    )
+    .toSorted((one, other) => one.offeredRate - other.offeredRate)
+    .slice(0, 2);
+  const late = load.mode !== "search" ? steps.find(isLate) : nearest.every(isLate) ? nearest[0] : undefined;
+  if (late === undefined) return null;
+  const left = late.notStarted === 0 ? "" : `, and ${countText(late.notStarted)} operations were not started`;
+  const how = `p99 of its starts was ${timeText(late.lateMicros)} late, ${timeText(load.lateMicrosMax)} is allowed${left}`;
+  return `the generator fell behind at ${rateText(late.offeredRate)} operations/s: ${how}. ${advice}`;
+}

@@ -1,0 +1,58 @@
+/** The faults that a load can inject, and what each needs. */
+import type { RunningTarget } from "../environment/running-target.ts";
+import type { FaultStep, LinkName, NetworkFault } from "../model/run/fault.ts";
+
+export const FAULT_IDS = [
+  "kill-replica",
+  "pause-replica",
+  "latency",
+  "link-down",
+  "reset-after-execution",
+  "black-hole-answer",
+  "sessions-ended",
+] as const;
+
+export type FaultId = (typeof FAULT_IDS)[number];
+
+export interface LoadFault {
+  readonly step: FaultStep;
+  readonly label: string;
+}
+
+const LINKS: Readonly<Record<Extract<FaultId, NetworkFault>, readonly LinkName[]>> = {
+  latency: ["database", "client"],
+  "link-down": ["database", "client"],
+  "reset-after-execution": ["client", "database"],
+  // A pool without a time limit would wait for ever, and that is no fault of the key layer.
+  "black-hole-answer": ["client"],
+};
+
+const HAPPENS: Readonly<Record<keyof typeof LINKS, string>> = {
+  latency: "is slow",
+  "link-down": "is down",
+  "reset-after-execution": "resets before each response",
+  "black-hole-answer": "drops responses",
+};
+
+/** The ways to inject a fault at one replica. Empty: this target does not allow it. */
+export function waysOf(id: FaultId, { powers, links }: RunningTarget, replica: number): readonly LoadFault[] {
+  switch (id) {
+    case "kill-replica":
+      return powers.kill ? [{ step: { fault: id, replica }, label: `replica ${replica} is killed` }] : [];
+    case "pause-replica":
+      return powers.pause ? [{ step: { fault: id, replica }, label: `replica ${replica} is paused` }] : [];
+    case "sessions-ended":
+      return powers.database ? [{ step: { fault: id }, label: "the database ends all sessions" }] : [];
+    default:
+      return LINKS[id]
+        .filter((link) => links[link] === "there")
+        .map((link) => ({
+          step: { fault: id, link, replica },
+          label: `the ${link} link of replica ${replica} ${HAPPENS[id]}`,
+        }));
+  }
+}
+
+export function usesToxiproxy(id: FaultId): boolean {
+  return Object.hasOwn(LINKS, id);
+}

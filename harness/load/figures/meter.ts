@@ -1,0 +1,86 @@
+/** Counts each operation and request of a load: in its step, over time, and for the live line. */
+import type { Micros } from "../../model/target/operation.ts";
+import type { LoadFigures, LoadStep } from "../../report/load-report.ts";
+import type { RecoveryWatch } from "./recovery-watch.ts";
+import { StepTally } from "./step-tally.ts";
+import { Tally } from "./tally.ts";
+import { Timeline } from "./timeline.ts";
+
+/** A connection that fails with one of these says nothing about the target. */
+const OWN_ERRORS: Readonly<Record<string, string>> = {
+  EMFILE: "it had too many open files: raise `ulimit -n`",
+  ENFILE: "the machine had too many open files",
+  EADDRNOTAVAIL: "the machine ran out of local ports",
+  ENOBUFS: "the machine ran out of network buffers",
+};
+
+export class Meter {
+  readonly steps: StepTally[] = [];
+  readonly timeline = new Timeline();
+  /** The start of the first step. */
+  began: Micros = 0;
+  recovery: RecoveryWatch | null = null;
+  generatorFailure: string | null = null;
+  #live = new Tally(2);
+  #backlog = 0;
+
+  begin(kind: LoadStep["kind"], from: Micros, durationMs: number): StepTally {
+    if (this.steps.length === 0) this.began = from;
+    const step = new StepTally(kind, from, from + durationMs * 1000);
+    this.steps.push(step);
+    return step;
+  }
+
+  countStart(step: StepTally, at: Micros): void {
+    step.countStart(at, this.#backlog);
+    this.#backlog += 1;
+    this.#live.operations += 1;
+    this.#pointAt(at).operations += 1;
+  }
+
+  countNotStarted(step: StepTally, dueAt: Micros, count = 1): void {
+    step.notStarted += count;
+    this.#pointAt(dueAt).notStarted += count;
+  }
+
+  countSuccess(at: Micros): void {
+    this.#backlog -= 1;
+    this.#live.completed += 1;
+    this.#pointAt(at).completed += 1;
+    const step = this.steps.at(-1);
+    if (step !== undefined && at <= step.until) step.completed += 1;
+  }
+
+  countRequest(step: StepTally, at: Micros, latency: Micros, isError: boolean, isShed: boolean): void {
+    step.countRequest(latency, isError, isShed);
+    this.#live.countRequest(latency, isError, isShed);
+    this.#pointAt(at).countRequest(latency, isError, isShed);
+  }
+
+  /** `reason`: why a request got no connection. */
+  noteRefusal(reason: string): void {
+    if (Object.hasOwn(OWN_ERRORS, reason)) this.generatorFailure ??= OWN_ERRORS[reason] ?? null;
+  }
+
+  /** What happened since the last call. */
+  takeLive(): Tally {
+    const live = this.#live;
+    this.#live = new Tally(2);
+    return live;
+  }
+
+  /** From the start of the first step to the end of the last. */
+  get durationMs(): number {
+    return ((this.steps.at(-1)?.until ?? this.began) - this.began) / 1000;
+  }
+
+  total(): LoadFigures {
+    const total = new Tally();
+    for (const step of this.steps) total.add(step);
+    return total.figures(0, this.durationMs);
+  }
+
+  #pointAt(at: Micros): Tally {
+    return this.timeline.at((at - this.began) / 1000);
+  }
+}

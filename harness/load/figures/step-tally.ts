@@ -1,0 +1,58 @@
+/** The tally of one step of a load. It also sees whether the service keeps up, and whether the generator does. */
+import type { Micros } from "../../model/target/operation.ts";
+import type { LoadStep } from "../../report/load-report.ts";
+import { Tally } from "./tally.ts";
+
+/** The backlog may grow by this share of the operations, or by a few, before the service counts as behind. */
+const GROWTH_SHARE_MAX = 0.03;
+const GROWTH_MIN = 2;
+const FIFTHS = 5;
+
+export type MeasuredStep = Omit<LoadStep, "isHeld">;
+
+export class StepTally extends Tally {
+  readonly kind: LoadStep["kind"];
+  readonly from: Micros;
+  until: Micros;
+  readonly #lateness = new Tally(2);
+  /** The smallest backlog in each fifth of the step. After a short pause of the service it is small again. */
+  readonly #backlogs = Array.from({ length: FIFTHS }, () => Infinity);
+  readonly #starts = Array.from({ length: FIFTHS }, () => 0);
+
+  constructor(kind: LoadStep["kind"], from: Micros, until: Micros) {
+    super();
+    this.kind = kind;
+    this.from = from;
+    this.until = until;
+  }
+
+  /** `backlog`: how many operations of the load have had no success so far. */
+  countStart(at: Micros, backlog: number): void {
+    this.operations += 1;
+    const fifth = Math.min(FIFTHS - 1, Math.floor(((at - this.from) / (this.until - this.from)) * FIFTHS));
+    this.#backlogs[fifth] = Math.min(this.#backlogs[fifth] ?? 0, backlog);
+    this.#starts[fifth] = (this.#starts[fifth] ?? 0) + 1;
+  }
+
+  countLateness(late: Micros): void {
+    this.#lateness.countRequest(late, false, false);
+  }
+
+  /** `began`: the start of the load. */
+  measured(began: Micros): MeasuredStep {
+    return {
+      ...this.figures((this.from - began) / 1000, (this.until - this.from) / 1000),
+      kind: this.kind,
+      keepsUp: this.#keepsUp(),
+      lateMicros: this.#lateness.latencyAt(99),
+    };
+  }
+
+  /** The first two fifths let the service reach a steady state. */
+  #keepsUp(): boolean {
+    const [, , middle = Infinity, , end = Infinity] = this.#backlogs;
+    if (middle === Infinity || end === Infinity) return true;
+    const started = (this.#starts[2] ?? 0) + (this.#starts[3] ?? 0);
+    return end - middle <= Math.max(GROWTH_MIN, started * GROWTH_SHARE_MAX);
+  }
+}

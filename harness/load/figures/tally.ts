@@ -1,0 +1,79 @@
+/** The counts and latencies of a span of time. Tallies add up exactly, also those of several shards. */
+import { build, decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
+import type { Micros } from "../../model/target/operation.ts";
+import type { LoadFigures } from "../../report/load-report.ts";
+
+/** The longest `--timeout`. */
+const LATENCY_MICROS_MAX = 600_000_000;
+const COUNTS = ["operations", "notStarted", "completed", "requests", "shed", "errors"] as const;
+
+/** Significant digits of a latency. Two take a seventh of the memory of three. */
+export type Digits = 2 | 3;
+
+export class Tally {
+  operations = 0;
+  notStarted = 0;
+  completed = 0;
+  requests = 0;
+  shed = 0;
+  errors = 0;
+  readonly #latencies: Histogram;
+
+  constructor(digits: Digits = 3) {
+    this.#latencies = build({
+      lowestDiscernibleValue: 1,
+      highestTrackableValue: LATENCY_MICROS_MAX,
+      numberOfSignificantValueDigits: digits,
+      bitBucketSize: 32,
+      useWebAssembly: false,
+    });
+  }
+
+  /** The sum of figures that were reported before. */
+  static of(parts: readonly LoadFigures[], digits: Digits = 3): Tally {
+    const tally = new Tally(digits);
+    for (const part of parts) tally.#add(part, decodeFromCompressedBase64(part.histogram, 32, false));
+    return tally;
+  }
+
+  countRequest(latency: Micros, isError: boolean, isShed: boolean): void {
+    this.requests += 1;
+    if (isError) this.errors += 1;
+    if (isShed) this.shed += 1;
+    this.#latencies.recordValue(Math.min(Math.max(1, Math.round(latency)), LATENCY_MICROS_MAX));
+  }
+
+  add(other: Tally): void {
+    this.#add(other, other.#latencies);
+  }
+
+  latencyAt(percent: number): Micros {
+    return this.#latencies.getValueAtPercentile(percent);
+  }
+
+  figures(atMs: number, durationMs: number): LoadFigures {
+    const { operations, notStarted, completed, requests, shed, errors } = this;
+    const rateOf = (count: number): number => (durationMs > 0 ? Math.round((count * 100_000) / durationMs) / 100 : 0);
+    const [p50 = 0, p90 = 0, p99 = 0, p999 = 0, max = 0] = [50, 90, 99, 99.9, 100].map((one) => this.latencyAt(one));
+    return {
+      atMs: Math.round(atMs),
+      durationMs: Math.round(durationMs),
+      operations,
+      notStarted,
+      completed,
+      requests,
+      shed,
+      errors,
+      offeredRate: rateOf(operations + notStarted),
+      achievedRate: rateOf(completed),
+      requestRate: rateOf(requests),
+      latencyMicros: requests === 0 ? null : { p50, p90, p99, "p99.9": p999, max },
+      histogram: encodeIntoCompressedBase64(this.#latencies),
+    };
+  }
+
+  #add(counts: Readonly<Record<(typeof COUNTS)[number], number>>, latencies: Histogram): void {
+    for (const name of COUNTS) this[name] += counts[name];
+    this.#latencies.add(latencies);
+  }
+}

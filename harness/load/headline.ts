@@ -1,0 +1,54 @@
+/** The result of a load in two sentences: what rate the service held, and whether it did harm. */
+import { HARMS } from "../model/target/harm.ts";
+import type { LoadFigures, LoadReport } from "../report/load-report.ts";
+import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
+
+type Concluded = Omit<LoadReport, "headline">;
+
+export function headlineOf(report: Concluded, isGeneratorBehind: boolean): LoadReport["headline"] {
+  return [rateSentence(report, isGeneratorBehind), harmSentence(report)];
+}
+
+function rateSentence({ load, steps, held, figures, peak, total }: Concluded, isGeneratorBehind: boolean): string {
+  if (total.requests === 0) return "No load was measured.";
+  const best = steps[held ?? -1];
+  if (load.mode === "connections") {
+    const without = peak === null ? "" : `, and ${rateText(peak.withoutKeys)}/s without keys`;
+    return `Completed ${rateText(figures.achievedRate)} operations/s${p99Of(figures)} over ${load.connections} connections${without}.`;
+  }
+  if (isGeneratorBehind) {
+    const before =
+      best === undefined || load.mode === "rate" ? "" : ` beyond ${rateText(best.offeredRate)} operations/s`;
+    return `The generator fell behind${before}, so the limit of the service is unknown.`;
+  }
+  if (best === undefined) {
+    if (load.mode === "search") return "Held none of the rates that were tried.";
+    const errors =
+      total.errors === 0 ? "" : `; ${percentText(total.errors / total.requests)} of the requests failed or were shed`;
+    return `Completed ${rateText(total.achievedRate)} of ${rateText(total.offeredRate)} operations/s${p99Of(total)}${errors}.`;
+  }
+  const beyond = steps.filter((step) => load.mode === "stages" && step.offeredRate > best.offeredRate * 1.01);
+  const broke =
+    beyond.length === 0 ? "" : `, but not ${rateText(Math.min(...beyond.map((step) => step.offeredRate)))}/s`;
+  return `Held ${rateText(best.offeredRate)} operations/s${p99Of(best)}${broke}.`;
+}
+
+function p99Of({ latencyMicros }: LoadFigures): string {
+  return latencyMicros === null ? "" : ` at p99 ${timeText(latencyMicros.p99)}`;
+}
+
+function harmSentence({ judged, violations, timeline }: Concluded): string {
+  const all = `${countText(judged.operations)} operation${judged.operations === 1 ? "" : "s"}`;
+  const [worst] = violations;
+  if (worst === undefined) {
+    if (judged.operations === 0) return "No operation could be checked.";
+    const seen = judged.hasGroundTruth ? `No duplicate in ${all}` : `No duplicate in the responses of ${all}`;
+    return judged.gaps.length === 0 ? `${seen}.` : `${seen}, but others could not be checked.`;
+  }
+  const point = timeline.findLast(({ atMs }) => atMs <= worst.atMs);
+  const isDuring = point !== undefined && worst.history !== null && worst.atMs <= point.atMs + point.durationMs;
+  const when = isDuring && point.offeredRate > 0 ? `, first at ${rateText(point.offeredRate)} operations/s` : "";
+  if (judged.duplicated > 0) return `${countText(judged.duplicated)} of ${all} took effect more than once${when}.`;
+  const what = worst.harm === undefined ? `${worst.invariant} is violated` : HARMS[worst.harm];
+  return `In ${countText(worst.count)} of ${all}, ${what}${when}.`;
+}

@@ -1,0 +1,68 @@
+/** Starts the thread that judges a load, and talks to it. */
+import { Worker } from "node:worker_threads";
+import { messageOf } from "../../core/fail.ts";
+import { type Findings, gapOf } from "./findings.ts";
+import type { JudgeSettings } from "./window-judge.ts";
+
+export type ToJudge =
+  | { readonly type: "closed"; readonly window: number }
+  | { readonly type: "finish"; readonly lastMarker: string | null; readonly isHurried: boolean };
+
+export type FromJudge =
+  | { readonly type: "ready" }
+  | {
+      readonly type: "progress";
+      readonly duplicated: number;
+      readonly hasViolations: boolean;
+      readonly reasonToStop: string | null;
+    }
+  | { readonly type: "finished"; readonly findings: Findings };
+
+/** A small young generation keeps the memory of a short load and of a soak alike. */
+const YOUNG_GENERATION_MIB = 8;
+
+export class JudgeThread implements AsyncDisposable {
+  /** What it has found so far. */
+  progress = { duplicated: 0, hasViolations: false };
+  /** Resolves when the thread has loaded its code and tried its queries, or has failed. */
+  readonly ready: Promise<unknown>;
+  readonly #worker: Worker;
+  readonly #findings: Promise<Findings>;
+
+  /** `onStop`: the load must end, for this reason. */
+  constructor(settings: JudgeSettings, onStop: (reason: string) => void) {
+    const worker = new Worker(new URL("./judge-worker.js", import.meta.url), {
+      workerData: settings,
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
+    });
+    this.#worker = worker;
+    this.#findings = new Promise((resolve) => {
+      worker.on("message", (message: FromJudge) => {
+        if (message.type === "finished") resolve(message.findings);
+        if (message.type !== "progress") return;
+        this.progress = message;
+        if (message.reasonToStop !== null) onStop(message.reasonToStop);
+      });
+      worker.on("error", (error) => {
+        const reason = `the judge failed: ${messageOf(error)}`;
+        onStop(reason);
+        resolve(gapOf(reason));
+      });
+    });
+    this.ready = Promise.race([new Promise((resolve) => worker.once("message", resolve)), this.#findings]);
+  }
+
+  add(window: number): void {
+    this.#worker.postMessage({ type: "closed", window } satisfies ToJudge);
+  }
+
+  /** Call it after the last `add`. `isHurried`: do not wait for late effects. */
+  finish(lastMarker: string | null, isHurried: boolean): Promise<Findings> {
+    this.#worker.postMessage({ type: "finish", lastMarker, isHurried } satisfies ToJudge);
+    return this.#findings;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#worker.terminate();
+  }
+}

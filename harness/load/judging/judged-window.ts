@@ -1,0 +1,85 @@
+/** The file of one window, with the verdict on its latest reading of the ground truth. */
+import { appendFile, rm, stat, truncate } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { Event, GroundTruthReader, StageName } from "../../model/run/event.ts";
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { historyOfWindow } from "../traffic/windows.ts";
+import type { Findings } from "./findings.ts";
+import { verdictOfWindow } from "./window-verdict.ts";
+
+export interface Observed {
+  readonly reading: GroundTruthReader;
+  readonly at: Micros;
+  readonly stage: StageName;
+  readonly clockSetMs: number;
+}
+
+export class JudgedWindow {
+  readonly number: number;
+  readonly closedAt: Micros;
+  /** Of its requests, without the reading. */
+  readonly bytes: number;
+  verdict: Findings | null = null;
+  /** How many effects and totals its latest reading had. */
+  rows = 0;
+  readonly #path: string;
+  #digest = "";
+
+  private constructor(number: number, path: string, bytes: number, closedAt: Micros) {
+    this.number = number;
+    this.#path = path;
+    this.bytes = bytes;
+    this.closedAt = closedAt;
+  }
+
+  static async open(directory: string, number: number, closedAt: Micros): Promise<JudgedWindow> {
+    const path = join(directory, historyOfWindow(number));
+    return new JudgedWindow(number, path, (await stat(path)).size, closedAt);
+  }
+
+  get isClean(): boolean {
+    return this.verdict !== null && this.verdict.violations.length + this.verdict.gaps.length === 0;
+  }
+
+  /** Ends the history with this reading, and judges it. False: the reading shows nothing new. */
+  async judgeBy({ reading, at, stage, clockSetMs }: Observed): Promise<boolean> {
+    const digest = digestOf(reading);
+    if (digest === this.#digest) return false;
+    const end: readonly Event[] = [
+      { type: "scenario", at, id: LOAD_SCENARIO, state: "finished" },
+      { type: "observed", at, scenario: null, stage, books: reading },
+      { type: "ended", at, ending: "done", message: null, clockSetMs },
+    ];
+    await truncate(this.#path, this.bytes);
+    await appendFile(this.#path, end.map((event) => `${JSON.stringify(event)}\n`).join(""));
+    this.verdict = await verdictOfWindow(this.#path, historyOfWindow(this.number));
+    this.#digest = digest;
+    this.rows = rowsIn(reading);
+    return true;
+  }
+
+  remove(): Promise<void> {
+    return rm(dirname(this.#path), { recursive: true, force: true });
+  }
+}
+
+export function rowsIn({ effects, totals }: GroundTruthReader): number {
+  return (effects?.length ?? 0) + (totals?.length ?? 0);
+}
+
+/** Equal for the same rows in any order. Other columns of an effect may go on changing, such as its status. */
+function digestOf({ effects, totals = [], account }: GroundTruthReader): string {
+  const texts = [
+    ...(effects ?? []).map(({ operation }) => operation),
+    ...totals.map((total) => JSON.stringify(total)),
+    ...(account?.charges ?? []).map(({ id }) => id),
+  ];
+  let sum = 0;
+  for (const text of texts) {
+    let hash = 0x811c9dc5;
+    for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
+    sum += hash >>> 0;
+  }
+  return `${texts.length} ${sum}`;
+}

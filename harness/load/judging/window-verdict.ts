@@ -1,0 +1,68 @@
+/** Judges the history of one window, and keeps what the report of the load needs of it. */
+
+import { invariants } from "../../judge/invariants/list.ts";
+import { type Finding, judge, weight } from "../../judge/judge.ts";
+import { describe } from "../../model/target/operation.ts";
+import { readHistory } from "../../recording/read-history.ts";
+import type { LoadViolation } from "../../report/load-report.ts";
+import { type Findings, rankOf } from "./findings.ts";
+
+const ATTEMPTS_LISTED_MAX = 8;
+
+/** `history`: the path as the report names it. */
+export async function verdictOfWindow(path: string, history: string): Promise<Findings> {
+  const judgement = judge(await readHistory(path), invariants);
+  const [scenario] = judgement.scenarios;
+  if (scenario === undefined) throw new Error(`${path} has no requests`);
+  const failed = judgement.result === "fail" ? scenario.findings.filter((one) => weight(one) === "fail") : [];
+  const found = failed.flatMap((finding) => reported(finding, history));
+  const doubled = failed.flatMap(({ verdict }) =>
+    verdict.result === "fail" ? verdict.violations.filter(({ harm }) => harm === "twice").map(({ key }) => key) : [],
+  );
+  const gaps = judgement.result === "inconclusive" ? [...judgement.reasons, ...scenario.reasons].slice(0, 1) : [];
+  return {
+    operations: gaps.length === 0 ? scenario.history.operations.length : 0,
+    duplicated: new Set(doubled).size,
+    violations: found.map(({ violation }) => violation),
+    violatedAtMs: [...new Map(found.flatMap(({ times }) => times)).values()],
+    gaps,
+    limited: scenario.findings.reduce((sum, { limited }) => sum + limited.length, 0),
+  };
+}
+
+interface Reported {
+  readonly violation: LoadViolation;
+  /** By key, so that one operation that violates several invariants counts once. */
+  readonly times: readonly (readonly [string | null, number])[];
+}
+
+function reported({ invariant, verdict, history }: Finding, path: string): readonly Reported[] {
+  if (verdict.result !== "fail") return [];
+  const byId = new Map(history.attempts.map((one) => [one.attempt.id, one]));
+  const sentAtMs = (id = ""): number => (byId.get(id)?.invokedAt ?? 0) / 1000;
+  const [first] = verdict.violations.toSorted((one, other) => rankOf(one) - rankOf(other));
+  if (first === undefined) return [];
+  const { harm, message, expected, actual, key } = first;
+  const attempts = first.attempts.slice(0, ATTEMPTS_LISTED_MAX).flatMap((id) => byId.get(id) ?? []);
+  const violation: LoadViolation = {
+    invariant: invariant.id,
+    statement: invariant.statement,
+    ...(harm && { harm }),
+    count: verdict.violations.length,
+    atMs: sentAtMs(first.attempts[0]),
+    message,
+    expected,
+    actual,
+    key,
+    attempts: attempts.map(({ attempt, invokedAt, completedAt, outcome }) => ({
+      id: attempt.id,
+      replica: attempt.replica,
+      sentAtMs: invokedAt / 1000,
+      endedAtMs: Number.isFinite(completedAt) ? completedAt / 1000 : null,
+      outcome: describe(outcome),
+    })),
+    history: path,
+    page: null,
+  };
+  return [{ violation, times: verdict.violations.map((one) => [one.key, sentAtMs(one.attempts[0])]) }];
+}

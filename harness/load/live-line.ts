@@ -1,0 +1,37 @@
+/** Once a second: tells how the load is going, and looks whether the target is still there. */
+import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
+import type { Progress } from "../runner/progress.ts";
+import type { JudgeThread } from "./judging/judge-thread.ts";
+import type { RunningLoad } from "./shapes/running-load.ts";
+
+const EVERY_MS = 1_000;
+
+/** `onLost` gets the process that has ended, in words. */
+export function showLiveLine(
+  load: RunningLoad,
+  judge: JudgeThread,
+  progress: Progress,
+  onLost: (what: string) => void,
+): Disposable {
+  const { stage, meter } = load;
+  let from = stage.now();
+  const timer = setInterval(() => {
+    const lost = stage.running.environmentEnded() ?? stage.running.ended();
+    if (lost !== null) onLost(lost);
+    const now = stage.now();
+    const live = meter.takeLive();
+    const perSecond = (count: number): string => rateText((count * 1_000_000) / (now - from));
+    const step = meter.steps.at(-1);
+    const { duplicated, hasViolations } = judge.progress;
+    const parts = [
+      `${Math.round((now - meter.began) / 1_000_000)} s${step?.kind === "rate" ? "" : ` ${step?.kind}`}`,
+      `${perSecond(live.completed)} of ${perSecond(live.operations)} operations/s`,
+      `p99 ${live.requests === 0 ? "–" : timeText(live.latencyAt(99))}`,
+      `errors ${percentText(live.errors / Math.max(1, live.requests))}`,
+      ...(duplicated > 0 ? [`DUPLICATES ${countText(duplicated)}`] : hasViolations ? ["VIOLATIONS"] : []),
+    ];
+    from = now;
+    if (step !== undefined && now >= step.from) progress.step(parts.join("  "));
+  }, EVERY_MS);
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}

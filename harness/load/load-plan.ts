@@ -1,0 +1,44 @@
+/** What a load sends, and the limits that it checks. */
+import type { Shard } from "../model/run/shard.ts";
+import type { Pace } from "../report/bench-report.ts";
+import type { LoadReport } from "../report/load-report.ts";
+import type { FaultId } from "./fault-list.ts";
+import type { LoadThreshold } from "./thresholds.ts";
+
+/** The rate moves evenly from that of the stage before to this one. The first stage is flat. */
+export interface LoadStage {
+  readonly durationMs: number;
+  /** Operations per second, of all shards together. */
+  readonly rate: number;
+}
+
+export type Shape =
+  | { readonly mode: "rate" | "stages"; readonly stages: readonly LoadStage[] }
+  /** `durationMs`: for how long the service must hold the rate that the search found. */
+  | { readonly mode: "search"; readonly durationMs: number }
+  | { readonly mode: "connections"; readonly connections: number; readonly durationMs: number };
+
+export type Mix = LoadReport["load"]["mix"];
+
+export interface LoadPlan {
+  readonly shape: Shape;
+  readonly pace: Pace;
+  readonly mix: Mix;
+  readonly seed: number;
+  readonly timeoutMs: number;
+  readonly lateMicrosMax: number;
+  readonly thresholds: readonly LoadThreshold[];
+  /** `all`: those that the target allows. */
+  readonly faults: readonly FaultId[] | "all";
+  readonly shard: Shard;
+  /** In milliseconds since 1970. Null: as soon as the target is ready. */
+  readonly startAt: number | null;
+  /** Removes no history, however long the load is. */
+  readonly keepsAll: boolean;
+}
+
+/** More than one process can send. */
+export const RATE_MAX = 100_000;
+export const CONNECTIONS_MAX = 10_000;
+export const STAGES_MAX = 100;
+export const LOAD_MS_MAX = 24 * 3_600_000;

@@ -1,0 +1,112 @@
+/** Collects what a load has measured and found. */
+import { machineFacts } from "../bench/machine-facts.ts";
+import type { MeasuredOperation } from "../bench/measured-operation.ts";
+import type { LoadReport, LoadViolation } from "../report/load-report.ts";
+import { countText } from "../report/reporters/load-words.ts";
+import type { MeasuredLoad } from "./conclusion.ts";
+import { FAULT_IDS, usesToxiproxy } from "./fault-list.ts";
+import type { Findings } from "./judging/findings.ts";
+import type { Mix } from "./load-plan.ts";
+import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
+import type { RunningLoad } from "./shapes/running-load.ts";
+
+export type LoadEnd = Pick<LoadReport, "ending" | "endingMessage">;
+
+interface Outcome extends LoadEnd {
+  readonly findings: Findings;
+  readonly stillDown: string | null;
+}
+
+/** Without mismatches, if the target promises nothing about them. */
+export function mixFor({ whyNotMeasured }: MeasuredOperation, mix: Mix): Mix {
+  return whyNotMeasured.mismatch === undefined ? mix : { ...mix, mismatches: 0 };
+}
+
+export function measuredLoad(
+  load: RunningLoad,
+  ready: ReadyTarget,
+  options: LoadOptions,
+  outcome: Outcome,
+): MeasuredLoad {
+  const { meter, plan, measured } = load;
+  const { facts, origin } = ready;
+  const { findings, ...end } = outcome;
+  const beganMs = meter.began / 1000;
+  const { shape, pace, timeoutMs, mix, lateMicrosMax } = plan;
+  const hasGroundTruth = facts.books.effects || facts.books.totals === true || facts.books.downstream === true;
+  const hasNoFault = load.faults.length > 0 && load.disruptions.every(({ id }) => id === "overload");
+  const faultGaps = hasNoFault && end.ending === "done" ? ["no fault was injected: run the load for longer"] : [];
+  return {
+    format: 1,
+    notes: notesOf(load, ready, options, { findings, hasGroundTruth }),
+    target: facts.target,
+    operation: measured.name,
+    contract: facts.contract.id,
+    version: options.version,
+    command: options.command,
+    seed: plan.seed,
+    startedAt: new Date(origin + beganMs).toISOString(),
+    ...end,
+    machine: machineFacts(),
+    load: {
+      mode: shape.mode,
+      connections: shape.mode === "connections" ? shape.connections : null,
+      pace,
+      timeoutMs,
+      mix,
+      lateMicrosMax,
+    },
+    total: meter.total(),
+    steps: meter.steps.map((step) => step.measured(meter.began)),
+    timeline: meter.timeline.points(
+      meter.durationMs,
+      findings.violatedAtMs.map((ms) => [ms - beganMs, 1]),
+    ),
+    disruptions: load.disruptions,
+    generatorFailure: meter.generatorFailure,
+    judged: {
+      operations: findings.operations,
+      duplicated: findings.duplicated,
+      hasGroundTruth,
+      gaps: [...findings.gaps, ...faultGaps],
+    },
+    violations: findings.violations.map((violation) => sinceStart(violation, beganMs)),
+  };
+}
+
+function sinceStart(violation: LoadViolation, beganMs: number): LoadViolation {
+  const since = (ms: number): number => Math.round((ms - beganMs) * 10) / 10;
+  return {
+    ...violation,
+    atMs: since(violation.atMs),
+    attempts: violation.attempts.map((one) => ({
+      ...one,
+      sentAtMs: since(one.sentAtMs),
+      endedAtMs: one.endedAtMs === null ? null : since(one.endedAtMs),
+    })),
+  };
+}
+
+function notesOf(
+  { measured, faults }: RunningLoad,
+  { facts }: ReadyTarget,
+  { plan }: LoadOptions,
+  { findings, hasGroundTruth }: { readonly findings: Findings; readonly hasGroundTruth: boolean },
+): string[] {
+  const { mismatch } = measured.whyNotMeasured;
+  const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id)) : [];
+  const notes = [
+    !hasGroundTruth && "only the responses were checked: add `effects` to the target file, to check the database too",
+    measured.target.file.dependencies !== undefined &&
+      "calls to `dependencies` are not checked under load: `run` checks them",
+    plan.mix.mismatches > 0 && mismatch !== undefined && `no mismatch was sent: ${mismatch}`,
+    plan.shape.mode === "connections" &&
+      measured.baseline === null &&
+      "add `baseline` to the operation, to see the throughput without keys too",
+    impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
+    faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",
+    findings.limited > 0 &&
+      `harm that the target file documents in \`limits\` was seen ${countText(findings.limited)} times`,
+  ];
+  return [...(facts.notes ?? []), ...notes.filter((note) => note !== false)];
+}

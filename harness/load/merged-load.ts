@@ -1,0 +1,75 @@
+/** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
+import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
+import { conclude } from "./conclusion.ts";
+import type { MeasuredStep } from "./figures/step-tally.ts";
+import { Tally } from "./figures/tally.ts";
+import { mergedPoints } from "./figures/timeline.ts";
+import { combinedViolations } from "./judging/findings.ts";
+import { loadThresholdOf } from "./thresholds.ts";
+
+/**
+ * Paths in `reports` must already be relative to the merged report. `gaps`: why the whole is inconclusive, such as a
+ * missing shard.
+ */
+export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps: readonly string[]): LoadReport {
+  const [{ shard: _, ...first }] = reports;
+  const named = (report: LoadReport, text: string): string => `shard ${report.shard?.index}: ${text}`;
+  const firstText = (of: (report: LoadReport) => string | null): string | null =>
+    reports.flatMap((report) => (of(report) === null ? [] : named(report, of(report) ?? "")))[0] ?? null;
+  const sum = (of: (report: LoadReport) => number): number => reports.reduce((total, one) => total + of(one), 0);
+  const cut = reports.find(({ ending }) => ending !== "done");
+  const stepCount = Math.max(...reports.map(({ steps }) => steps.length));
+  const measured = {
+    ...first,
+    notes: [...new Set(reports.flatMap(({ notes }) => notes))],
+    ending: cut?.ending ?? "done",
+    endingMessage: cut === undefined ? null : named(cut, cut.endingMessage ?? "it did not reach its end"),
+    total: summed(reports.map(({ total }) => total)),
+    steps: Array.from({ length: stepCount }, (__, index) =>
+      mergedStep(reports.flatMap(({ steps }) => steps[index] ?? [])),
+    ),
+    timeline: mergedPoints(reports.map(({ timeline }) => timeline)),
+    disruptions: slowestOf(reports.flatMap(({ disruptions }) => disruptions)),
+    stillDown: firstText(({ stillDown }) => stillDown),
+    generatorFailure: firstText(({ generatorFailure }) => generatorFailure),
+    judged: {
+      operations: sum(({ judged }) => judged.operations),
+      duplicated: sum(({ judged }) => judged.duplicated),
+      hasGroundTruth: first.judged.hasGroundTruth,
+      gaps: reports.flatMap((report) => report.judged.gaps.map((gap) => named(report, gap))),
+    },
+    violations: combinedViolations(reports.flatMap(({ violations }) => violations)),
+    shards: reports.map(({ shard, result, total }, index) => ({ index: shard?.index ?? index + 1, result, total })),
+  };
+  return conclude(
+    measured,
+    first.thresholds.map(({ text }) => loadThresholdOf(text)),
+    gaps,
+  );
+}
+
+function summed(parts: readonly LoadFigures[]): LoadFigures {
+  const atMs = Math.min(...parts.map((part) => part.atMs));
+  return Tally.of(parts).figures(atMs, Math.max(...parts.map((part) => part.durationMs)));
+}
+
+function mergedStep(parts: readonly MeasuredStep[]): MeasuredStep {
+  return {
+    ...summed(parts),
+    kind: parts[0]?.kind ?? "rate",
+    keepsUp: parts.every(({ keepsUp }) => keepsUp),
+    lateMicros: Math.max(...parts.map(({ lateMicros }) => lateMicros)),
+  };
+}
+
+/** All shards inject the same fault at about the same time. The one that recovered last counts. */
+function slowestOf(all: readonly Disruption[]): Disruption[] {
+  const tookMs = ({ recovery, recoveryMs }: Disruption): number =>
+    recoveryMs ?? (recovery === "unknown" ? -1 : Number.MAX_VALUE);
+  const kept: Disruption[] = [];
+  for (const one of all.toSorted((a, b) => tookMs(b) - tookMs(a))) {
+    if (!kept.some(({ label, atMs, untilMs }) => label === one.label && atMs <= one.untilMs && one.atMs <= untilMs))
+      kept.push(one);
+  }
+  return kept.sort((one, other) => one.atMs - other.atMs);
+}

@@ -1,0 +1,158 @@
+/** Starts the target of a load, and checks with plain requests that it works. */
+import { devNull } from "node:os";
+import { join } from "node:path";
+import type { MeasuredOperation } from "../bench/measured-operation.ts";
+import { Failure } from "../core/fail.ts";
+import { type Backends, urlOf } from "../environment/backend.ts";
+import { Environment } from "../environment/environment.ts";
+import type { RunningTarget } from "../environment/running-target.ts";
+import type { RunFacts } from "../model/run/event.ts";
+import { secretsOf } from "../model/target/secrets.ts";
+import { Journal } from "../recording/journal.ts";
+import { makeLogs } from "../recording/report-directory.ts";
+import { AttemptBuilder } from "../runner/attempt-builder.ts";
+import { keyFormOf } from "../runner/key-quotes.ts";
+import type { Progress } from "../runner/progress.ts";
+import { checkPlainRequest, checkPlainRequests } from "../runner/readiness.ts";
+import { runFactsOf } from "../runner/run-facts.ts";
+import { newRunId, openStage, type Stage } from "../runner/stage.ts";
+import { STORES } from "../stores/list.ts";
+import { FAULT_IDS, type FaultId, usesToxiproxy, waysOf } from "./fault-list.ts";
+import type { LoadPlan } from "./load-plan.ts";
+
+/** For requests before and after the load. */
+export const PLAIN_TIMEOUT_MS = 10_000;
+
+export interface LoadOptions {
+  readonly plan: LoadPlan;
+  readonly backends: Partial<Backends>;
+  readonly directory: string;
+  readonly version: string;
+  readonly command: string;
+  readonly signal: AbortSignal;
+  readonly progress: Progress;
+}
+
+export interface ReadyTarget extends AsyncDisposable {
+  readonly measured: MeasuredOperation;
+  /** Its URLs are those of the replicas, then those of the baseline. */
+  readonly stage: Stage;
+  readonly facts: RunFacts;
+  readonly replicas: number;
+  readonly faults: readonly FaultId[];
+  /** When the clock of `stage` began, in milliseconds since 1970. */
+  readonly origin: number;
+}
+
+export async function readyTarget(given: MeasuredOperation, options: LoadOptions): Promise<ReadyTarget> {
+  const { plan, backends, directory, signal, progress } = options;
+  const logs = join(directory, "logs");
+  await makeLogs(logs);
+  const secrets = secretsOf(given.target.file, Object.values(backends).flatMap(urlOf));
+  const wanted = plan.faults === "all" ? FAULT_IDS : plan.faults;
+  // After Ctrl-C the target must still run, so that its effects can be read.
+  const starting = new AbortController();
+  const abort = (): void => starting.abort(signal.reason);
+  signal.throwIfAborted();
+  signal.addEventListener("abort", abort);
+  const environment = await Environment.open(given.target, {
+    ...backends,
+    logs,
+    secrets,
+    signal: starting.signal,
+    onStep: progress.step,
+    stores: STORES,
+    stage: "calm",
+    usesLinks: wanted.some(usesToxiproxy),
+    isBench: true,
+  });
+  const journal = new Journal(devNull);
+  const end = async (): Promise<void> => {
+    await environment[Symbol.asyncDispose]();
+    await journal[Symbol.asyncDispose]();
+  };
+  try {
+    await environment.target.counted?.end();
+    const running = (await environment.target.lateLinks?.open()) ?? environment.target;
+    const faults = possibleFaults(plan.faults, running);
+    const began = performance.now();
+    const stage = openStage({
+      name: faults.length > 0 ? "faulty-1" : "calm",
+      runId: newRunId(),
+      target: given.target,
+      running,
+      journal,
+      secrets,
+      now: () => Math.round((performance.now() - began) * 1000),
+      signal: starting.signal,
+      timeoutMs: Math.max(PLAIN_TIMEOUT_MS, plan.timeoutMs),
+    });
+    progress.step("sending plain requests");
+    const checked = await checkedTarget(given, stage, options);
+    signal.removeEventListener("abort", abort);
+    const origin = performance.timeOrigin + began;
+    return { ...checked, faults, replicas: running.urls.length, origin, [Symbol.asyncDispose]: end };
+  } catch (error) {
+    await end();
+    throw error;
+  }
+}
+
+async function checkedTarget(
+  given: MeasuredOperation,
+  opened: Stage,
+  { plan, version, command }: LoadOptions,
+): Promise<Pick<ReadyTarget, "measured" | "stage" | "facts">> {
+  const {
+    name,
+    caller,
+    target: { file },
+  } = given;
+  await opened.sessions.open();
+  const operations = Object.fromEntries(Object.entries(file.operations).filter(([one]) => one === name));
+  const alone = { ...opened, target: { ...given.target, file: { ...file, operations } } };
+  const { contract, notes } = await keyFormOf(alone);
+  const found = await checkPlainRequests({ ...alone, target: { ...alone.target, contract } });
+  const baseline = plan.shape.mode === "connections" ? given.baseline : null;
+  const measured = { ...given, baseline, target: { ...given.target, contract } };
+  const { urls, baselineUrls } = opened.running;
+  const stage = {
+    ...opened,
+    target: measured.target,
+    running: { ...opened.running, urls: [...urls, ...baselineUrls] },
+  };
+  const all = runFactsOf(stage, {
+    seed: plan.seed,
+    version,
+    command,
+    found: { ...found, notes: [...notes, ...found.notes] },
+  });
+  const endpoints = { ...all.endpoints };
+  const endpoint = baseline === null ? undefined : endpoints[baseline];
+  if (baseline !== null && endpoint !== undefined) {
+    const replica = baselineUrls.length > 0 ? urls.length : 0;
+    await checkPlainRequest(stage, new AttemptBuilder(stage, "baseline"), {
+      operation: "plain",
+      endpoint: baseline,
+      caller,
+      key: null,
+      replica,
+    });
+    endpoints[baseline] = { ...endpoint, isBaseline: true };
+  }
+  const downstream = stage.running.processor !== null && all.endpoints[name]?.isDownstream === true;
+  return { measured, stage, facts: { ...all, endpoints, books: { ...all.books, records: false, downstream } } };
+}
+
+function possibleFaults(wanted: LoadPlan["faults"], running: RunningTarget): readonly FaultId[] {
+  const possible = FAULT_IDS.filter((id) => waysOf(id, running, 0).length > 0);
+  const missing =
+    wanted === "all" ? (possible.length === 0 ? FAULT_IDS : []) : wanted.filter((id) => !possible.includes(id));
+  if (missing.length === 0) return wanted === "all" ? possible : wanted;
+  const { client } = running.links;
+  const why =
+    typeof client === "object" && missing.some(usesToxiproxy)
+      ? `Toxiproxy is not available (${"lacking" in client ? client.lacking : client.skip})`
+      : "Idemproof can kill or pause only what it starts (`start`), and Toxiproxy needs an http:// URL";
+  throw new Failure("usage", `this target does not allow the faults ${missing.join(", ")}: ${why}`);
+}

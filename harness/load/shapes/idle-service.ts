@@ -1,0 +1,44 @@
+/**
+ * Waits until the service has worked off its queues. A request whose client has given up can still take effect, and it
+ * would slow down the next step.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe } from "../../model/target/operation.ts";
+import { latencyLimitOf } from "../thresholds.ts";
+import type { RunningLoad } from "./running-load.ts";
+
+/** A rate limit often counts by the minute. */
+export const IDLE_WITHIN_MS = 90_000;
+const PAUSE_MS = 250;
+
+export type Idle =
+  /** `marker`: of the last plain operation, whose effect the ground truth must show. */
+  | { readonly marker: string; readonly latencyMs: number; readonly down: null }
+  | { readonly marker: null; readonly latencyMs: number; readonly down: string };
+
+/** Resolves when each replica has served a new operation in time. `usualMs`: how long one took before the load. */
+export async function untilIdle(load: RunningLoad, signal: AbortSignal, usualMs = Infinity): Promise<Idle> {
+  const { clients, stage, plan } = load;
+  await clients.settled();
+  const endAt = performance.now() + IDLE_WITHIN_MS;
+  const limitMs = Math.max(latencyLimitOf(plan.thresholds) / 1000, 3 * usualMs);
+  let idle: Idle = { marker: null, latencyMs: 0, down: "the target has no replica" };
+  for (const { number } of load.replicas) {
+    for (;;) {
+      const from = performance.now();
+      const { outcome, result, marker } = await clients.sendPlain(load.patientTransport, number);
+      const latencyMs = performance.now() - from;
+      if (result === "success" && latencyMs <= limitMs) {
+        idle = { marker, latencyMs, down: null };
+        break;
+      }
+      const isLost = (stage.running.ended() ?? stage.running.environmentEnded()) !== null;
+      if (result === "refused" || isLost || signal.aborted || performance.now() > endAt) {
+        const got = `${describe(outcome)} after ${Math.round(latencyMs)} ms`;
+        return { marker: null, latencyMs, down: `a plain request to replica ${number} got ${got}` };
+      }
+      await sleep(PAUSE_MS);
+    }
+  }
+  return idle;
+}

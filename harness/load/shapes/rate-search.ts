@@ -1,0 +1,51 @@
+/** Finds the highest rate that a service holds. It knows only the results of its trials. */
+import { RATE_MAX } from "../load-plan.ts";
+
+const FIRST_RATE = 25;
+const RATE_MIN = 0.5;
+/** The search ends when a rate that failed is at most this much above one that held. */
+const PRECISION = 1.04;
+const TRIALS_MAX = 30;
+/** If the rate fails the longer trial, it is lowered by these factors, one after another. */
+const LOWER_BY = [0.96, 0.94, 0.9, 0.8, 0.7, 0.5];
+
+/** `rough`: a short trial while the rate doubles. `unknown`: the load has ended. */
+export type Trial = (rate: number, kind: "rough" | "fine" | "confirm") => Promise<"held" | "failed" | "unknown">;
+
+/** Null: no rate held. */
+export async function highestRate(trial: Trial): Promise<number | null> {
+  let rate = await candidateOf(trial);
+  for (const factor of [1, ...LOWER_BY]) {
+    if (rate === null) return null;
+    rate = rounded(rate * factor);
+    const result = await trial(rate, "confirm");
+    if (result !== "failed") return result === "held" ? rate : null;
+  }
+  return null;
+}
+
+/** A cold cache or a pause of the machine can fail one trial. So the rate that ends the search must fail twice. */
+async function candidateOf(trial: Trial): Promise<number | null> {
+  let held = 0;
+  let failures: readonly number[] = [];
+  for (let count = 0; count < TRIALS_MAX && held < RATE_MAX; count += 1) {
+    const failed = Math.min(...failures);
+    const isClose = failed <= held * PRECISION || failed <= RATE_MIN;
+    if (isClose && failures.filter((one) => one <= failed * PRECISION).length > 1) break;
+    const rate = isClose ? failed : nextRate(held, failed);
+    const result = await trial(rate, failures.length === 0 ? "rough" : "fine");
+    if (result === "unknown") return null;
+    if (result === "held") held = rate;
+    failures = result === "held" ? failures.filter((one) => one > rate) : [...failures, rate];
+  }
+  return held > 0 ? held : null;
+}
+
+function nextRate(held: number, failed: number): number {
+  if (failed === Infinity) return Math.min(RATE_MAX, held === 0 ? FIRST_RATE : held * 2);
+  return rounded(held === 0 ? Math.max(RATE_MIN, failed / 4) : Math.sqrt(held * failed));
+}
+
+function rounded(rate: number): number {
+  return Number(rate.toPrecision(3));
+}

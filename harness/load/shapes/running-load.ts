@@ -1,0 +1,27 @@
+/** A load whose target is ready: all that its steps need. */
+import type { Sender } from "../../bench/sender/sender.ts";
+import type { Random } from "../../core/random.ts";
+import type { Disruption } from "../../report/load-report.ts";
+import type { FaultId } from "../fault-list.ts";
+import type { LoadPlan } from "../load-plan.ts";
+import type { Clients } from "../traffic/clients.ts";
+import type { TrafficParts } from "../traffic/operation.ts";
+import type { Replicas, Transport } from "../traffic/transport.ts";
+
+export interface RunningLoad extends TrafficParts {
+  readonly plan: LoadPlan;
+  readonly clients: Clients;
+  readonly random: Random;
+  /** Through Toxiproxy, if faults need that. */
+  readonly replicas: Replicas;
+  /** Those that take requests without a key. */
+  readonly baselineReplicas: Replicas;
+  readonly sender: Sender;
+  readonly transport: Transport;
+  /** Goes past Toxiproxy, and has a long timeout. */
+  readonly patientTransport: Transport;
+  readonly faults: readonly FaultId[];
+  readonly disruptions: Disruption[];
+  /** The load is to end. */
+  readonly signal: AbortSignal;
+}

@@ -1,0 +1,61 @@
+/** The load without a rate: find the highest one that the service holds, go beyond it, and see whether it recovers. */
+import { injectFaults } from "../fault-schedule.ts";
+import { RecoveryWatch } from "../figures/recovery-watch.ts";
+import { isHeld, latencyLimitOf } from "../thresholds.ts";
+import { IDLE_WITHIN_MS, untilIdle } from "./idle-service.ts";
+import { type OpenStep, runOpenStep } from "./open-step.ts";
+import { highestRate, type Trial } from "./rate-search.ts";
+import type { RunningLoad } from "./running-load.ts";
+
+const TRIAL_MS = { rough: 2_000, fine: 4_000 };
+/** A trial lasts for so many operations, and for so many times the latency of one. */
+const OPERATIONS_MIN = 40;
+const LATENCIES_MIN = 6;
+const TRIAL_MS_MAX = 20_000;
+const OVERLOAD = { factor: 2, msMin: 6_000, timeouts: 3 };
+const RECOVERY_SHARE = 1 / 4;
+const FAULTS = { share: 1 / 2, durationMs: 60_000 };
+
+/** `usualMs`: the latency of the idle service. */
+export async function runSearch(load: RunningLoad, confirmMs: number, usualMs: number): Promise<void> {
+  const { stage, meter, plan, clients, signal } = load;
+  const flat = (kind: OpenStep["kind"], rate: number, durationMs: number): OpenStep => ({
+    kind,
+    from: stage.now(),
+    durationMs,
+    rates: [rate, rate],
+  });
+  const trial: Trial = async (rate, kind) => {
+    const neededMs = Math.min(TRIAL_MS_MAX, Math.max((OPERATIONS_MIN / rate) * 1000, LATENCIES_MIN * usualMs));
+    const durationMs = Math.max(kind === "confirm" ? confirmMs : TRIAL_MS[kind], neededMs);
+    const step = await runOpenStep(load, flat(kind === "confirm" ? kind : "search", rate, durationMs));
+    await clients.settled();
+    if (signal.aborted) return "unknown";
+    if (isHeld(step.measured(meter.began), plan.thresholds)) return "held";
+    return (await untilIdle(load, signal, usualMs)).down === null ? "failed" : "unknown";
+  };
+  const rate = await highestRate(trial);
+  if (rate === null || signal.aborted) return;
+  if (load.faults.length > 0) {
+    const step = flat("faults", rate * FAULTS.share, FAULTS.durationMs);
+    await injectFaults(load, step, () => runOpenStep(load, step));
+    await untilIdle(load, signal, usualMs);
+  }
+  if (signal.aborted) return;
+  const overloadMs = Math.max(OVERLOAD.msMin, OVERLOAD.timeouts * plan.timeoutMs);
+  const { from, until } = await runOpenStep(load, flat("overload", rate * OVERLOAD.factor, overloadMs));
+  if (signal.aborted) return;
+  const watch = new RecoveryWatch(until, latencyLimitOf(plan.thresholds));
+  meter.recovery = watch;
+  const isOver = (): boolean => watch.recoveredAfterMs(stage.now()) !== null;
+  await runOpenStep(load, { ...flat("recovery", rate * RECOVERY_SHARE, IDLE_WITHIN_MS), isOver });
+  const recoveryMs = watch.recoveredAfterMs(stage.now());
+  load.disruptions.push({
+    id: "overload",
+    label: `overload at ${OVERLOAD.factor} times the held rate`,
+    atMs: Math.round((from - meter.began) / 1000),
+    untilMs: Math.round((until - meter.began) / 1000),
+    recovery: recoveryMs !== null ? "recovered" : signal.aborted ? "unknown" : "not-recovered",
+    recoveryMs,
+  });
+}

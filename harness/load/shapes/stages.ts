@@ -1,0 +1,33 @@
+/** `--rate` and `--stages`. A ramp is measured in parts, so that the report can say at which rate the service broke. */
+import type { Micros } from "../../model/target/operation.ts";
+import type { LoadStage } from "../load-plan.ts";
+import { type OpenStep, runOpenStep } from "./open-step.ts";
+import type { RunningLoad } from "./running-load.ts";
+
+const PART_MS_MIN = 3_000;
+const PARTS_MAX = 20;
+
+export async function runStages(load: RunningLoad, stages: readonly LoadStage[], from: Micros): Promise<void> {
+  for (const step of stepsOf(stages, from)) if (!load.signal.aborted) await runOpenStep(load, step);
+}
+
+export function stepsOf(stages: readonly LoadStage[], from: Micros): readonly OpenStep[] {
+  const steps: OpenStep[] = [];
+  let at = from;
+  for (const [index, { durationMs, rate }] of stages.entries()) {
+    const before = stages[index - 1]?.rate ?? rate;
+    const parts = before === rate ? 1 : Math.min(PARTS_MAX, Math.max(1, Math.floor(durationMs / PART_MS_MIN)));
+    const rateAt = (part: number): number => before + ((rate - before) * part) / parts;
+    for (let part = 0; part < parts && durationMs > 0; part += 1) {
+      const start = at + Math.round((durationMs * 1000 * part) / parts);
+      steps.push({
+        kind: "rate",
+        from: start,
+        durationMs: durationMs / parts,
+        rates: [rateAt(part), rateAt(part + 1)],
+      });
+    }
+    at += durationMs * 1000;
+  }
+  return steps;
+}

@@ -1,0 +1,123 @@
+/** `--threshold 'p99 < 250ms'`: a limit that the service must keep under load. */
+import { microsIn, mistake, oneOf } from "../bench/threshold-text.ts";
+import type { Micros } from "../model/target/operation.ts";
+import { QUANTILES } from "../report/bench-report.ts";
+import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
+import { percentText, rateText, timeText } from "../report/reporters/load-words.ts";
+import type { MeasuredStep } from "./figures/step-tally.ts";
+
+const LATENCIES = [...QUANTILES, "max"] as const;
+const FIGURES = [...LATENCIES, "errors", "shed", "rate", "recovery"] as const;
+type Figure = (typeof FIGURES)[number];
+
+export interface LoadThreshold {
+  readonly text: string;
+  readonly figure: Figure;
+  readonly isInclusive: boolean;
+  /** Microseconds, a share of the requests, or operations per second. */
+  readonly limit: number;
+}
+
+const FORM = "a limit such as 'p99 < 250ms', 'errors < 1%', 'shed < 5%', 'rate > 500', or 'recovery < 10s'";
+
+/** Throws a `usage` failure that lists the known names. */
+export function loadThresholdOf(text: string): LoadThreshold {
+  const [, name, sign = "", digits, unit = ""] =
+    /^\s*([a-z0-9.()]+)\s*([<>]=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ%/]*)\s*$/i.exec(text) ?? [];
+  if (name === undefined || digits === undefined) throw mistake(text, `expected ${FORM}`);
+  // k6 writes `p(99)`.
+  const figure = oneOf(text, "figure", name.toLowerCase().replace(/[()]/g, ""), FIGURES);
+  const expected = figure === "rate" ? ">" : "<";
+  if (!sign.startsWith(expected)) throw mistake(text, `found ${sign}, expected ${expected} for ${figure}`);
+  return { text, figure, isInclusive: sign.endsWith("="), limit: Number(digits) * scaleOf(text, figure, unit) };
+}
+
+function scaleOf(text: string, figure: Figure, unit: string): number {
+  const found = unit === "" ? "no unit" : `the unit ${unit}`;
+  if (figure === "rate") {
+    if (unit === "" || unit === "/s") return 1;
+    throw mistake(text, `found ${found}, expected operations per second, such as 'rate > 500'`);
+  }
+  if (!isShare(figure)) return microsIn(text, unit);
+  if (unit === "%") return 1 / 100;
+  throw mistake(text, `found ${found}, expected a share of the requests, such as '${figure} < 1%'`);
+}
+
+const USUAL_LATENCY = loadThresholdOf("p99 < 1s");
+const USUAL_ERRORS = loadThresholdOf("errors < 1%");
+
+/** What "held" means: the given limits, and the usual ones where latency or errors have none. */
+export function withUsualLimits(thresholds: readonly LoadThreshold[]): readonly LoadThreshold[] {
+  return [
+    ...thresholds,
+    ...(thresholds.some(({ figure }) => isLatency(figure)) ? [] : [USUAL_LATENCY]),
+    ...(thresholds.some(({ figure }) => figure === "errors") ? [] : [usualErrors(thresholds)]),
+  ];
+}
+
+/** Shed requests are errors too, so a limit for them raises the usual one. */
+function usualErrors(thresholds: readonly LoadThreshold[]): LoadThreshold {
+  const shed = thresholds.find(({ figure }) => figure === "shed");
+  if (shed === undefined) return USUAL_ERRORS;
+  return loadThresholdOf(`errors < ${Number(((shed.limit + USUAL_ERRORS.limit) * 100).toFixed(6))}%`);
+}
+
+/** A request that takes longer shows that the service is not healthy. */
+export function latencyLimitOf(thresholds: readonly LoadThreshold[]): Micros {
+  const limits = withUsualLimits(thresholds).filter(({ figure }) => isLatency(figure));
+  // Half of all requests may exceed a limit for the median.
+  return Math.max(...limits.map(({ figure, limit }) => (figure === "p50" || figure === "p90" ? 10 * limit : limit)));
+}
+
+export function isHeld(step: MeasuredStep, thresholds: readonly LoadThreshold[]): boolean {
+  if (!step.keepsUp || step.notStarted > 0 || step.completed === 0) return false;
+  return withUsualLimits(thresholds).every((threshold) => {
+    const value = threshold.figure === "rate" ? null : figureIn(step, [], threshold.figure);
+    return value === null || isKept(threshold, value);
+  });
+}
+
+/** `doubt`: why the figures cannot be trusted, or null. */
+export function judgeLoadThreshold(
+  threshold: LoadThreshold,
+  figures: LoadFigures,
+  disruptions: readonly Disruption[],
+  doubt: string | null,
+): LoadReport["thresholds"][number] {
+  const { text, figure } = threshold;
+  const value = figureIn(figures, disruptions, figure);
+  if (value === null) {
+    const reason = figure === "recovery" ? "no recovery was measured: add --faults" : "no request was sent";
+    return { text, result: "unknown", reason };
+  }
+  const found = value === Infinity ? "the service did not recover" : `${figure} was ${inWords(figure, value)}`;
+  if (doubt !== null) return { text, result: "unknown", reason: `${found}, but ${doubt}` };
+  return { text, result: isKept(threshold, value) ? "met" : "missed", reason: found };
+}
+
+function isKept({ figure, limit, isInclusive }: LoadThreshold, value: number): boolean {
+  return value === limit ? isInclusive : value > limit === (figure === "rate");
+}
+
+function figureIn(figures: LoadFigures, disruptions: readonly Disruption[], figure: Figure): number | null {
+  if (figure === "recovery") {
+    const times = disruptions.filter(({ recovery }) => recovery !== "unknown").map((one) => one.recoveryMs ?? Infinity);
+    return times.length === 0 ? null : Math.max(...times) * 1000;
+  }
+  if (figures.latencyMicros === null) return null;
+  if (figure === "rate") return figures.achievedRate;
+  return isShare(figure) ? figures[figure] / figures.requests : figures.latencyMicros[figure];
+}
+
+function inWords(figure: Figure, value: number): string {
+  if (figure === "rate") return `${rateText(value)} operations/s`;
+  return isShare(figure) ? percentText(value) : timeText(value);
+}
+
+function isLatency(figure: Figure): boolean {
+  return (LATENCIES as readonly string[]).includes(figure);
+}
+
+function isShare(figure: Figure): figure is "errors" | "shed" {
+  return figure === "errors" || figure === "shed";
+}

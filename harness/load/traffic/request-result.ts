@@ -1,0 +1,31 @@
+/** What the outcome of a request means for its client and for the figures. */
+import type { MeasuredOperation } from "../../bench/measured-operation.ts";
+import { isToldToWait } from "../../model/run/retry-policy.ts";
+import { isShed } from "../../model/run/shed-load.ts";
+import { meaningOf } from "../../model/target/meaning.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+
+export type RequestResult =
+  | "success"
+  /** Another request of the operation is in flight. That is the right response, and no error. */
+  | "conflict"
+  | "shed"
+  /** A server error or a lost connection. */
+  | "failed"
+  /** A final refusal. It is an error unless the request was a mismatch. */
+  | "refused"
+  /** The load ended while the request was in flight. */
+  | "aborted";
+
+/** `isAlone`: no other request has used its key, so a conflict can only mean that the service has too much to do. */
+export function resultOf({ target, name }: MeasuredOperation, outcome: Outcome, isAlone: boolean): RequestResult {
+  if (outcome.kind === "responded") {
+    const rules = target.file.operations[name];
+    if (rules !== undefined && meaningOf(target.contract, rules, outcome).success) return "success";
+    const isPromised = target.contract.inFlight.answers !== "undocumented" || !isShed(outcome);
+    if (isToldToWait(target.contract, outcome) && isPromised && !isAlone) return "conflict";
+  } else if (outcome.reason === "aborted") return "aborted";
+  if (isShed(outcome)) return "shed";
+  const isFinal = outcome.kind === "responded" && outcome.status < 500 && !isToldToWait(target.contract, outcome);
+  return isFinal ? "refused" : "failed";
+}

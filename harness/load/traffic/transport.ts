@@ -1,0 +1,22 @@
+/** How the requests of a load reach the replicas. */
+import type { LoadRequest } from "../../bench/sender/load-request.ts";
+import type { Sender } from "../../bench/sender/sender.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+
+/**
+ * Calls `write` when it sends the request, with the replica that gets it. `turn` says which replica the client would
+ * take next. It rejects only if `write` throws.
+ */
+export type Transport = (turn: number, write: (replica: number) => LoadRequest) => Promise<Outcome>;
+
+/** Replicas, each with its number in the history. */
+export type Replicas = readonly { readonly number: number; readonly url: URL }[];
+
+/** Sends each request at once, over a new connection if none is free. */
+export function directTransport(sender: Sender, replicas: Replicas): Transport {
+  return (turn, write) => {
+    const replica = replicas[turn % replicas.length];
+    if (replica === undefined) throw new Error("a target has at least one replica");
+    return sender.send(replica.url, write(replica.number));
+  };
+}

@@ -1,0 +1,70 @@
+/**
+ * A sample of the operations whose clients gave up. They are retried when the load is over, to find keys that the
+ * overload has left stuck, or with a stored refusal.
+ */
+import { hasLongLease } from "../../model/run/retry-policy.ts";
+import { askUntilFinal } from "../../runner/retrying-client.ts";
+import type { Operation, TrafficParts } from "./operation.ts";
+import type { RequestResult } from "./request-result.ts";
+import type { Transport } from "./transport.ts";
+
+/** For each kind of last response. Each keeps its window open. */
+const SAMPLE_MAX = 8;
+/** How long a client retries if the lease is long, or not documented. */
+const RETRY_MS_MAX = 6_000;
+
+type IsRemembered = (operation: Operation, inMs: number) => boolean;
+
+export class UnresolvedKeys {
+  readonly #parts: TrafficParts;
+  readonly #isRemembered: IsRemembered;
+  readonly #samples = new Map<RequestResult, Set<Operation>>();
+
+  constructor(parts: TrafficParts, isRemembered: IsRemembered) {
+    this.#parts = parts;
+    this.#isRemembered = isRemembered;
+  }
+
+  /** Keeps the latest ones. */
+  add(operation: Operation, last: RequestResult): void {
+    const sample = this.#samples.get(last) ?? new Set();
+    this.#samples.set(last, sample);
+    if (sample.has(operation)) return;
+    operation.window.holders += 1;
+    sample.add(operation);
+    const [oldest] = sample;
+    if (oldest === undefined || sample.size <= SAMPLE_MAX) return;
+    sample.delete(oldest);
+    this.#parts.windows.release(oldest.window);
+  }
+
+  /** Call it when the service is idle. */
+  async retry(transport: Transport, signal: AbortSignal): Promise<void> {
+    const operations = new Set([...this.#samples.values()].flatMap((sample) => [...sample]));
+    await Promise.all([...operations].map((operation) => this.#retryOne(operation, transport, signal)));
+  }
+
+  #retryOne(operation: Operation, transport: Transport, signal: AbortSignal): Promise<void> {
+    const { target, now } = this.#parts.stage;
+    const { contract, file } = target;
+    const { failedBeforeEffect } = contract.stored;
+    const mayStoreErrors = failedBeforeEffect === "undocumented" || failedBeforeEffect.includes("stored");
+    const isWaitKnown =
+      (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) || file.patienceMs !== undefined;
+    operation.step = null;
+    return askUntilFinal({
+      contract,
+      slowMs: file.operations[this.#parts.measured.name]?.slow?.ms ?? null,
+      patienceMs: file.patienceMs,
+      ...(!isWaitKnown && { limitMs: RETRY_MS_MAX }),
+      now,
+      signal,
+      send: async () => {
+        if (operation.hasSucceeded || !this.#isRemembered(operation, 0)) return null;
+        const { outcome, result } = await operation.send(transport, "patient");
+        // The contract lets the service keep this error as the response to the key.
+        return result === "failed" && mayStoreErrors ? null : { outcome, completedAt: now() };
+      },
+    });
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * Records a load as a series of short histories. Each operation belongs to the window in which it began, with all its
+ * retries. So a window is a whole history that `idemproof check` can judge alone.
+ */
+import { mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Event, RunFacts } from "../../model/run/event.ts";
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { Journal } from "../../recording/journal.ts";
+import type { Stage } from "../../runner/stage.ts";
+import { windowPrefix } from "./markers.ts";
+
+/** The judge holds one window in memory. */
+const OPERATIONS_MAX = 2_000;
+/** Harm shows while the load runs, also at a low rate. */
+const OPEN_MICROS_MAX = 5_000_000;
+/** A new window learns of the latest faults, because their consequences last. */
+const FAULT_EVENTS_MAX = 16;
+
+export const WINDOWS_FOLDER = "windows";
+
+export interface Window {
+  readonly number: number;
+  readonly prefix: string;
+  readonly journal: Journal;
+  readonly openedAt: Micros;
+  operations: number;
+  /** How many clients may still write to it. */
+  holders: number;
+}
+
+/** Relative to the folder of the reports. */
+export function historyOfWindow(number: number): string {
+  return join(WINDOWS_FOLDER, String(number).padStart(6, "0"), "history.ndjson");
+}
+
+export class Windows {
+  readonly #stage: Stage;
+  readonly #facts: RunFacts;
+  readonly #directory: string;
+  readonly #onClosed: (number: number) => void;
+  readonly #open = new Set<Window>();
+  readonly #closing = new Set<Promise<void>>();
+  #faults: readonly Event[] = [];
+  #current: Window | null = null;
+  #count = 0;
+
+  /** `onClosed` is called when the file of a window is complete. */
+  constructor(stage: Stage, facts: RunFacts, directory: string, onClosed: (number: number) => void) {
+    this.#stage = stage;
+    this.#facts = facts;
+    this.#directory = directory;
+    this.#onClosed = onClosed;
+  }
+
+  /** The window of a new operation. Release it when the operation is over. */
+  enter(now: Micros): Window {
+    let window = this.#current;
+    if (window === null || window.operations >= OPERATIONS_MAX || now - window.openedAt > OPEN_MICROS_MAX) {
+      if (window !== null) this.release(window);
+      window = this.#begin(now);
+      this.#current = window;
+    }
+    window.operations += 1;
+    window.holders += 1;
+    return window;
+  }
+
+  release(window: Window): void {
+    window.holders -= 1;
+    if (window.holders === 0) this.#close(window);
+  }
+
+  recordFault(event: Event): void {
+    this.#faults = [...this.#faults, event].slice(-FAULT_EVENTS_MAX);
+    for (const { journal } of this.#open) journal.record(event);
+  }
+
+  async closeAll(): Promise<void> {
+    this.#current = null;
+    for (const window of this.#open) this.#close(window);
+    await Promise.all(this.#closing);
+  }
+
+  #begin(now: Micros): Window {
+    this.#count += 1;
+    const number = this.#count;
+    const path = join(this.#directory, historyOfWindow(number));
+    mkdirSync(dirname(path), { recursive: true });
+    const journal = new Journal(path);
+    journal.record({ type: "run", format: 1, at: now, run: this.#facts });
+    journal.record({
+      type: "scenario",
+      at: now,
+      id: LOAD_SCENARIO,
+      state: "started",
+      title: "Load",
+      requirement: "At any rate, an operation takes effect at most once, and a success is true",
+      exercises: [],
+      stage: this.#stage.name,
+    });
+    for (const event of this.#faults) journal.record(event);
+    const prefix = windowPrefix(this.#stage.runId, number);
+    const window = { number, prefix, journal, openedAt: now, operations: 0, holders: 1 };
+    this.#open.add(window);
+    return window;
+  }
+
+  #close(window: Window): void {
+    if (!this.#open.delete(window)) return;
+    const closing = window.journal[Symbol.asyncDispose]().then(() => {
+      this.#closing.delete(closing);
+      this.#onClosed(window.number);
+    });
+    this.#closing.add(closing);
+  }
+}

@@ -1,0 +1,13 @@
+/** A service may turn requests away when it has too many. Where Idemproof sends load, that is a figure and no violation. */
+import type { Outcome } from "../target/operation.ts";
+import { BENCH_SCENARIO, LOAD_SCENARIO } from "./scenario.ts";
+
+export function isUnderLoad({ id }: { readonly id: string }): boolean {
+  return id === BENCH_SCENARIO || id === LOAD_SCENARIO;
+}
+
+/** 429, 503, or a timeout. */
+export function isShed(outcome: Outcome): boolean {
+  if (outcome.kind === "responded") return outcome.status === 429 || outcome.status === 503;
+  return outcome.kind === "indeterminate" ? outcome.reason === "timeout" : outcome.reason.startsWith("no connection");
+}

@@ -1,0 +1,69 @@
+/** The tables and sentences of a load that the terminal and Markdown share. */
+import type { Disruption, LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
+import { countText, percentText, rateText, timeText } from "./load-words.ts";
+
+/** A longer table shows only the steps that decide. */
+const STEPS_MAX = 12;
+
+export function stepTable({ steps, held, load, total }: LoadReport): readonly (readonly string[])[] {
+  const every = Math.ceil(steps.length / STEPS_MAX);
+  const broke = steps
+    .filter((step) => step.kind === "search" && !step.isHeld)
+    .toSorted((a, b) => a.offeredRate - b.offeredRate)[0];
+  const isShown = (step: LoadStep, index: number): boolean => {
+    if (step.kind === "search") return index === held || step === broke;
+    return step.kind === "rate"
+      ? index % every === 0 || index === held || index === steps.length - 1
+      : step.kind !== "warm-up";
+  };
+  const heldText = (step: LoadStep): string => {
+    if (load.mode === "connections" || step.kind === "recovery" || step.kind === "faults") return "";
+    return step.isHeld ? "held" : "not held";
+  };
+  return [
+    ["", "offered/s", "done/s", "requests/s", "p50", "p99", "errors", "shed", ""],
+    ...steps.filter(isShown).map((step) => [nameOf(step), ...cellsOf(step), heldText(step)]),
+    ...(load.mode === "stages" && steps.length > 1 ? [["total", ...cellsOf(total), ""]] : []),
+  ];
+}
+
+function nameOf({ kind, atMs, durationMs }: LoadStep): string {
+  return kind === "rate"
+    ? `${Math.round(atMs / 1000)} to ${Math.round((atMs + durationMs) / 1000)} s`
+    : kind.replace("-", " ");
+}
+
+function cellsOf({
+  offeredRate,
+  achievedRate,
+  requestRate,
+  latencyMicros,
+  errors,
+  shed,
+  requests,
+}: LoadFigures): string[] {
+  return [
+    ...[offeredRate, achievedRate, requestRate].map(rateText),
+    ...(latencyMicros === null ? ["–", "–"] : [latencyMicros.p50, latencyMicros.p99].map(timeText)),
+    ...[errors, shed].map((count) => percentText(count / Math.max(1, requests))),
+  ];
+}
+
+export function disruptionText({ label, atMs, recovery, recoveryMs }: Disruption): string {
+  const after = {
+    recovered: `recovered after ${((recoveryMs ?? 0) / 1000).toFixed(1)} s`,
+    "not-recovered": "did not recover",
+    unknown: "recovery not measured",
+  };
+  return `at ${Math.round(atMs / 1000)} s, ${label}: ${after[recovery]}`;
+}
+
+export function summaryText({ total, judged }: LoadReport): string {
+  const parts = [
+    `${countText(judged.operations)} operations checked`,
+    `${countText(judged.duplicated)} duplicated`,
+    `${countText(total.requests)} requests`,
+    `${Math.round(total.durationMs / 1000)} s`,
+  ];
+  return parts.join(", ");
+}

@@ -1,0 +1,70 @@
+/** A load for the terminal: the result in two sentences, the figures, the evidence, and one last line. */
+import pc from "picocolors";
+import type { LoadReport, LoadViolation } from "../load-report.ts";
+import { disruptionText, stepTable, summaryText } from "./load-lines.ts";
+import { countText } from "./load-words.ts";
+import { printable } from "./printable.ts";
+import { type Colors, mark, paint } from "./terminal-style.ts";
+
+const STATES = {
+  pass: "pass",
+  met: "pass",
+  recovered: "pass",
+  fail: "fail",
+  missed: "fail",
+  "not-recovered": "fail",
+  inconclusive: "inconclusive",
+  unknown: "inconclusive",
+} as const;
+/** The page lists all. */
+const DISRUPTIONS_MAX = 12;
+
+/** `pathOf`: how to show a file of the report's folder. */
+export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: string) => string): string {
+  const report = printable(given);
+  const colors = pc.createColors(color);
+  const { result, violations, thresholds, disruptions, notes } = report;
+  const blocks = [
+    [colors.bold(report.headline.join(" "))],
+    aligned(stepTable(report)),
+    [
+      ...disruptions
+        .slice(0, DISRUPTIONS_MAX)
+        .map((one) => `${mark(STATES[one.recovery], colors)} ${disruptionText(one)}`),
+      ...thresholds.map((one) => `${mark(STATES[one.result], colors)} ${one.text}: ${one.reason}`),
+    ],
+    ...violations.map((one) => violationLines(one, colors, pathOf)),
+    // Violations and thresholds have their own lines.
+    report.reasons
+      .slice(violations.length)
+      .filter((reason) => !thresholds.some(({ text }) => reason.startsWith(`${text}: `)))
+      .map((reason) => `${mark(result === "missed" ? "fail" : "inconclusive", colors)} ${reason}`),
+    notes.map((note) => colors.dim(`note: ${note}`)),
+    [
+      ...(result === "pass" ? [] : [`again: ${report.command}`]),
+      `report: ${pathOf("load.html")}`,
+      `${colors.bold(paint(STATES[result], colors)(result.toUpperCase()))}  ${summaryText(report)}`,
+    ],
+  ];
+  return `${blocks
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join("\n"))
+    .join("\n\n")}\n`;
+}
+
+function violationLines(violation: LoadViolation, colors: Colors, pathOf: (file: string) => string): string[] {
+  const { invariant, statement, count, message, atMs, history, page } = violation;
+  const evidence = page ?? history;
+  return [
+    `${mark("fail", colors)} ${statement} (${invariant}): violated ${count === 1 ? "once" : `${countText(count)} times`}`,
+    `  at ${(atMs / 1000).toFixed(1)} s: ${message}`,
+    ...(evidence === null ? [] : [`  evidence: ${pathOf(evidence)}`]),
+  ];
+}
+
+function aligned(rows: readonly (readonly string[])[]): string[] {
+  const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  const cellOf = (cell: string, column: number, { length }: readonly string[]): string =>
+    column === 0 || column === length - 1 ? cell.padEnd(widthOf(column)) : cell.padStart(widthOf(column));
+  return rows.length < 2 ? [] : rows.map((row) => row.map(cellOf).join("  ").trimEnd());
+}

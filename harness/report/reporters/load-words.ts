@@ -1,0 +1,21 @@
+/** The figures of a load in words, the same in every format. */
+
+export function countText(count: number): string {
+  return Math.round(count).toLocaleString("en-US");
+}
+
+export function rateText(rate: number): string {
+  return rate >= 10 ? countText(rate) : String(Number(rate.toFixed(1)));
+}
+
+export function timeText(micros: number): string {
+  if (micros >= 999_500) return `${(micros / 1_000_000).toFixed(1)} s`;
+  return `${(micros / 1000).toFixed(micros >= 9_950 ? 0 : 1)} ms`;
+}
+
+/** A share above zero never reads as 0 %. */
+export function percentText(share: number): string {
+  const percent = share * 100;
+  if (percent > 0 && percent < 0.01) return "below 0.01 %";
+  return `${Number(percent.toFixed(percent >= 10 ? 0 : percent >= 1 ? 1 : 2))} %`;
+}
