@@ -24,13 +24,13 @@ export interface BuiltAttempt {
   readonly request: HttpRequest;
   /** Null: the client does not hang up. */
   readonly abortAfterMs: number | null;
-  /** The time until it hangs up counts from when the fault at its operation strikes. */
+  /** The time until the client hangs up counts from the moment when the fault at its operation fires. */
   readonly isPatientUntilFired: boolean;
   /** It is published to a queue. */
   readonly isMessage: boolean;
-  /** It is sent through the link that a fault of the client's network strikes. */
+  /** It is sent through the link on which faults of the client's network are injected. */
   readonly isThroughLink: boolean;
-  /** Which token of the caller's login it carries: the present one, or one that is fetched for it. Null: none. */
+  /** Which token of the caller's login it carries: the current one, or one that is fetched for it. Null: none. */
   readonly token: "present" | "new" | null;
   /** It is sent when the job of its operation has ended. */
   readonly isAfterJob: boolean;
@@ -45,12 +45,12 @@ export class AttemptBuilder {
   readonly #stage: BuilderStage;
   readonly #scenario: string;
   readonly #headers: AttemptHeaders;
-  /** The try of each operation whose burst had to be repeated. A new try has new names. */
+  /** The try number of each operation whose burst had to be repeated. Each try has new names. */
   readonly #tries = new Map<string, number>();
-  /** The try of all other operations. It grows when the whole scenario is repeated. */
+  /** The try number of all other operations. It grows when the whole scenario is repeated. */
   #firstTry = 1;
   #sent = new SentNames();
-  /** The phases of each operation at which a fault may strike. */
+  /** The phases of each operation at which a fault may fire. */
   readonly #phases = new Map<string, readonly string[]>();
   #attempts = 0;
   /** Attempts that do not name a replica take turns. */
@@ -164,7 +164,7 @@ export class AttemptBuilder {
     return { ...built, attempt: { ...built.attempt, id: this.nextId(), replica } };
   }
 
-  /** From now on the operation's attempts ask the lab at this phase whether a fault strikes. */
+  /** From now on the operation's attempts ask the environment at this phase whether a fault fires. */
   place({ operation, phase }: { operation: string; phase: string }): void {
     this.#phases.set(operation, [...new Set(this.#phases.get(operation)).add(phase)]);
   }
@@ -175,7 +175,7 @@ export class AttemptBuilder {
     return `${this.#scenario}#${this.#attempts}`;
   }
 
-  /** The names of a planned operation in its present try. */
+  /** The names of a planned operation in its current try. */
   namesOf(operation: string): OperationNames {
     const names = namesFor(this.#stage.runId, this.#scenario, operation, this.#tryOf(operation));
     const uuid = fittedKey(names.uuid, this.#stage.target.contract);
@@ -194,7 +194,7 @@ export class AttemptBuilder {
     }
   }
 
-  /** Gives every operation new names, because the scenario is played again. */
+  /** Gives every operation new names, because the scenario is run again. */
   startAnew(): void {
     this.#firstTry = Math.max(this.#firstTry, ...this.#tries.values()) + 1;
     this.#tries.clear();

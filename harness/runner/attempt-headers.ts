@@ -17,11 +17,11 @@ export interface SentAndRecorded {
   readonly recorded: Headers;
 }
 
-/** Everything that decides about the headers. */
+/** Everything that determines the headers. */
 export interface HeaderFacts {
   readonly plan: AttemptPlan;
   readonly key: string | null;
-  /** The phases at which a fault may strike the operation. */
+  /** The phases at which a fault may fire for the operation. */
   readonly phases: readonly string[];
   readonly hasBody: boolean;
   /** The values of its `setup`, if the operation has one. */
@@ -50,7 +50,7 @@ export class AttemptHeaders {
   readonly #secrets: readonly string[];
   readonly #sessions: Sessions;
   readonly #templates = new Map<string, Template>();
-  /** Of the sessions for which the templates were made. */
+  /** The version of the sessions for which the templates were made. */
   #version = 0;
 
   constructor(target: Target, secrets: readonly string[], sessions: Sessions) {
@@ -74,7 +74,7 @@ export class AttemptHeaders {
   #template(facts: HeaderFacts): Template {
     const { plan, key, phases, hasBody } = facts;
     const { endpoint, caller, credential, large, forged } = plan;
-    // The lengths keep names apart that contain spaces.
+    // The lengths keep names distinct even if they contain spaces.
     if (this.#version !== this.#sessions.version) {
       this.#templates.clear();
       this.#version = this.#sessions.version;
@@ -112,7 +112,7 @@ export class AttemptHeaders {
   }
 }
 
-/** They replace those of the caller, because a `setup` may make an account with a token of its own. */
+/** These headers replace the caller's, because a `setup` may create an account with its own token. */
 function withPlaceholders(headers: Headers = {}): Headers {
   return Object.fromEntries(Object.entries(headers).filter(([, value]) => namesIn(value).length > 0));
 }

@@ -1,4 +1,4 @@
-/** The token of one caller at one copy of the target, and its renewal. */
+/** The token of one caller in one environment, and its renewal. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../core/fail.ts";
@@ -10,10 +10,10 @@ import { asLogin } from "../model/target/tokens.ts";
 import { type AskOptions, ask, requestOf, responseValue } from "./caller-request.ts";
 import { cookiesIn } from "./cookies.ts";
 
-/** A token is renewed after this share of its life. A request may be on its way for the rest of it. */
+/** A token is renewed after this share of its life. A request may be in flight for the rest of it. */
 const RENEW_AFTER = 0.5;
 const RENEW_MS_MIN = 100;
-/** `setTimeout` takes no more. */
+/** The largest delay that `setTimeout` accepts. */
 const RENEW_MS_MAX = 2 ** 31 - 1;
 /** Signed tokens often hold a time in whole seconds, so they differ only after a second. */
 const CHANGE_TRIES = 6;
@@ -26,10 +26,10 @@ export class CallerLogin {
   readonly #login: Login;
   readonly #options: AskOptions;
   readonly #onToken: () => void;
-  /** By replica, since a login at one that stands still must not hold up the others. */
+  /** By replica, because a login at a paused replica must not block the others. */
   readonly #renewals = new Map<string | undefined, Promise<boolean>>();
   #timer: NodeJS.Timeout | undefined;
-  /** The header with the present token. */
+  /** The header with the current token. */
   headers: Headers = {};
   /** The target gives the same token at every login. */
   isConstant = false;
@@ -47,7 +47,7 @@ export class CallerLogin {
     this.isConstant = !(await this.change());
   }
 
-  /** Do these headers have the present token? */
+  /** Do these headers have the current token? */
   isIn(headers: Headers): boolean {
     return Object.entries(this.headers).every(([name, value]) => headers[name] === value);
   }
@@ -66,7 +66,7 @@ export class CallerLogin {
     return renewal;
   }
 
-  /** Gets a token that differs from the present one. Resolves to whether the target gave one. */
+  /** Gets a token that differs from the current one. Resolves to whether the target gave one. */
   async change(): Promise<boolean> {
     const before = this.headers;
     for (let tries = 1; !this.isConstant && tries <= CHANGE_TRIES; tries += 1) {
@@ -108,7 +108,7 @@ export class CallerLogin {
     if (!/^[ -~]+$/.test(token)) {
       throw new Failure(
         "not-ready",
-        `${this.#place}.token: found text at ${field} that no header can carry, expected one line of ASCII`,
+        `${this.#place}.token: found text at ${field} that is not valid in a header, expected one line of ASCII`,
       );
     }
     const [name = "", ...value] = header.split(":");

@@ -12,9 +12,9 @@ import { redacted } from "../model/target/secrets.ts";
 import type { SetupRequest } from "../model/target/setup.ts";
 import { lowerCased } from "./attempt-headers.ts";
 
-/** A service that has just begun, or whose connections were cut, may fail at first. */
+/** A service that has just started, or whose connections were cut, may fail at first. */
 const TRIES = 4;
-/** How often a request obeys a rate limit. */
+/** How many times a request waits for a rate limit and is sent again. */
 const THROTTLED_TRIES = 30;
 
 export interface AskOptions {
@@ -48,7 +48,10 @@ export function requestOf(request: SetupRequest, others: Headers, values: Values
   };
 }
 
-/** A 2xx. Throws a `not-ready` failure that begins with `place`, the request's key in the target file. */
+/**
+ * Resolves to a 2xx response. Otherwise throws a `not-ready` failure that begins with `place`, the request's key in the
+ * target file.
+ */
 export async function ask(
   place: string,
   request: HttpRequest,
@@ -79,18 +82,18 @@ function isTemporary(outcome: Outcome): boolean {
   return outcome.kind !== "responded" || outcome.status >= 500 || outcome.status === 409;
 }
 
-/** Its failure shows only the names in the answer: any value may be the token. */
+/** Its failure shows only the names in the response: any value may be the token. */
 export function responseValue(answer: string, field: string, place: string): string | number {
   const value = fieldIn(answer, field);
   if (typeof value === "string" || typeof value === "number") return value;
   const document = parseJson(answer);
   const advice =
     typeof document === "object" && document !== null
-      ? `the answer has ${excerpt(Object.keys(document).map(pointerTo).join(", ")) || "no fields"}`
-      : "the answer is not JSON, so name a pattern that matches it, such as <id>(.*?)</id>";
+      ? `the response has ${excerpt(Object.keys(document).map(pointerTo).join(", ")) || "no fields"}`
+      : "the response is not JSON, so name a pattern that matches it, such as <id>(.*?)</id>";
   const found = value === undefined ? "nothing" : "another kind of value";
   throw new Failure(
     "not-ready",
-    `${place}: found ${found} at ${field} in the answer, expected text or a number; ${advice}`,
+    `${place}: found ${found} at ${field} in the response, expected text or a number; ${advice}`,
   );
 }

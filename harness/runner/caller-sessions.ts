@@ -1,6 +1,6 @@
 /**
- * Logs callers in and makes what they need first, such as an account. Each copy of a target has a database of its own, so
- * each has sessions of its own.
+ * Logs callers in and creates what they need first, such as an account. Each environment has its own database, so each
+ * has its own sessions.
  */
 
 import { type SendOptions, sendOnce } from "../burst/send-once.ts";
@@ -15,12 +15,12 @@ import type { AskOptions } from "./caller-request.ts";
 import { OperationSetups } from "./operation-setups.ts";
 import { runSteps, type SetupCall } from "./setup-steps.ts";
 
-/** How often one request is sent again with a new token. A short-lived one may expire on its way. */
+/** How often one request is sent again with a new token. A short-lived one may expire in flight. */
 export const RENEWALS_MAX = 4;
 
 interface SessionOptions extends AskOptions {
   readonly target: Target;
-  /** For a target whose statements pass gates. */
+  /** Set if the target's statements pass through store proxies. */
   readonly running?: Pick<RunningTarget, "gates" | "urls" | "dependencies">;
 }
 
@@ -49,7 +49,8 @@ export class CallerSessions {
     const { target, running } = this.#options;
     const callers = Object.entries(target.file.callers);
     if (callers.every(([, { login, setup }]) => login === undefined && setup === undefined)) return;
-    // The statements of a login belong to no operation. Those of `setup` may be the key layer's, which gates must hold.
+    // The statements of a login belong to no operation. Those of `setup` may be the key layer's, which store proxies
+    // must hold.
     for (const gate of running?.gates ?? []) gate.learnBackground();
     for (const [caller, { login }] of callers) if (login !== undefined) await this.#logIn(caller, login);
     for (const gate of running?.gates ?? []) gate.stopLearning();
@@ -76,7 +77,7 @@ export class CallerSessions {
     this.#logins.set(caller, own);
     await own.open();
     const { gates = [], urls = [] } = this.#options.running ?? {};
-    // Each gate learns from its own replica.
+    // Each store proxy learns from its own replica.
     for (const url of urls.slice(1, gates.length)) await own.renew(url);
   }
 
@@ -84,7 +85,7 @@ export class CallerSessions {
   get notes(): readonly string[] {
     return [...this.#logins].flatMap(([caller, { isConstant }]) =>
       isConstant
-        ? `further logins of ${caller} gave no other token, so they do not show whether keys belong to the token: name a second credential in \`callers.${caller}.also\``
+        ? `further logins of ${caller} returned the same token, so the run cannot tell whether keys belong to the token: name a second credential in \`callers.${caller}.also\``
         : [],
     );
   }
@@ -122,7 +123,7 @@ export class CallerSessions {
     return this.#values.get(caller) ?? {};
   }
 
-  /** The request with the caller's present token. */
+  /** The request with the caller's current token. */
   withToken(caller: string, request: HttpRequest): HttpRequest {
     return { ...request, headers: { ...request.headers, ...this.loginOf(caller)?.headers } };
   }

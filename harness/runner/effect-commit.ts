@@ -1,6 +1,6 @@
 /**
- * The moment at which the store has committed the effect and the service does not know it yet. A service may write more
- * afterwards, so this is not always its last commit.
+ * Finds the moment at which the store has committed the effect but the service has not received the response yet. A
+ * service may write more afterwards, so this is not always its last commit.
  */
 
 import { EFFECT_COMMITTED } from "../plan/failpoints.ts";

@@ -1,4 +1,4 @@
-/** How a run ended, and whether the lab was whole until then. */
+/** How a run ended, and whether all parts of the environment were running until then. */
 
 import { isReached } from "../environment/port.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
@@ -12,7 +12,7 @@ export interface End {
   readonly message: string | null;
 }
 
-/** Without the lab nothing counts; and a target may end after its last answer. */
+/** If the environment failed, no result counts. Also, a target may exit after its last response. */
 export async function endingOf(stages: Stages, played: End): Promise<End> {
   const losses = await Promise.all(stages.map(({ running }) => lossOf(running)));
   const lost = losses.find((loss) => loss !== null) ?? null;
@@ -23,7 +23,7 @@ export async function endingOf(stages: Stages, played: End): Promise<End> {
 
 const LOOK_EVERY_MS = 50;
 
-/** Returns since when the lab has lacked a part of itself. What a fault ends on purpose is soon there again. */
+/** Reports since when a part of the environment has been down. A part that a fault stops on purpose comes back soon. */
 export function watchLosses(stages: Stages): () => Micros | null {
   const [{ now }] = stages;
   let whole = now();
@@ -40,11 +40,14 @@ export function watchLosses(stages: Stages): () => Micros | null {
   };
 }
 
-/** What the lab lost, in words. A database server that it did not start is not watched, and is asked. */
+/**
+ * Describes what the environment lost. A database server that Idemproof did not start is not watched, so it is probed
+ * here.
+ */
 async function lossOf({ environmentEnded, databases: { postgres } }: RunningTarget): Promise<string | null> {
   const ended = environmentEnded();
   if (ended !== null || postgres === undefined) return ended;
   return (await isReached(addressOf(postgres)))
     ? null
-    : `PostgreSQL at ${placeOf(postgres)} takes no connection any more`;
+    : `PostgreSQL at ${placeOf(postgres)} no longer accepts connections`;
 }

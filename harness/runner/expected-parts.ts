@@ -1,4 +1,4 @@
-/** The lab as a run would start it for a target file. Plans only ask which of its parts are there. */
+/** The environment as a run would start it for a target file. Plans only check which parts it has. */
 
 import { linkedDatabase } from "../environment/routes.ts";
 import { alreadyRunning } from "../environment/running-target.ts";
@@ -67,5 +67,5 @@ function placeholders<Name extends string>(names: readonly Name[]): Record<Name,
 }
 
 function never(): Promise<never> {
-  return Promise.reject(new Error("a dry run plays nothing"));
+  return Promise.reject(new Error("a dry run runs no scenario"));
 }

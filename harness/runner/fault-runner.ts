@@ -1,4 +1,4 @@
-/** Plays the steps of a plan that inject a fault, and numbers the faults of a scenario. */
+/** Runs the steps of a plan that inject a fault, and numbers the faults of a scenario. */
 
 import { settleAll } from "../core/settle-all.ts";
 import type { InterleavingFault } from "../model/run/fault.ts";
@@ -16,7 +16,10 @@ import { ownWritesOf } from "./request-identity.ts";
 import type { Sender } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 
-/** For this share of a retention operations are struck before they are retried. The retries may wait for leases. */
+/**
+ * The share of the retention during which faults are injected into operations, before they are retried. The retries may
+ * wait for leases.
+ */
 const INJECTIONS_SHARE = 0.25;
 
 interface Parts {
@@ -25,9 +28,9 @@ interface Parts {
   readonly builder: AttemptBuilder;
   readonly placedFaults: PlacedFaults;
   readonly sender: Sender;
-  /** Plays the steps under a fault. */
+  /** Runs the steps under a fault. */
   play(steps: readonly Step[]): Promise<void>;
-  /** A fault that had to strike did not. */
+  /** Called when a required fault did not fire. */
   onMiss(): void;
 }
 
@@ -52,7 +55,7 @@ export class FaultRunner {
     if (this.#parts.stage.name !== "calm") await this.#operations.setUpSpare(plans);
   }
 
-  /** For the end of the scenario. */
+  /** Call it at the end of the scenario. */
   async checkRecovery(): Promise<void> {
     const { stage, placedFaults } = this.#parts;
     if (stage.name !== "calm" && placedFaults.hasAnyEnded)
@@ -90,7 +93,7 @@ export class FaultRunner {
     await settleAll([own, Promise.race([own, fired]).then(() => this.#parts.play(meanwhile))]);
   }
 
-  /** Resolves to whether the fault struck. */
+  /** Resolves to whether the fault fired. */
   async during(
     step: Extract<Step, { do: "during" }>,
     how: Pick<PlacedFaultOptions, "isPrepared" | "mayMiss" | "onFired"> = {},
@@ -127,7 +130,7 @@ export class FaultRunner {
     };
   }
 
-  /** Records a fault that the gate has brought about since `from`. */
+  /** Records a fault that the store proxy has caused since `from`. */
   record(fault: InterleavingFault, attempt: Attempt, from: Micros): void {
     this.#count += 1;
     const { journal, now } = this.#parts.stage;

@@ -1,4 +1,4 @@
-/** Which faulty copy plays which scenario next. */
+/** Decides which faulty environment runs which scenario next. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StageName } from "../model/run/event.ts";
@@ -7,7 +7,7 @@ import { harmRankOf } from "./budget.ts";
 import type { Progress } from "./progress.ts";
 import type { Stage } from "./stage.ts";
 
-/** Only this copy has links, because Toxiproxy costs every statement time. */
+/** Only this environment has links, because Toxiproxy slows down every statement. */
 export const LINKED_STAGE: StageName = "faulty-1";
 
 const LOOK_EVERY_MS = 50;
@@ -30,13 +30,15 @@ export class FaultyQueue {
     this.#waiting = scenarios.filter(({ faulty }) => faulty).sort((one, other) => rank(one) - rank(other));
   }
 
-  /** The turns of one copy. */
+  /** Runs scenarios in one environment, one at a time. */
   async *turnsOf(given: Stage, progress: Progress): AsyncIterable<Turn> {
     const stage = yield* this.#untilLinked(given, progress);
     yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE);
   }
 
-  /** The turns while Toxiproxy is fetched. Returns the stage with its links, if they are needed and come in time. */
+  /**
+   * Runs scenarios while Toxiproxy is fetched. Returns the stage with its links, if they are needed and ready in time.
+   */
   async *#untilLinked(stage: Stage, progress: Progress): AsyncGenerator<Turn, Stage> {
     const { lateLinks } = stage.running;
     if (lateLinks === undefined) return stage;
@@ -44,11 +46,11 @@ export class FaultyQueue {
     const stop = (): void => {
       isFetching = false;
     };
-    // `open` throws what went wrong.
+    // `open` throws the error.
     lateLinks.fetching.then(stop, stop);
     yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks);
     if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
-    if (isFetching) progress.step("the faults of the network wait for Toxiproxy");
+    if (isFetching) progress.step("network faults cannot run before Toxiproxy is ready");
     while (isFetching && !stage.signal.aborted) await sleep(LOOK_EVERY_MS);
     return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };
   }
@@ -64,8 +66,9 @@ export class FaultyQueue {
 }
 
 /**
- * Orders come first, since they need whole connections. Long scenarios come last: the others need requests that feel
- * nothing of an earlier fault. Among the long ones, those with links come first, since only one copy can play them.
+ * Interleavings come first, because they need intact connections. Long scenarios come last, because the others need
+ * requests that no earlier fault affects. Among the long ones, those with links come first, because only one
+ * environment can run them.
  */
 export function rankOf({ usesGate, isLong, usesLinks, exercises }: Scenario): number {
   if (usesGate) return 0;

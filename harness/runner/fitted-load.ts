@@ -19,7 +19,7 @@ export interface FittedLoad {
 /** A target that needs at most this long for a request gets the usual sizes. */
 export const FAST_MS = 15;
 
-/** There are few classes, so that one target gets the same sizes in most runs. */
+/** There are only a few size classes, so that one target gets the same sizes in most runs. */
 const FULL = { workMsMax: FAST_MS, concurrency: 50, share: 1 };
 const SMALLEST = { workMsMax: Infinity, concurrency: 4, share: 0.1 };
 const CLASSES = [FULL, { workMsMax: 50, concurrency: 10, share: 0.25 }, SMALLEST];
@@ -30,7 +30,7 @@ const FRESH_SHARE = 0.3;
 const WAITING_SHARE = 0.02;
 /** However busy the machine is, one replica must get through a burst in this time. */
 const BURST_MS_MAX = 10_000;
-/** Services often give a lock or a pool five seconds. A crowd must stay well below that. */
+/** Services often give a lock or a pool five seconds. A large burst must stay well below that. */
 const CROWD_MS_MAX = 1_500;
 const CROWD_MIN = 10;
 /** Two rounds use both kinds of barrier, and two samples reach two replicas. */
@@ -58,7 +58,7 @@ export function isFast(speed: Speed): boolean {
   return classOf(speed) === FULL;
 }
 
-/** By the time on an idle machine, so that a pass means the same on a busy one. */
+/** Uses the time on an idle machine, so that a pass means the same on a busy one. */
 function classOf({ latencyMs, costMs, setupMs, slowdown }: Speed): typeof FULL {
   const workMs = Math.max(costMs, setupMs * FRESH_SHARE, latencyMs * WAITING_SHARE) / slowdown;
   return CLASSES.find((one) => workMs <= one.workMsMax && costMs * one.concurrency <= BURST_MS_MAX) ?? SMALLEST;

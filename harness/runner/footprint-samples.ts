@@ -1,4 +1,4 @@
-/** Sends the plain requests whose writes are the measure for all others. */
+/** Sends the plain requests whose writes are the baseline for all others. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
 import { isThrottled, isToldToWait, retryAfterMs } from "../model/run/retry-policy.ts";
@@ -14,7 +14,10 @@ import { isAcknowledged } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 import type { TableWatch } from "./table-watch.ts";
 
-/** Three samples that agree are no chance. The retry comes first, so that the ids of a log no longer equal those of orders. */
+/**
+ * Three samples that agree are no coincidence. The retry comes first, so that the ids of a log no longer equal those of
+ * orders.
+ */
 const KINDS = ["retried", "once", "once", "once"] as const;
 /** For each operation. A job may fail, and a target may ask its client to wait. */
 const FAILURES_MAX = 6;

@@ -1,13 +1,14 @@
 /**
- * Columns of the books that only share their name with a value of the answer. Many ledgers number their rows with an `id`
- * that is not the order's `id`. One plain request shows it: with nothing else going on, the two must be equal.
+ * Finds columns of the ground truth that only share their name with a value of the response. Many ledgers number their
+ * rows with an `id` that is not the order's `id`. One plain request shows this: with nothing else running, the two
+ * values must be equal.
  */
 
 import { parseJson } from "../core/json.ts";
 import type { Effect } from "../model/run/event.ts";
 import type { Attempt } from "../model/target/operation.ts";
 
-/** Names under which books and answers number different things. */
+/** Names that often hold different ids in the database and in responses. */
 const NUMBERS_THINGS = /(^|_)(id|uuid|guid|no|number|seq|version|revision)$/i;
 
 export function foreignColumns({ columns }: Effect, answer: string): readonly string[] {
@@ -20,14 +21,17 @@ export function foreignColumns({ columns }: Effect, answer: string): readonly st
   });
 }
 
-/** Says it together with the line of the target file that would have said it before. */
+/** A note about such columns, with the line of the target file that declares them. */
 export function foreignColumnNote(endpoint: string, foreign: readonly string[], { columns }: Effect): string {
   const own = Object.keys(columns).filter((column) => !foreign.includes(column));
   const answer = own.length === 0 ? "{}" : `{ ${own.map((column) => `${column}: /${column}`).join(", ")} }`;
-  return `the ${foreign.join(" and ")} in \`effects\` is not the one that ${endpoint} answers, so they are not compared. To say so yourself, set \`operations.${endpoint}.answer: ${answer}\``;
+  return `the ${foreign.join(" and ")} in \`effects\` differs from the value in the response to ${endpoint}, so they are not compared. To make this explicit, set \`operations.${endpoint}.answer: ${answer}\``;
 }
 
-/** An answer that comes before the effect has the number and the state of its job. Only what the request said is compared. */
+/**
+ * A response that comes before the effect has the number and the state of its job. Only what the request said is
+ * compared.
+ */
 export function columnsOfJob({ columns }: Effect, { request }: Attempt): readonly string[] {
   return Object.keys(columns).filter((column) => NUMBERS_THINGS.test(column) || !request.body.includes(column));
 }

@@ -14,11 +14,11 @@ import type { Request } from "./scheduled-request.ts";
 import { runInterleaving, type Schedule, type Scheduled, type SchedulerOptions } from "./scheduler.ts";
 import { hasMetTimeLimit } from "./time-limits.ts";
 
-/** The stock of lost requests. A larger one would outlast a short retention. */
+/** Limits for the stock of lost requests. A larger stock would outlast a short retention. */
 const LOST = { least: 4, most: 24 };
 /**
- * Clients of a database end a transaction by themselves, the first after 5 s. The floor of a slow target may hold
- * requests for longer: up to a share of their timeout.
+ * Some database clients end a transaction by themselves, the earliest after 5 s. For a slow target, the interleavings
+ * that a pass requires may hold requests for longer: up to a share of their timeout.
  */
 const HELD = { ms: 4_000, timeoutShare: 0.8 };
 
@@ -32,7 +32,7 @@ export class InterleavingCase {
   readonly #limits: InterleavingLimits;
   readonly #tools: CaseTools;
   readonly #search: InterleavingSearch;
-  /** One that did not go as planned, and gets a second try. */
+  /** An interleaving that did not go as planned, and gets a second try. */
   #retry: Interleaving | null = null;
   #operations = 0;
   /** Requests that got a server error, or no response. */
@@ -125,7 +125,7 @@ export class InterleavingCase {
     }
     const { only, isWhole } = this.#limits;
     const reason = lost?.reason ?? coverage.warning;
-    // A start that this target does not have leaves nothing to run.
+    // If the target cannot reach this start state, there is nothing to run.
     const left = only !== undefined || (lost?.reason && coverage.runs === 0) ? 0 : this.#left();
     const advice = isWhole ? "--budget" : "explore";
     const belowFloor = this.#hasFloor ? coverage.belowFloor(this.#left(FLOOR_SWITCHES), advice) : null;
@@ -167,7 +167,7 @@ export class InterleavingCase {
     if (isCutShort && levelOf(interleaving) <= FLOOR_SWITCHES) givenUp.cutShortOfFloor += 1;
   }
 
-  /** The client of the database may have given up on a held request, or the database itself. */
+  /** The database or its client may have given up on a held request. */
   #excuse(pair: readonly BuiltAttempt[], { isHeldToEnd, steps }: Scheduled, from: number): void {
     const { stage, recordFault } = this.#tools;
     const reached = pair.filter((built, side) => {

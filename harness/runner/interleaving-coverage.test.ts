@@ -20,7 +20,7 @@ test("a floor that is not finished names a budget that grows with what is left",
 });
 
 test("a target whose statements bypass the proxy is below the floor", () => {
-  expect(after().belowFloor(0, "--budget")).toContain("no statement came to the store proxy");
+  expect(after().belowFloor(0, "--budget")).toContain("no statement reached the store proxy");
 });
 
 test("functions and triggers of the application make the coverage partial, and built-in functions do not", () => {

@@ -1,6 +1,6 @@
 /**
- * Divides the time of a scenario between its pairs of requests. The floor comes first, then the other interleavings with
- * few switches, whichever pair they belong to.
+ * Divides the time of a scenario between its pairs of requests. The floor (all interleavings with at most one switch)
+ * runs first. Then come the other interleavings with few switches, from all pairs.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { FLOOR_SWITCHES, type InterleavingLimits } from "../model/run/interleaving.ts";
@@ -11,12 +11,15 @@ import type { InterleavingTools } from "./interleaving-tools.ts";
 import { RequestHabits } from "./request-habits.ts";
 import type { Stage } from "./stage.ts";
 
-/** An interleaving that began in time may end so much later. */
+/** An interleaving that began in time may end this much later. */
 const LAST_MS = 1_000;
-/** After so many interleavings the next case has its turn. A fresh key shows most races. */
+/** After this many interleavings the next case has its turn. A fresh key shows most races. */
 const TURN = { fresh: 12, used: 4, manySwitches: 50 };
 
-/** By the proxies of an environment. The scenarios send the same requests, so each profits from the one before. */
+/**
+ * Keyed by the proxies of an environment. The scenarios send the same requests, so each reuses what the previous one
+ * learned.
+ */
 const knownHabits = new WeakMap<object, RequestHabits>();
 
 export async function runInterleavings(
@@ -50,7 +53,10 @@ export async function runInterleavings(
   for (const one of all) await one.finish();
 }
 
-/** The scheduler does not wait for a question whose statement has ended meanwhile, and a connection takes one query. */
+/**
+ * The scheduler does not wait for a lock query whose statement has ended meanwhile, and a connection runs one query at
+ * a time.
+ */
 function oneAtATime(blockersOf: CaseTools["blockersOf"]): CaseTools["blockersOf"] {
   let last: Promise<unknown> = Promise.resolve();
   return (pid, database) => {

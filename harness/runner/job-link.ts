@@ -1,4 +1,4 @@
-/** Finds the job in an answer, and asks the target for its state. */
+/** Finds the job in a response, and asks the target for its state. */
 import { joinPath } from "../burst/connection.ts";
 import { urlOf } from "../burst/replica-url.ts";
 import { lossInWords } from "../burst/send-once.ts";
@@ -21,7 +21,7 @@ export interface JobLink {
   /** The first attempt that led to the job. */
   readonly attempt: Attempt;
   readonly pending: Pending;
-  /** Null: the answer named no job. */
+  /** Null: the response named no job. */
   readonly path: string | null;
 }
 
@@ -95,6 +95,6 @@ export function sightOf({ secrets, target, timeoutMs }: Stage, pending: Pending,
   const ending = endingIn(pending, body.text);
   if (status === 404 || status === 410) return { ending: "gone", got };
   if (status < 400) return { ending: ending === "unknown" && status === 202 ? "open" : ending, got };
-  // Most errors speak of the GET, also with `"status": "error"` in their body.
+  // Most errors are about the GET itself, not the job, even with `"status": "error"` in their body.
   return { ending: ending === "failed" && [400, 402, 409, 422].includes(status) ? ending : "unknown", got };
 }

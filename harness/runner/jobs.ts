@@ -1,6 +1,6 @@
 /**
- * The jobs that one copy of the target has accepted. They are followed after the last scenario: requests for their state
- * would use up faults that strike once, and mix their statements into orders.
+ * The jobs that one environment has accepted. They are polled after the last scenario: requests for their state would
+ * use up faults that fire once, and would mix their statements into interleavings.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -19,7 +19,7 @@ const PAUSE_MS_EACH = 10;
 const PAUSE_MS_MAX = 2_000;
 /** A queue may remove a job a moment after its end. */
 const TIDY_UP_MS = 250;
-/** Limit for the wait for jobs that no answer named. */
+/** Limit for the wait for jobs that no response named. */
 const UNNAMED_MS_MAX = 30_000;
 
 export interface Followed extends JobLink {
@@ -30,7 +30,7 @@ export interface Followed extends JobLink {
   isAwaited?: true;
 }
 
-/** A run makes several `Stage` objects of one copy of the target. They share their sessions. */
+/** A run creates several `Stage` objects for one environment. They share their sessions. */
 const known = new WeakMap<Stage["sessions"], Jobs>();
 
 export function jobsOf(stage: Stage): Jobs {
@@ -86,7 +86,7 @@ class Jobs {
       const job = { path: path && redacted(path, secrets), attempts, ...sight };
       journal.record({ type: "job", at: now(), scenario: attempt.scenario, job });
     }
-    // A request whose answer was lost, or a duplicate, may have started a job that no answer named.
+    // A request whose response was lost, or a duplicate, may have started a job that no response named.
     const leftMs = this.#busyUntil - performance.now();
     if (books.exists && leftMs > 0) await sleep(leftMs, undefined, { signal });
   }
@@ -96,7 +96,9 @@ function nameOf({ scenario, operation }: Attempt): string {
   return `${scenario} ${operation}`;
 }
 
-/** Null: the answer leaves nothing to wait for. A replay with another status may show the present state of its job. */
+/**
+ * Null: the response leaves nothing to wait for. A replay with another status may show the current state of its job.
+ */
 export function jobIn(stage: Stage, attempt: Attempt, outcome: Outcome): Followed | null {
   const { file, contract } = stage.target;
   const operation = file.operations[attempt.endpoint];
@@ -108,13 +110,16 @@ export function jobIn(stage: Stage, attempt: Attempt, outcome: Outcome): Followe
   const isReplay = matchesAny(contract.replay.statuses, outcome);
   if (!isAccepted && !isReplay && !hasEnded(shown)) return null;
   const link = linkIn(stage, pending, attempt, outcome);
-  // The link in the answer of a finished operation may lead to its result.
+  // The link in the response of a finished operation may lead to its result.
   const path = isAccepted || !hasEnded(shown) ? link.path : null;
   const sight: JobSight = hasEnded(shown) ? shown : { ...shown, ending: "unknown" };
   return { ...link, path, sight, attempts: [attempt.id], acceptedAt: performance.now() };
 }
 
-/** Asks until all have ended, or none has for its `withinMs`: a worker with a long queue is slow, not stuck. */
+/**
+ * Polls until all jobs have ended, or until no job has ended for its `withinMs`. A worker with a long queue is slow,
+ * not stuck.
+ */
 export async function follow(stage: Stage, jobs: readonly Followed[], until = Infinity): Promise<void> {
   let open = jobs.filter(({ path, sight }) => path !== null && !hasEnded(sight));
   let movedAt = performance.now();
@@ -129,7 +134,7 @@ export async function follow(stage: Stage, jobs: readonly Followed[], until = In
   }
 }
 
-/** Resolves to the longest wait that an answer asked for. */
+/** Resolves to the longest wait that a response asked for. */
 async function lookAtAll(stage: Stage, jobs: readonly Followed[], round: number): Promise<number> {
   const queue = jobs.values();
   let longestMs = 0;
@@ -139,7 +144,7 @@ async function lookAtAll(stage: Stage, jobs: readonly Followed[], round: number)
       const { sight, waitMs } = await lookAt(stage, job, job.attempt.replica + round);
       job.sight = sight;
       longestMs = Math.max(longestMs, waitMs);
-      // A target that stands still would cost a timeout for each job.
+      // A paused target would cost a timeout for each job.
       if (performance.now() - from >= stage.timeoutMs) return;
     }
   };

@@ -41,7 +41,7 @@ test("a target that refuses both forms keeps its contract, so that the refusal i
   expect(await formAt(() => "400")).toMatchObject({ contract: ietf07, notes: [] });
 });
 
-test("a target that is still getting ready is asked once more", async () => {
+test("a target that is still starting is tried once more", async () => {
   let asked = 0;
   const { notes } = await formAt((key) => (++asked === 1 ? "503" : isQuoted(key) ? "400" : "201"));
   expect(notes).toHaveLength(1);

@@ -16,7 +16,10 @@ export interface KeyForm {
   readonly notes: readonly string[];
 }
 
-/** The contract as the target keeps it. It changes only if the target refuses a key in quotes and takes it bare. */
+/**
+ * The contract that the target really follows. It differs only if the target refuses a key in quotes and accepts it
+ * without.
+ */
 export async function keyFormOf(stage: Stage): Promise<KeyForm> {
   const { contract, file } = stage.target;
   const asWritten: KeyForm = { contract, notes: [] };
@@ -25,7 +28,7 @@ export async function keyFormOf(stage: Stage): Promise<KeyForm> {
   const bare = extendContract(contract, { key: { placement: { header: placement.header } } });
   const [caller = ""] = Object.keys(file.callers);
   const endpoints = Object.keys(file.operations);
-  // The first request may meet a service that is still getting ready.
+  // The first request may reach a service that is still starting.
   for (const endpoint of [...endpoints, ...endpoints.slice(0, 1)]) {
     const inQuotes = await responseTo(stage, contract, endpoint, caller);
     if (isSuccess(stage, endpoint, inQuotes)) return asWritten;
@@ -36,7 +39,7 @@ export async function keyFormOf(stage: Stage): Promise<KeyForm> {
       return {
         contract: bare,
         notes: [
-          `deviation from ${contract.title}: the target refuses a key in quotes (${got}) and takes it without them, so the run sent bare keys; if your API means this, set \`${line}\``,
+          `deviation from ${contract.title}: the target refuses a key in quotes (${got}) and accepts it without them, so the run sent bare keys; if this is intended, set \`${line}\``,
         ],
       };
     }
@@ -44,7 +47,7 @@ export async function keyFormOf(stage: Stage): Promise<KeyForm> {
   return asWritten;
 }
 
-/** The same stages for a target that keeps another contract. */
+/** The same stages for a target that follows another contract. */
 export function withContract([first, ...others]: Stages, contract: Contract): Stages {
   const changed = (stage: Stage): Stage => ({ ...stage, target: { ...stage.target, contract } });
   return [changed(first), ...others.map(changed)];

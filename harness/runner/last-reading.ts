@@ -1,4 +1,4 @@
-/** The last reading of the books of a stage. */
+/** The last reading of the ground truth of an environment. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
@@ -7,20 +7,20 @@ import { recordCalls } from "./record-calls.ts";
 import type { Stage } from "./stage.ts";
 import { tableWatchOf } from "./watch-tables.ts";
 
-/** The longest wait for the books to stop changing. */
+/** The longest wait for the ground truth to stop changing. */
 const QUIET_WITHIN_MS = 10_000;
 
-/** The last reading of a stage: when it is quiet, or as quiet as it gets. */
+/** Reads the ground truth when it has stopped changing, or when the wait for that is over. */
 export async function readGroundTruth(stage: Stage): Promise<void> {
   const { name, target, books, journal, signal, now } = stage;
-  // An interrupted run does not wait until the books are quiet.
+  // An interrupted run does not wait until the ground truth stops changing.
   if (signal.aborted) return;
   try {
     await jobsOf(stage).finish(stage);
     await recordCalls(stage);
     const tables = tableWatchOf(stage);
     if (!books.exists && tables === undefined) return;
-    // A handler whose client hung up may still be at work, for as long as the target can be asked to take.
+    // A handler whose client hung up may still be running, for as long as a slow request can take.
     const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));
     await sleep(slowestMs, undefined, { signal });
     const readQueries = async (): Promise<void> => {

@@ -94,8 +94,8 @@ class Sampler {
   }
 
   /**
-   * Can a resource take a second operation, as a payment takes a second partial refund? A service that responds as the
-   * first time and writes nothing has taken it for the same one, which is its right.
+   * Can a resource take a second operation, as a payment takes a second partial refund? If a service repeats its first
+   * response and writes nothing, it treats both as one operation. That is allowed.
    */
   async secondOperation(endpoint: string, sites: readonly CallSite[]): Promise<Pick<CallPlan, "secondOperation">> {
     const { facts, log } = this.#dependencies;
@@ -135,7 +135,7 @@ class Sampler {
     return { reference: built.attempt.reference, outcome, isSuccess };
   }
 
-  /** A job that never rests must not hold up the run. */
+  /** A job that never stops calling must not block the run. */
   async #quiet(): Promise<void> {
     const end = performance.now() + FIRST_CALL_MS;
     do await sleep(QUIET_MS, undefined, { signal: this.#stage.signal });

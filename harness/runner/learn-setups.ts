@@ -64,7 +64,9 @@ async function learn(stage: Stage, endpoint: string, steps: Setup): Promise<Rule
   return { effects: effects ?? { step: null, before: [] }, totals: totals ?? unchanged };
 }
 
-/** Two tables often count in step, so account 7 has payment 7. Running only the first steps moves their ids apart. */
+/**
+ * Two tables often assign the same ids, so account 7 has payment 7. Running only the first steps moves their ids apart.
+ */
 async function withDistinctValues(
   stage: Stage,
   builder: AttemptBuilder,

@@ -1,4 +1,4 @@
-/** Before SQLite refuses the writes of an operation in turn, plain requests show which ones it makes. */
+/** Sends plain requests to learn which writes an operation makes, so that SQLite can later refuse each of them. */
 import type { Step } from "../model/run/scenario.ts";
 import { AttemptBuilder } from "./attempt-builder.ts";
 import { attemptsIn } from "./planned-attempts.ts";

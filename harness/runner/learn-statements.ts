@@ -38,22 +38,22 @@ import { tableWatchOf } from "./watch-tables.ts";
 const SCENARIO = "statements";
 const REPLICA = 0;
 
-/** A takeover is learned if its lease is short. */
+/** The statements of a takeover are learned only if the lease is at most this long. */
 const LEASE_MS_MAX = 2_000;
 const LEASE_MARGIN_MS = 100;
-/** A request that takes its time. */
+/** The duration of a deliberately slow request. */
 const SLOW_MS = 250;
 /** Some targets hold duplicates back before they refuse them. A slow request must take longer than that. */
 const TOLD_MS_MAX = 600;
 const TOLD_SHARE = 1.5;
 /** A request whose statements were refused may end its process a moment later. */
 const UNDOING_MS = 100;
-/** Limit for the look at what the replicas send without a request. */
+/** Limit for observing what the replicas send without a request. */
 const IDLE_MS_MAX = 5_000;
 
 /**
- * Every copy of a target makes the same statements, so one of them is asked. `withTakeovers`: these take as long as
- * a lease.
+ * All environments send the same statements, so only one is observed. `withTakeovers`: also learn takeovers, which take
+ * as long as a lease.
  */
 export async function learnStatements(
   stages: readonly Stage[],
@@ -84,7 +84,7 @@ function documentedLeaseMs({ target: { contract } }: Stage): number {
   return contract.leaseMs === "undocumented" ? Infinity : contract.leaseMs;
 }
 
-/** Does the target file leave something out that statements can bring about? */
+/** Does the target file lack something that the store proxy can provide through statements? */
 export function needsStatements({ slow, fails, failpoints }: TargetOperation): boolean {
   return slow === undefined || fails === undefined || failpoints === undefined;
 }
@@ -117,7 +117,7 @@ class Lesson {
     this.#builder = new AttemptBuilder(stage, SCENARIO);
   }
 
-  /** Can a request lose its holder, so that others find its claim? */
+  /** Can a claim lose its holder, so that other requests find it? */
   get leavesClaims(): boolean {
     return this.#isBare && (this.#moments.get("claimed")?.isPublished ?? false);
   }
@@ -159,7 +159,7 @@ class Lesson {
     return this.#isBare && this.#statements.workPhaseOf(this.#endpoint) !== null;
   }
 
-  /** After what time a duplicate of a request in flight is told to wait. Null: it is not. */
+  /** How long a duplicate of a request in flight takes to get a conflict response. Null: it gets none. */
   async toldToWaitMs(): Promise<number | null> {
     const { contract } = this.#stage.target;
     const { answers } = contract.inFlight;
@@ -179,7 +179,7 @@ class Lesson {
     return this.#hang("lost", "claimed", async () => undefined);
   }
 
-  /** The request hangs at this phase, and never goes on. */
+  /** The request hangs at this phase, and never continues. */
   async #hang(operation: string, phase: string, meanwhile: () => Promise<void>): Promise<void> {
     await this.#builder.prepare([this.#planOf(operation)]);
     const { uuid: key } = this.#builder.namesOf(this.#nameOf(operation));

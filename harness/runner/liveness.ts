@@ -3,17 +3,20 @@ import { sendOnce } from "../burst/send-once.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
 import type { Stage } from "./stage.ts";
 
-/** After so many attempts in a row without a response, `ready` is asked. A timeout weighs more: it costs more. */
+/**
+ * After this many attempts in a row without a response, `ready` is checked. A timeout weighs more, because it takes
+ * longer.
+ */
 const SUSPECT_WEIGHT = 60;
 const TIMEOUT_WEIGHT = 20;
 /** The request to `ready` may be queued behind those that timed out, so it gets this many timeouts. */
 const READY_TIMEOUTS = 3;
-/** Unless `ready` fails too, so many further attempts, one after another, must get no response. */
+/** Unless `ready` fails too, this many further attempts, one after another, must get no response. */
 const CHANCES = 2;
 
-const SILENT = "the target no longer answers: the last attempts in a row got no response";
+const SILENT = "the target no longer responds: the last attempts in a row got no response";
 
-/** When each environment, known by its books, last responded in any scenario. */
+/** When each environment, keyed by its ground truth, last responded in any scenario. */
 const respondedAt = new WeakMap<Stage["books"], Micros>();
 
 export class Liveness {

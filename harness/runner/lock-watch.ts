@@ -1,4 +1,4 @@
-/** Records who waits for the locks of a request that one of our faults holds up. */
+/** Records who waits for the locks of a request that one of our faults has paused. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type LockWaits, sessionsOf } from "../environment/lock-waits.ts";
 import { type Block, type LockWait, UNNAMED_SESSION, waitsForIdle } from "../model/run/lock-wait.ts";
@@ -11,7 +11,7 @@ const READ_EVERY_MS = 150;
 
 export interface WatchedFault {
   readonly id: string;
-  /** Null: it can hold up a request on any replica. */
+  /** Null: the fault can pause a request on any replica. */
   readonly replica: number | null;
   /** Gets the time for which one lock has blocked others so far. */
   onBlock(ms: number): void;
@@ -45,7 +45,7 @@ export class LockWatch {
   watch(fault: WatchedFault): () => void {
     const watched: Watched = { ...fault, healedAt: Infinity, since: new Map() };
     this.#faults.add(watched);
-    // Only the journal can fail here, and it reports that again at the next event.
+    // Only the history writer can fail here, and it reports that again at the next event.
     if (!this.#isPolling) this.#poll().catch(() => undefined);
     return () => {
       watched.healedAt = this.#stage.now();

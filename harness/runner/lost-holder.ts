@@ -1,6 +1,6 @@
 /**
- * Makes a claim without a holder: the request commits its claim, and after that each of its connections ends at the
- * next statement. So the request cannot take its claim back, as if its process had died.
+ * Creates a claim without a holder: the request commits its claim, and then each of its connections is cut at the next
+ * statement. So the request cannot release its claim, as if its process had died.
  */
 import { type HeldSession, mentions, rowsIn, type Step } from "../store-proxy/held-session.ts";
 import type { Request } from "./scheduled-request.ts";
@@ -23,7 +23,7 @@ export async function loseHolder({ gate, keyNames, send }: Request, signal: Abor
   const answered = send().finally(() => {
     hasResponse = true;
   });
-  // Its failure is thrown below, when the gate is open again.
+  // Its failure is thrown below, when the store proxy is open again.
   answered.catch(() => undefined);
   const claiming = new Set<HeldSession>();
   const follow = async (step: Step): Promise<void> => {

@@ -1,4 +1,7 @@
-/** A stock of operations whose first request was lost after its claim. It is filled ahead, so that leases end meanwhile. */
+/**
+ * A stock of operations whose first request was lost after its claim. It is filled in advance, so that leases end
+ * meanwhile.
+ */
 import { assumedLeaseMs } from "../model/run/retry-policy.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import type { InterleavingTools } from "./interleaving-tools.ts";
@@ -14,7 +17,7 @@ export class LostRequests {
   reason: string | null = null;
   readonly #tools: InterleavingTools;
   readonly #stock: { readonly operation: number; readonly readyAt: number }[] = [];
-  /** False: no write was seen to contain the key. The service may store it in a form of its own. */
+  /** False: no write was seen to contain the key. The service may store it in another form. */
   #isKeyVisible = true;
 
   constructor(tools: InterleavingTools) {
@@ -48,7 +51,7 @@ export class LostRequests {
     if (loss === "lost") {
       recordFault("lost-holder", built, from);
       this.#stock.push({ operation, readyAt: performance.now() + this.#leaseMs });
-    } else if (loss === "finished") this.reason = "a lost request leaves no claim behind: its first commit is its last";
+    } else if (loss === "finished") this.reason = "a lost request leaves no claim behind: it commits only once";
     else if (this.#isKeyVisible) this.#isKeyVisible = false;
     else this.reason = "no request was seen to commit a claim in an SQL database";
   }

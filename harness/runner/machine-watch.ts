@@ -28,7 +28,7 @@ export function watchMachine({ journal, now }: Pick<Stage, "journal" | "now">): 
   };
 }
 
-/** Only Linux reports the present number. A load average is a minute late. */
+/** Only Linux reports the current number. A load average is a minute late. */
 function runnableThreads(): number {
   return existsSync(LOAD_FILE) ? Number(/(\d+)\//.exec(readFileSync(LOAD_FILE, "latin1"))?.[1] ?? 0) : 0;
 }

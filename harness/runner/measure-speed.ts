@@ -72,7 +72,7 @@ async function machineSlowdown(): Promise<number> {
   }
 }
 
-/** Sends fresh operations and times them. The scenarios judge the target, so any outcome will do here. */
+/** Sends fresh operations and times them. The scenarios judge the target, so any outcome is fine here. */
 class Sampler {
   readonly #stage: Stage;
   readonly #builder: AttemptBuilder;

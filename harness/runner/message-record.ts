@@ -12,7 +12,10 @@ import type { BuiltAttempt } from "./attempt-builder.ts";
 import { brokerOf } from "./send-attempt.ts";
 import type { Stage } from "./stage.ts";
 
-/** A message that fails at once can come back a thousand times in a second. After so many times, only its end is recorded. */
+/**
+ * A message that fails at once can come back a thousand times in a second. After this many deliveries, only its end is
+ * recorded.
+ */
 const RECORDED_MAX = 20;
 
 /** An attempt as it ended, and the replica that it reached. */
@@ -94,7 +97,10 @@ export class MessageRecord {
   }
 }
 
-/** What the statements of the attempt have to bring about, because the target itself is not asked for it. */
+/**
+ * The condition that the store proxy must create through the attempt's statements, because the target is not asked to
+ * create it.
+ */
 export function conditionAtStore(
   { file }: Stage["target"],
   { condition, endpoint }: Pick<Attempt, "condition" | "endpoint">,

@@ -1,6 +1,6 @@
 /**
- * Makes the names of a plan unique to a run, so that the plan can be played again at a target that remembers old keys. The
- * same run, scenario, name, and try always give the same texts.
+ * Makes the names of a plan unique to a run, so that the plan can be run again against a target that remembers old
+ * keys. The same run, scenario, name, and try always give the same texts.
  */
 import { hash } from "node:crypto";
 
@@ -8,7 +8,7 @@ import { hash } from "node:crypto";
 export interface OperationNames {
   /** For people: `retry-after-answer/r3`. From the second try on with its number: `retry-after-answer/r3~2`. */
   readonly operation: string;
-  /** For the target's books. */
+  /** The marker, by which the ground truth identifies the operation. */
   readonly reference: string;
   /** The operation's key, unless the plan says otherwise. */
   readonly uuid: string;

@@ -31,7 +31,7 @@ interface Options {
   readonly setUp: (caller: string, steps: Setup, how: SetupCall, given: Values) => Promise<Values>;
   readonly urls: readonly (URL | undefined)[];
   readonly signal: AbortSignal;
-  /** The calls of a setup to dependencies are no effects of its operation. */
+  /** The calls of a setup to dependencies are not effects of its operation. */
   readonly owners?: Owners | undefined;
 }
 

@@ -6,7 +6,7 @@ import { faultsIn, planOf, sizeFor, stepsIn } from "./run-plan.ts";
 
 export interface Outline {
   readonly target: string;
-  /** Requests for each operation. Retries and orders of statements come in addition. */
+  /** Requests for each operation. Retries and interleavings are not counted. */
   readonly requests: Readonly<Record<string, number>>;
   readonly faults: Readonly<Record<string, number>>;
   readonly scenarios: readonly string[];

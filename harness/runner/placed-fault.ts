@@ -1,6 +1,6 @@
 /**
- * A fault of a plan as it is played: injected at once or armed at its place, written down when it is at work,
- * and healed however the steps under it end.
+ * One planned fault during a run. It is injected at once or armed at its phase, and recorded while it is active. It is
+ * always healed, no matter how the steps under it end.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -27,16 +27,19 @@ export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
   readonly locks: LockWatch;
   /** Gets, for each replica, how many connections it has cut. */
   readonly onCut: (connections: readonly number[]) => void;
-  /** There may be nothing left for it to strike, and that is no gap in what was looked at. */
+  /** The fault may find nothing to act on. That does not count as a gap in coverage. */
   readonly mayMiss?: boolean;
   readonly onFired?: () => void;
-  /** What it needs to be there is there. */
+  /** The fault's preparation is already done. */
   readonly isPrepared?: boolean;
 }
 
 type FaultEvent = Extract<Event, { type: "fault" }>;
 
-/** How long a fault is waited for to strike. Only one that never does takes as long, and a busy machine may be slow. */
+/**
+ * How long to wait for a fault to fire. The limit is generous for busy machines, and only a fault that never fires
+ * reaches it.
+ */
 const INJECTION_MS = 5_000;
 
 export class PlacedFault {
@@ -46,7 +49,7 @@ export class PlacedFault {
   #endWatch: ReturnType<typeof watchFault> = () => undefined;
   #takeBack: Cure = async () => undefined;
   #replica: number | null;
-  /** The statement at which it struck, in words. */
+  /** The statement at which it fired, in words. */
   #place: string | undefined;
   #disarm: () => void = () => undefined;
   #injections: () => void = () => undefined;
@@ -59,7 +62,7 @@ export class PlacedFault {
     this.#replica = options.step.replica ?? null;
   }
 
-  /** For several of one kind, one after another, which are then begun as prepared. */
+  /** Prepares several faults of one kind, one after another. They are then started with `isPrepared`. */
   static prepare(options: PlacedFaultOptions): Promise<Cure> {
     return prepare(options.step, new PlacedFault(options).#surroundings());
   }
@@ -84,12 +87,12 @@ export class PlacedFault {
     return step.at !== undefined && namesOf(step.at.operation).operation === operation;
   }
 
-  /** It is at work, or about to be. */
+  /** The fault is active, or about to be. */
   get hasStruck(): boolean {
     return this.#injected !== null;
   }
 
-  /** Settles when it has struck, or could have. */
+  /** Settles when the fault has fired, or has had its chance to fire. */
   async struck(): Promise<void> {
     // The client may have given up while its request was still on the way to the phase.
     const timer = new AbortController();
@@ -103,7 +106,7 @@ export class PlacedFault {
     await this.#injected?.catch(() => undefined);
   }
 
-  /** `outcomes`: of the attempts that went through the client's link meanwhile. Resolves to whether it struck. */
+  /** `outcomes`: of the attempts that went through the client's link meanwhile. Resolves to whether the fault fired. */
   heal(outcomes: readonly Outcome[]): Promise<boolean> {
     // A freeze that reached its limit is healed already.
     this.#healing ??= this.#heal(outcomes);
@@ -129,7 +132,7 @@ export class PlacedFault {
   }
 
   async #cure({ heal, isOver }: Injected, outcomes: readonly Outcome[]): Promise<boolean> {
-    // The cure of what is over is a disturbance of its own.
+    // If the fault is already over, healing it changes the target again. That is recorded as another injection.
     if (isOver) this.#record("injected");
     const strike = await heal();
     const struck = strike.place ?? this.#place;
@@ -152,7 +155,10 @@ export class PlacedFault {
     return stage.running.urls.map((_, replica) => Number(replica === this.#replica));
   }
 
-  /** A fault of the client's link is felt by what goes through it, and one that loses something loses an answer. */
+  /**
+   * A fault of the client's link counts only if an attempt went through it. A fault that drops data must have dropped a
+   * response.
+   */
   #isFelt(outcomes: readonly Outcome[]): boolean {
     const { step } = this.#options;
     if (!("link" in step) || step.link !== "client") return true;
@@ -179,12 +185,12 @@ export class PlacedFault {
 
   async #inject(): Promise<Directive> {
     const { stage, step } = this.#options;
-    // From here on it may be felt; an attempt that it ends may end before the injection has returned.
+    // From here on the fault may affect attempts. An attempt may fail before the injection has returned.
     const from = stage.now();
-    // The player heals it again after its steps, and gets the error then.
+    // The runner heals it again after its steps, and gets the error then.
     this.#endWatch = watchFault(this.#options, this.#replica, () => void this.heal([]).catch(() => undefined));
     this.#injected = inject(step, this.#surroundings());
-    // Whoever waits for it under an armed fault is the one who heals it.
+    // For an armed fault, the code that heals it also awaits this.
     this.#injected.catch(() => undefined);
     const { directive, isOver } = await this.#injected;
     this.#record("injected", { from });

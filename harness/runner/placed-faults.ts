@@ -1,4 +1,4 @@
-/** The faults that are at work in a scenario, and when the last one was healed. */
+/** The faults that are active in a scenario, and when the last one was healed. */
 
 import { AFTERMATH_MS } from "../model/run/tolerances.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -6,11 +6,11 @@ import type { PlacedFault } from "./placed-fault.ts";
 
 export class PlacedFaults {
   readonly #now: () => Micros;
-  /** Those around the steps that are running. */
+  /** The faults that enclose the running steps. */
   readonly #begun: PlacedFault[] = [];
-  /** Requests whose connections are cut, or whose statements are refused, just now. */
+  /** Requests whose connections are cut, or whose statements are refused, right now. */
   #faultedRequests = 0;
-  /** What was sent before this may still be lost to a fault. */
+  /** An attempt that was sent before this time may still be lost to a fault. */
   #healedAt: Micros = -Infinity;
   #begunAt: Micros = 0;
 
@@ -31,13 +31,13 @@ export class PlacedFaults {
     return this.#healedAt > -Infinity;
   }
 
-  /** A replica may end a moment after the fault that made it end. */
+  /** A replica may exit a moment after the fault that caused the exit. */
   get areFelt(): boolean {
     const isAtWork = this.#begun.length + this.#faultedRequests > 0;
     return isAtWork || this.#now() - this.#healedAt < AFTERMATH_MS * 1000;
   }
 
-  /** Could one of them have lost an attempt that was sent then? */
+  /** Could one of the faults have lost an attempt that was sent at this time? */
   mayExplain(sentAt: Micros): boolean {
     return this.areAtWork || sentAt <= this.#healedAt;
   }
@@ -47,13 +47,13 @@ export class PlacedFaults {
     this.#begunAt = this.#now();
   }
 
-  /** It is healed. */
+  /** Notes that the fault is healed. */
   end(placedFault: PlacedFault): void {
     this.#begun.splice(this.#begun.indexOf(placedFault), 1);
     this.#healedAt = this.#now();
   }
 
-  /** A single request is struck until the function that this returns is called. */
+  /** Marks a single request as under a fault, until the returned function is called. */
   injectRequest(): () => void {
     this.#faultedRequests += 1;
     return () => {
@@ -66,7 +66,7 @@ export class PlacedFaults {
     return this.#begun.filter((placedFault) => placedFault.isPlacedAt(operation));
   }
 
-  /** Settles when what is placed at the operation has struck, or could have. Default: all of them. */
+  /** Settles when the faults at this operation have fired, or have had their chance. Default: all faults. */
   async struck(operation?: string): Promise<void> {
     const awaited = operation === undefined ? this.#begun : this.placedAt(operation);
     await Promise.all(awaited.map((placedFault) => placedFault.struck()));

@@ -32,7 +32,7 @@ test("what plain requests add up to is known by operation, without what differs 
     expect(await plainTotals(stage, attempts)).toEqual({
       create: { request: '/orders {"reference":""}', columns: { stock: "-1" } },
     });
-    await expect(plainTotals(stage, [])).rejects.toThrow(/`totals` shows no row whose `operation` is the reference/);
+    await expect(plainTotals(stage, [])).rejects.toThrow(/`totals` shows no row whose `operation` is the marker/);
   } finally {
     server.close();
     await rm(directory, { recursive: true });

@@ -1,4 +1,4 @@
-/** What one plain request adds to the totals: the measure for operations that are delivered often. */
+/** What one plain request adds to the totals: the baseline for operations that are delivered often. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../core/fail.ts";
 import type { GroundTruthReader, PlainTotals } from "../model/run/event.ts";
@@ -9,8 +9,8 @@ import type { Stage } from "./stage.ts";
 const BETWEEN_READINGS_MS = 50;
 
 /**
- * By operation of the target. `attempts`: plain requests that were sent once and acknowledged. Throws a `not-ready` failure
- * if the totals know none of them.
+ * By operation of the target. `attempts`: plain requests that were sent once and acknowledged. Throws a `not-ready`
+ * failure if the totals show none of them.
  */
 export async function plainTotals(
   stage: Stage,
@@ -20,7 +20,8 @@ export async function plainTotals(
   if (totals === undefined) return {};
   await untilKnown(stage, attempts);
   const books = await stage.books.readWhenQuiet(EFFECT_WITHIN_MS);
-  if (books.failure !== null) throw new Failure("not-ready", `${name}: the books cannot be read: ${books.failure}`);
+  if (books.failure !== null)
+    throw new Failure("not-ready", `${name}: the ground truth cannot be read: ${books.failure}`);
   const found = new Map<string, PlainTotals>();
   for (const attempt of attempts) {
     const columns = columnsOf(books, attempt);
@@ -34,11 +35,11 @@ export async function plainTotals(
   if (found.size > 0) return Object.fromEntries(found);
   throw new Failure(
     "not-ready",
-    `${name}: plain requests were acknowledged, and within ${EFFECT_WITHIN_MS} ms \`totals\` shows no row whose \`operation\` is the reference of one, such as ${attempts[0]?.reference}`,
+    `${name}: plain requests were acknowledged, and within ${EFFECT_WITHIN_MS} ms \`totals\` shows no row whose \`operation\` is the marker of one of them, such as ${attempts[0]?.reference}`,
   );
 }
 
-/** A total may be written a moment after the answer. */
+/** A total may be written a moment after the response. */
 async function untilKnown(stage: Stage, attempts: readonly Attempt[]): Promise<void> {
   const end = performance.now() + EFFECT_WITHIN_MS;
   while (performance.now() < end) {
@@ -52,7 +53,7 @@ function columnsOf({ totals }: GroundTruthReader, { reference }: Attempt): Plain
   return totals?.find(({ operation }) => operation === reference)?.columns ?? null;
 }
 
-/** A column that differs between equal requests, such as a running balance, says nothing of a single operation. */
+/** A column that differs between equal requests, such as a running balance, says nothing about a single operation. */
 function equalIn(one: PlainTotals["columns"], other: PlainTotals["columns"]): PlainTotals["columns"] {
   return Object.fromEntries(Object.entries(one).filter(([column, value]) => other[column] === value));
 }

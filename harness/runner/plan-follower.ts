@@ -1,10 +1,10 @@
-/** Makes the planned moves of an interleaving. It tolerates a few statements more or less, as a cache causes them. */
+/** Makes the planned moves of an interleaving. It tolerates a few statements more or less, which a cache can cause. */
 import { type MoveId, moveWithId, sideOf } from "../store-proxy/move.ts";
 import type { HeldMove, ScheduledRequest } from "./scheduled-request.ts";
 
 /** With more differences than this the requests are doing something else. */
 const MISSES_MAX = 4;
-/** A statement that is not among so many next moves is one that the plan does not have. */
+/** A statement that is not among this many next moves counts as unplanned. */
 const LOOK_AHEAD = 8;
 
 /** `roughly`: the last move was made, but not all before it. */

@@ -1,4 +1,4 @@
-/** Hears what a run is doing, for the person who waits for it. */
+/** Receives the progress of a run, to show it to the user. */
 export interface Progress {
   step(text: string): void;
   scenario(number: number, of: number, title: string): void;

@@ -14,7 +14,7 @@ afterAll(() => rm(directory, { recursive: true }));
 
 const slow = { headers: { "work-ms": "400" }, ms: 400 };
 
-test("a handler that takes its time when it is asked to is ready, one that does not is told about", async () => {
+test("a handler that is slow on request is ready, and one that is not slow is reported", async () => {
   await using obliging = await serving(async (_, respond, { headers }) => {
     await sleep(Number(headers["work-ms"] ?? 0));
     respond({});
@@ -24,11 +24,11 @@ test("a handler that takes its time when it is asked to is ready, one that does 
   await using deaf = await serving((_, respond) => respond({}));
   await using other = await stageAt(deaf.url, null, join(directory, "deaf"), { slow });
   await expect(checkPlainRequests(other)).rejects.toThrow(
-    /with what `slow` adds to it was answered after \d+ ms, expected about 400 ms/,
+    /with the additions of `slow` got its response after \d+ ms, expected about 400 ms/,
   );
 });
 
-test("a target may take a reference only once", async () => {
+test("a target may accept a marker only once", async () => {
   const keys = new Set<string>();
   await using server = await serving((key, respond) => {
     keys.add(key);
@@ -38,7 +38,7 @@ test("a target may take a reference only once", async () => {
   expect(await checkPlainRequests(stage)).toMatchObject({ repeatsReference: false, notes: [] });
 });
 
-test("a plain request that is told to wait is asked again, and one that always is ends the run", async () => {
+test("a plain request that is told to wait is sent again, and one that always is ends the run", async () => {
   const asked: string[] = [];
   await using server = await serving((key, respond) => {
     asked.push(key);
@@ -67,7 +67,7 @@ test("a slow request that fails, or has to wait, is not taken for a fast one", a
   await using busy = await slowly({ status: "409" });
   await using stage = await stageAt(busy.url, null, join(directory, "busy"), { slow });
   await checkPlainRequests(stage);
-  // Whatever it says in the end, it can be caught at work.
+  // No matter how it responds in the end, a fault can interrupt it.
   await using losing = await serving(async (_, respond, { headers }) => {
     await sleep(Number(headers["work-ms"] ?? 0));
     respond(headers["work-ms"] === undefined ? {} : { status: "409" });
@@ -77,11 +77,11 @@ test("a slow request that fails, or has to wait, is not taken for a fast one", a
   await using failing = await slowly({ status: "500" });
   await using other = await stageAt(failing.url, null, join(directory, "failing"), { slow });
   await expect(checkPlainRequests(other)).rejects.toThrow(
-    /a create with what `slow` adds to it at .* got 500 .*, expected 201/,
+    /a create with the additions of `slow` at .* got 500 .*, expected 201/,
   );
 });
 
-test("a target that is busy for a moment takes a reference twice all the same", async () => {
+test("a target that is busy for a moment still accepts a marker twice", async () => {
   const keys = new Set<string>();
   await using server = await serving((key, respond) => {
     const isNew = !keys.has(key);

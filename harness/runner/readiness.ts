@@ -1,6 +1,6 @@
 /**
- * One plain request of every operation before any scenario: a target that does not even answer that
- * correctly, or books that do not show it, would make every later verdict worthless.
+ * Sends one plain request of every operation before any scenario. If the target does not respond correctly to it, or
+ * the ground truth does not show it, no later verdict would be reliable.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -24,24 +24,24 @@ import { learnSecret } from "./signing-secret.ts";
 import type { Stage } from "./stage.ts";
 
 const SCENARIO = "plain-request";
-/** As its effect, the record of a key may be written a moment after the answer. */
+/** Like its effect, the record of a key may be written a moment after the response. */
 const RECORD_WITHIN_MS = 2_000;
 const BETWEEN_READINGS_MS = 50;
-/** On a busy machine a target may not finish even a plain request at once, and tells the client to ask again. */
+/** On a busy machine a target may not finish even a plain request at once, and tells the client to retry. */
 const RESPONSE_WITHIN_MS = 10_000;
 const END_KNOWN_MS = 300;
-/** A job may fail, but a plain request must take effect within so many tries. */
+/** A job may fail, but a plain request must take effect within this many tries. */
 const JOB_TRIES = 8;
 
-/** Of the time that a slow handler is said to take, so much has to pass before its answer. */
+/** A slow handler must take at least this share of its declared time before it responds. */
 const SLOW_SHARE = 0.5;
 
 export interface Found {
-  /** Does the target take a second request with a reference that it has, under another key? It need not. */
+  /** Does the target accept a second request with a used marker under another key? It does not have to. */
   readonly repeatsReference: boolean;
   /** Plain requests that failed while others of the same operation did not. */
   readonly notes: readonly string[];
-  /** By operation: columns of the effects that share only their name with a value of the answer. */
+  /** By operation: columns of the effects that share only their name with a value of the response. */
   readonly foreignColumns: Readonly<Record<string, readonly string[]>>;
   /** By operation: what one plain request adds to the totals. */
   readonly totals: Readonly<Record<string, PlainTotals>>;
@@ -97,13 +97,13 @@ async function checkOperation(
   if (failures.length < callers.length) {
     return { ...look, notes: [...look.notes, ...failures.map(({ message }) => message)] };
   }
-  // The first request may have met a service that was still getting ready.
+  // The first request may have reached a service that was still starting.
   const again = { operation: `${endpoint}-again`, endpoint, caller: callers[0] ?? "" };
   look = await checkPlainRequest(stage, builder, again);
-  return { ...look, notes: [`${first.message}; a second request was answered as expected`] };
+  return { ...look, notes: [`${first.message}; a second request got the expected response`] };
 }
 
-/** A handler that does not take its time is never caught at work: the faults that are to do so would strike nothing. */
+/** Checks that a slow handler really is slow. Otherwise the faults that must interrupt it would never fire. */
 export async function checkSlowness(stage: Stage, builder: AttemptBuilder, endpoint: string): Promise<void> {
   const { file } = stage.target;
   const { slow } = file.operations[endpoint] ?? {};
@@ -113,15 +113,15 @@ export async function checkSlowness(stage: Stage, builder: AttemptBuilder, endpo
   const takesItsTime = ({ tookMs }: Sent): boolean => tookMs >= slow.ms * SLOW_SHARE;
   const sent = await sendPatiently(stage, builder, plan, takesItsTime);
   if (takesItsTime(sent)) return;
-  await checkResponse(stage, { what: `a ${endpoint} with what \`slow\` adds to it`, endpoint, ...sent }, sent.outcome);
+  await checkResponse(stage, { what: `a ${endpoint} with the additions of \`slow\``, endpoint, ...sent }, sent.outcome);
   const took = Math.round(sent.tookMs);
   throw new Failure(
     "not-ready",
-    `${file.name}: a ${endpoint} with what \`slow\` adds to it was answered after ${took} ms, expected about ${slow.ms} ms: does the handler know these headers, and are they for tests only?`,
+    `${file.name}: a ${endpoint} with the additions of \`slow\` got its response after ${took} ms, expected about ${slow.ms} ms: does the handler know these headers, and are they for tests only?`,
   );
 }
 
-/** The first plain request once more, under another key. */
+/** Sends the first plain request again, under another key. */
 async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<boolean> {
   const { file } = stage.target;
   const [[endpoint, operation] = []] = Object.entries(file.operations);
@@ -130,7 +130,7 @@ async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<
   if (operation.setup !== undefined) return false;
   const plan: AttemptPlan = { operation: "again", reference: `${endpoint}-${caller}`, endpoint, caller };
   const { attempt, outcome } = await sendPatiently(stage, builder, plan);
-  // A job that fails or hangs here may do so because its reference is taken.
+  // A job that fails or hangs here may do so because its marker is already used.
   if ((await failureOfJob(stage, attempt, outcome).catch(messageOf)) !== null) return false;
   if (outcome.kind !== "responded" || !operation.success.includes(outcome.status)) return false;
   if (file.effects === undefined) return true;
@@ -139,7 +139,7 @@ async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<
   return isTwice(await readUntil(stage, isTwice, EFFECT_WITHIN_MS));
 }
 
-/** What a plain request showed, beside that it works. */
+/** What a plain request showed, apart from its success. */
 export interface Look {
   readonly notes: readonly string[];
   readonly foreign: readonly string[];
@@ -212,7 +212,7 @@ interface Sent {
   readonly tookMs: number;
 }
 
-/** Sends it again for as long as it is told to wait, and `isEnough` does not say otherwise. */
+/** Sends the request again while the target tells it to wait, unless `isEnough` stops that. */
 async function sendPatiently(
   stage: Stage,
   builder: AttemptBuilder,
@@ -270,9 +270,9 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
     return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed";
   }
   if (stage.target.file.start === undefined) return "is the target running there?";
-  // A process that ends takes its connections with it a moment before its end is known.
+  // The connections of a process close a moment before its exit is reported.
   await sleep(END_KNOWN_MS, undefined, { signal: stage.signal });
-  return stage.running.ended() ?? "what the target wrote is in the folder logs of the report directory";
+  return stage.running.ended() ?? "the target's output is in the folder logs of the report directory";
 }
 
 async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
@@ -290,14 +290,14 @@ async function checkEffect(stage: Stage, endpoint: string, reference: string): P
   throw new Failure(
     "not-ready",
     last.failure === null
-      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the books show no effect whose \`operation\` is its reference ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges`
-      : `${name}: the books cannot be read: ${last.failure}`,
+      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the ground truth shows no effect whose \`operation\` is its marker ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges`
+      : `${name}: the ground truth cannot be read: ${last.failure}`,
   );
 }
 
 /**
- * A record that is not read as finished now would be held against the target with every key of the run. Resolves to notes
- * about how the target stores its keys.
+ * If this record is not read as finished, every key of the run would cause a false violation. Resolves to notes about
+ * how the target stores its keys.
  */
 async function checkRecord(stage: Stage, endpoint: string, key: string | null): Promise<readonly string[]> {
   const { name, records } = stage.target.file;
@@ -312,22 +312,22 @@ async function checkRecord(stage: Stage, endpoint: string, key: string | null): 
   const part = states.length === 0 && last.failure === null ? await stage.books.storedPartOf(key) : null;
   if (part !== null) {
     return [
-      `${endpoint} was sent with the key ${key}, and its record has the key ${part}, which is only a part of it: two keys that share this part are one to the target. Key records are not compared`,
+      `${endpoint} was sent with the key ${key}, and its record has the key ${part}, which is only a part of it: the target treats two keys that share this part as the same key. Key records are not compared`,
     ];
   }
   const found =
     states.length === 0
-      ? `the books show no record of its key ${key}: either \`records\` reads something else, or the target keeps none`
+      ? `the ground truth shows no record of its key ${key}: either \`records\` reads something else, or the target keeps none`
       : `the record of its key ${key} has the state ${states.join(", ")}, expected one of ${records.completed.join(", ")}: name the state of a finished request in \`records.completed\``;
   throw new Failure(
     "not-ready",
     last.failure === null
       ? `${name}: ${endpoint} was acknowledged, and within ${RECORD_WITHIN_MS} ms ${found}`
-      : `${name}: the books cannot be read: ${last.failure}`,
+      : `${name}: the ground truth cannot be read: ${last.failure}`,
   );
 }
 
-/** Reads the books until they show it, or the time is over; the last reading. */
+/** Reads the ground truth until it has the expected rows or the time is over. Returns the last reading. */
 async function readUntil(
   stage: Stage,
   isThere: (books: GroundTruthReader) => boolean,

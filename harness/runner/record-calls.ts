@@ -41,7 +41,7 @@ function outboundOf(
 ): Outbound {
   const clean = (text: string): string => redacted(text, stage.secrets);
   const sites = Object.values(footprints).flat();
-  // Where operations always name themselves, a call without a name is that of the setup in flight.
+  // If the calls of operations always carry a marker, a call without one belongs to the setup in flight.
   const isNamed = (call: Route): boolean => sites.every((site) => site.isNamed || siteOf(site) !== siteOf(call));
   const isOfSetup = ({ call, tie }: SettledCall): boolean =>
     tie === null

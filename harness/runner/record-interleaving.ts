@@ -17,7 +17,7 @@ export function recordInterleaving(
     const { text } = statement;
     journal.record({ type: "statement", at, attemptId, replica: side, text, result, ...(hasWaited && { hasWaited }) });
   }
-  // What came after the end was left to luck, so it could be neither shown nor repeated.
+  // Statements after the end were not scheduled, so they can be neither shown nor repeated.
   if (isCutShort) return;
   journal.record({
     ...{ type: "order", at: now(), scenario, endpoint, start, number },

@@ -1,6 +1,6 @@
 /**
  * Ends a scenario that injected faults with fresh operations on each replica. One check at the end of the run would not
- * do: a later scenario restarts the replicas, which hides what an earlier fault broke.
+ * be enough: a later scenario restarts the replicas, which hides what an earlier fault broke.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -17,9 +17,9 @@ import type { Stage } from "./stage.ts";
 
 /** Requests that are sent together, so that they need several connections of a pool. */
 const WAVE = 4;
-/** After a failure. It limits the operations that a broken replica gets. */
+/** The pause after a failure. It limits the operations that a broken replica gets. */
 const PAUSE_MS = 250;
-/** A check that has no result this long after the time to recover stays without one. */
+/** A check that has no result this long after the recovery time ends without one. */
 const OVERTIME_MS = 45_000;
 
 interface Parts {
@@ -37,7 +37,9 @@ interface Sent extends Probe {
   readonly hasSucceeded: boolean;
 }
 
-/** Environments that did not recover, by their books. Each further check would wait as long to show the same. */
+/**
+ * Environments that did not recover, keyed by their ground truth. Further checks would take as long and show the same.
+ */
 const broken = new WeakSet<Stage["books"]>();
 
 /** `cut`: for each replica, how many connections the scenario has cut. */
@@ -74,7 +76,7 @@ async function probe(parts: Parts, replica: number, deadConnections: number) {
     sent.push(...wave);
     const failed = sent.filter(hasFailed);
     const streak = sent.length - 1 - sent.findLastIndex(hasFailed);
-    // Each failure asks for a longer streak, or a replica that fails at random would pass by luck.
+    // Each failure requires more successes in a row, or a replica that fails at random would pass by luck.
     const needed = isPaced ? streakMin : Math.min(streakMin + waveSize * failed.length, RECOVERED_STREAK_MAX);
     if (streak >= needed) return { sent, hasRecovered: true };
     if (lateFailures(failed, deadConnections, withinMs).length >= LATE_FAILURES_MIN) break;

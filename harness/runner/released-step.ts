@@ -1,13 +1,15 @@
-/** A step that the store is working on. It ends, or it waits for a lock that only another move can free. */
+/** A step that the store is executing. It either ends, or waits for a lock that only another move can release. */
 
 import { sessionsOf } from "../environment/lock-waits.ts";
 import type { StepResult } from "../store-proxy/held-session.ts";
 import type { StoreProxy } from "../store-proxy/store-proxy.ts";
 import type { HeldMove } from "./scheduled-request.ts";
 
-/** The database is asked about locks after this time: soon if a wait is likely, and else to be safe. */
+/**
+ * The database is asked about locks after this time: soon if a wait is likely, and otherwise later, as a precaution.
+ */
 const PAUSE_MS = { likely: 1, unlikely: 25, max: 50 };
-/** A store that cannot say who waits for whom responds within this time, unless the statement waits for a lock. */
+/** A store that cannot report lock waits responds within this time, unless the statement waits for a lock. */
 const UNTOLD_MS = 200;
 
 export interface LockOptions {

@@ -8,7 +8,7 @@ import type { BuiltAttempt } from "./attempt-builder.ts";
 import { type CallerSessions, RENEWALS_MAX, refusesToken } from "./caller-sessions.ts";
 
 export interface CallersRequest extends BurstRequest {
-  /** The caller whose token it carries, or null. */
+  /** The caller whose token the attempt carries, or null. */
   readonly login: string | null;
 }
 

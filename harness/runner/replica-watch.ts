@@ -1,4 +1,4 @@
-/** Records each replica that ended because of a fault, so that the judge knows which requests its end took away. */
+/** Records each replica that exited because of a fault, so that the judge knows which requests were lost with it. */
 import type { Watch } from "../environment/process/supervision.ts";
 import type { Stage } from "./stage.ts";
 

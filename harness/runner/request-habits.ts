@@ -1,8 +1,11 @@
 /** What the scheduler has learned about a pair of requests. It saves the waits that earlier interleavings did not need. */
 
-/** After so many responses of one name the scheduler knows what follows them. */
+/** After this many responses of one name the scheduler knows what follows them. */
 const SIGHTINGS = 2;
-/** How long it waits for further statements after a response that it does not know, and after one that can have them. */
+/**
+ * How long the scheduler waits for further statements: after an unknown response, and after one that statements can
+ * follow.
+ */
 const WAIT_MS = { unknown: 8, several: 3 };
 
 export class RequestHabits {

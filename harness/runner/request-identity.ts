@@ -1,4 +1,4 @@
-/** What tells the statements and rows of one request from all others. */
+/** The values that distinguish the statements and rows of one request from all others. */
 import { distinctNamesOf, type Sender } from "../environment/request-names.ts";
 import type { OwnWrites } from "../model/run/controls.ts";
 import type { Step } from "../model/run/scenario.ts";

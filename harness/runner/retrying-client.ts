@@ -1,7 +1,7 @@
 /**
- * A client that repeats its request until it has a final answer. How long it goes on depends on the lease: with a
- * documented one, until no lease can still run. Without one nobody knows when the key resolves, so the scenario goes on
- * after a short wait, and the client keeps asking beside the rest of the run.
+ * A client that repeats its request until it has a final response. How long it retries depends on the lease. With a
+ * documented lease, it retries until every lease must have expired. Without one, it is unknown when the key resolves.
+ * Then the scenario continues after a short wait, and the client keeps retrying in the background.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,7 +14,7 @@ import type { Micros, Outcome } from "../model/target/operation.ts";
 export interface Tried {
   readonly outcome: Outcome;
   readonly completedAt: Micros;
-  /** Its token was refused and the login gave no better one, as during an outage. The client asks again. */
+  /** Its token was refused and the login gave no better one, as during an outage. The client retries. */
   readonly lacksToken?: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface RetryingClient {
   readonly patienceMs: number | undefined;
   /** The client gives up after this time, even if a lease may still run. */
   readonly limitMs?: number;
-  /** The least wait before the next attempt. */
+  /** The shortest wait before the next attempt. */
   readonly pauseMs?: () => number;
   readonly now: () => Micros;
   readonly signal: AbortSignal;
@@ -34,14 +34,14 @@ export interface RetryingClient {
   readonly send: () => Promise<Tried | null>;
 }
 
-/** Resolves when the client has a final answer or gives up. */
+/** Resolves when the client has a final response or gives up. */
 export async function askUntilFinal(client: RetryingClient): Promise<void> {
   const { contract, slowMs, now, signal, send } = client;
   const patientMs =
     contract.leaseMs === "undocumented"
       ? (client.patienceMs ?? PATIENCE_MS)
       : resolvesWithinMs(contract.leaseMs, slowMs);
-  // The judge counts from the first answer, so the last attempt must begin after the whole time.
+  // The judge counts from the first response, so the last attempt must begin after the whole time.
   const patienceMicros = (Math.min(patientMs, client.limitMs ?? Infinity) + RETRY_MS) * 1000;
   let giveUpAt = Infinity;
   let ownTurns = 0;
@@ -66,7 +66,7 @@ const SCENARIO_WAITS_MS = 3_000;
 const FIRST_RETRY_MS = 300;
 /** How long a client retries at most, unless the target file gives `patienceMs`. */
 const LIMIT_MS = { usual: 120_000, quick: 6_000 };
-/** In the background a client pauses for this share of its time so far, so that it disturbs later scenarios little. */
+/** In the background a client pauses for this share of its time so far, so that it hardly affects later scenarios. */
 const PAUSE_SHARE = 1 / 3;
 
 /** Clients that keep retrying while other scenarios run. Each has a fixed time, however long the rest of the run takes. */

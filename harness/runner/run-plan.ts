@@ -1,4 +1,4 @@
-/** What a run makes of a scenario: its steps, or why it is not run. */
+/** The plan of a scenario in this run: its steps, or why it is not run. */
 
 import type { FaultStep } from "../model/run/fault.ts";
 import type { InvariantId } from "../model/run/invariant.ts";

@@ -17,7 +17,7 @@ const STEPS: readonly Step[] = [
   },
 ];
 
-test("a scenario whose fault never struck is played once more under fresh names, and counts as it went then", async () => {
+test("a scenario whose fault never fired runs once more under fresh names, and the second run counts", async () => {
   await using failpoints = await Failpoints.open();
   await using target = await asking(failpoints, { from: 2 });
   const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
@@ -40,7 +40,7 @@ test("a scenario whose fault never struck is played once more under fresh names,
   }
 });
 
-test("one whose fault struck is finished", async () => {
+test("a scenario whose fault fired is not repeated", async () => {
   await using failpoints = await Failpoints.open();
   await using target = await asking(failpoints, { from: 1 });
   const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
@@ -69,7 +69,7 @@ test("an attempt that fails on its way to the phase at which a fault waits for i
     expect(await play(stage, SCENARIO, [{ ...step, steps: [{ do: "send", attempts: [patient] }] }])).toBeNull();
     expect(asked).toHaveLength(3);
     expect(new Set(asked).size).toBe(1);
-    // Where no fault waits for it, a failure is its answer.
+    // Where no fault waits for it, a failure is its response.
     asked.length = 0;
     await play(stage, SCENARIO, [{ do: "send", attempts: [{ ...patient, operation: "unplaced" }] }]);
     expect(asked).toHaveLength(1);
@@ -104,7 +104,7 @@ test("no operation is attempted again when its retention is over", async () => {
   }
 });
 
-test("what was sent while a fault was at work and is lost when it is healed says nothing of the target", async () => {
+test("what was sent while a fault was active and is lost when it is healed says nothing about the target", async () => {
   await using failpoints = await Failpoints.open();
   const SILENT = 4;
   let requests = 0;
@@ -134,7 +134,7 @@ test("what was sent while a fault was at work and is lost when it is healed says
   }
 });
 
-test("a fault that the target's own reconciler forestalled is told, and leaves no doubt", async () => {
+test("a fault that the target's own reconciler forestalled is reported, and causes no warning", async () => {
   await using failpoints = await Failpoints.open();
   await using target = await serving(async (key, respond) => {
     await fetch(failpoints.url, { method: "POST", body: JSON.stringify({ phase: "reconciling", key, replica: "" }) });
@@ -155,7 +155,7 @@ test("a fault that the target's own reconciler forestalled is told, and leaves n
   }
 });
 
-test("one whose burst on a used key never overlapped is played once more too, and a race in it then counts", async () => {
+test("a scenario whose burst on a used key never overlapped runs once more too, and a race in it then counts", async () => {
   await using failpoints = await Failpoints.open();
   // By its own clock the target has one request after another, and from the fourth on all of them at once.
   let requests = 0;
@@ -189,7 +189,7 @@ test.each([
   ["201", true],
   ["409", false],
 ])(
-  "one whose duplicates were to find the holder at work, and got %s, is played once more: %s",
+  "a scenario whose duplicates should find the holder in flight, and got %s, runs once more: %s",
   async (status, isAgain) => {
     await using target = await serving((_, respond) => respond({ status }));
     const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
@@ -205,7 +205,10 @@ test.each([
   },
 );
 
-/** A server that asks the lab at its only phase from the given request on, as one that was late for the fault before. */
+/**
+ * A server that asks the environment at its only phase from the given request on, as one that was late for the fault
+ * before.
+ */
 async function asking(
   failpoints: Failpoints,
   { from }: { readonly from: number },

@@ -1,4 +1,4 @@
-/** Plays the steps of a plan, and writes down what happened. It knows nothing of right and wrong. */
+/** Runs the steps of a plan and records what happened. It does not judge. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../burst/receipt.ts";
@@ -18,18 +18,17 @@ import { askUntilFinal, type RetryingClient } from "./retrying-client.ts";
 import { Sender } from "./sender.ts";
 import type { Stage } from "./stage.ts";
 
-/** How often a burst that did not overlap is repeated before it counts as one that never does. */
+/** How often a burst that did not overlap is repeated before it counts as unable to overlap. */
 const BURST_TRIES = 5;
-/** Limit for the tries of a request that meets dead connections in a pool. */
+/** Limit for the tries of a request that gets dead connections in a pool. */
 const APPROACHES_MAX = 10;
 
-/** Plays a scenario once more. */
+/** Runs a scenario once more. */
 export type Again = () => Promise<unknown>;
 
 /**
- * A busy machine can keep an attempt for too long from the phase at which a fault waits, or answer the attempts of a
- * burst one after another. Then the scenario is worth playing once more, under fresh names: resolves to what does
- * that, or to null.
+ * On a busy machine, an attempt may reach the phase of a fault too late, or the attempts of a burst may not overlap.
+ * Then the scenario should run once more, under fresh names. Resolves to a function that does that, or to null.
  */
 export async function play(stage: Stage, scenario: Scenario, steps: readonly Step[]): Promise<Again | null> {
   const { journal, now } = stage;
@@ -66,7 +65,7 @@ class Runner {
   readonly #placedFaults: PlacedFaults;
   readonly #sender: Sender;
   #hasMissed = false;
-  /** How often the plan was played to its end. */
+  /** How often the plan was run to its end. */
   #plays = 0;
 
   constructor(stage: Stage, scenario: string) {
@@ -89,7 +88,7 @@ class Runner {
     });
   }
 
-  /** A fault did not strike or met no request, or a burst that cannot be repeated did not overlap. */
+  /** A fault did not fire or hit no request, or a burst that cannot be repeated did not overlap. */
   get hasMissed(): boolean {
     return this.#hasMissed;
   }
@@ -121,7 +120,7 @@ class Runner {
     }
   }
 
-  /** Waits for what was started and not waited for. */
+  /** Waits for the steps that were started in the background. */
   async join(): Promise<void> {
     const started = this.#started;
     this.#started = [];
@@ -166,7 +165,9 @@ class Runner {
     }
   }
 
-  /** The next steps expect slow requests to be at work. On a busy machine it takes a while until the proxy holds one. */
+  /**
+   * The next steps expect slow requests to be in flight. On a busy machine it takes a while until the proxy holds one.
+   */
   async #startAll({ attempts, until }: Extract<Step, { do: "start" }>): Promise<void> {
     const { target, running } = this.#stage;
     const works = attempts.map((plan) => (until === "final" ? this.#persist(plan) : this.#approach(plan)));
@@ -210,7 +211,7 @@ class Runner {
     return this.#sender.answered.has(this.#builder.namesOf(operation).operation);
   }
 
-  /** A burst is worth something only if it overlapped; if it did not, it is run again under fresh names. */
+  /** A burst proves something only if its requests overlapped. If they did not, it runs again under fresh names. */
   async #burst(step: Extract<Step, { do: "burst" }>): Promise<void> {
     const { gate, mayMiss, meetsHolders } = step;
     const plans = this.#chosen(step);
@@ -238,8 +239,8 @@ class Runner {
   }
 
   /**
-   * Sends it, and again where it failed on its way to the phase at which a fault waits for it: a pool may still hold
-   * connections that an earlier fault has cut, or that fault has ended the replica.
+   * Sends the attempt, and sends it again if it failed before it reached the phase of its fault. A pool may still hold
+   * connections that an earlier fault has cut, or that fault may have ended the replica.
    */
   async #approach(plan: AttemptPlan): Promise<void> {
     for (let tries = 1; ; tries += 1) {

@@ -1,4 +1,4 @@
-/** One of the two requests of an interleaving: the steps that it holds, and what made it send each of them. */
+/** One of the two requests of an interleaving: its held steps, and what caused each of them. */
 
 import type { Side } from "../model/run/interleaving.ts";
 import { accessOf, asOneName } from "../store-proxy/access.ts";
@@ -27,9 +27,9 @@ export interface RequestOptions {
   readonly until: number;
 }
 
-/** A request that sends nothing for so long is away at other work. */
+/** A request that sends nothing for this long is busy with other work. */
 const AWAY_MS = 1_500;
-/** Limit for a statement that is due, such as one whose connection is still being opened. */
+/** Limit for a statement that is expected, such as one whose connection is still being opened. */
 const DUE_MS = 250;
 /** Time for a request to react to a response while it holds other statements. */
 const REACTION_MS = 3;
@@ -107,7 +107,7 @@ export class ScheduledRequest implements Disposable {
     this.#isIdle = this.ready.length === 0;
   }
 
-  /** Waits for a statement that an earlier interleaving had at this point. */
+  /** Waits for a statement that an earlier interleaving showed at this point. */
   async expect(isThere: () => boolean): Promise<void> {
     await this.#until(() => isThere() || this.ready.length + this.blocked + this.respondedAt > 0, AWAY_MS);
     await this.#until(isThere, DUE_MS);

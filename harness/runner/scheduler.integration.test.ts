@@ -93,7 +93,7 @@ async function learn(timer: Handler): Promise<void> {
 test.each([
   ["outside of a transaction", sending(CLAIM)],
   ["in a transaction", sending("begin", CLAIM, "commit")],
-])("a statement %s that is at work when the gate opens gets its answer", async (_, handler) => {
+])("a statement %s that is running when the store proxy opens gets its response", async (_, handler) => {
   one.gate.close();
   const answered = handler(one.client);
   await expect.poll(() => one.gate.held.length, { timeout: 10_000 }).toBe(1);
@@ -110,7 +110,7 @@ test("a timer's transaction passes, and the commit of a request is still a step"
   expect(steps.map(({ result }) => result)).toEqual(["INSERT 0 1", "COMMIT"]);
 });
 
-test("what a worker does with a job that it has found is no step of a request", async () => {
+test("what a worker does with a job that it has found is not a step of a request", async () => {
   const look = "select * from beats for update skip locked";
   await learn(sending("begin", look, "commit"));
   const { steps } = await play(sending("begin", look, "delete from beats", "commit", "select * from keys"));
@@ -122,7 +122,7 @@ test("a statement with the request's key is a step, even if a timer sends the sa
   expect((await play(sending(`select * from keys where key = '${KEY}'`))).steps).toHaveLength(1);
 });
 
-test("a duplicate that polls with the time among its values lets the first request go on", async () => {
+test("a duplicate that polls with the time among its values lets the first request continue", async () => {
   const poll: Handler = async (client) => {
     let time = 0;
     do time += 1;
@@ -132,7 +132,7 @@ test("a duplicate that polls with the time among its values lets the first reque
   expect(played.isCutShort).toBe(false);
 });
 
-test("a loop that writes rows is no poll", async () => {
+test("a loop that writes rows is not a poll", async () => {
   const loop = sending(...[1, 2, 3, 4, 5].map((at) => `insert into beats values (${at})`));
   const { steps } = await play(loop, loop, [0, 1]);
   expect(steps.map(({ side }) => side).join("")).toBe(`0${"1".repeat(10)}${"0".repeat(9)}`);
@@ -142,11 +142,11 @@ test.each([
   ["select claim()", "*"],
   [`begin; ${CLAIM}; commit`, "keys"],
   [`${CLAIM}; select * from beats`, "keys"],
-])("the other request can feel what this publishes: %s", async (sql, table) => {
+])("the other request can be affected by what this publishes: %s", async (sql, table) => {
   expect((await play(sending(sql))).steps.at(-1)?.publishes).toContain(table);
 });
 
-test("a Sync that follows the answer of a write is its commit, and a step", async () => {
+test("a Sync that follows the response of a write is its commit, and a step", async () => {
   // With a limit of rows, this client sends a Flush first.
   const flushed = { text: CLAIM, rows: 2 };
   const { steps } = await play((client) => client.query(flushed));

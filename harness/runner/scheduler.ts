@@ -1,6 +1,6 @@
 /**
  * Runs one interleaving of two requests, one at each replica. The store proxies hold every statement, and the scheduler
- * releases one at a time. So nothing runs side by side, and the same interleaving always gives the same result.
+ * releases one at a time. So nothing runs in parallel, and the same interleaving always gives the same result.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Side } from "../model/run/interleaving.ts";
@@ -13,7 +13,7 @@ import { type Followed, PlanFollower } from "./plan-follower.ts";
 import { type LockOptions, ReleasedStep } from "./released-step.ts";
 import { type HeldMove, type Request, type RequestOptions, ScheduledRequest } from "./scheduled-request.ts";
 
-/** Two requests that never end are cut short. */
+/** Limit that stops two requests that never end. */
 const STEPS_MAX = 10_000;
 const IDLE_MS = 2;
 
@@ -43,14 +43,14 @@ export interface Scheduled {
   /** How many moves were made while the plan lasted. */
   readonly planned: number;
   readonly followed: Followed;
-  /** The time was over while both requests had statements left, and they continued by themselves. */
+  /** The time ran out while both requests had statements left, and they continued by themselves. */
   readonly isCutShort: boolean;
   /** False: at least one request continued by itself. */
   readonly isHeldToEnd: boolean;
 }
 
 export interface SchedulerOptions extends RequestOptions, LockOptions {
-  /** Can this move go before the others of its request without hiding anything? */
+  /** Can this move run before the other moves of its request without hiding a race? */
   readonly isHarmless: (move: Move) => boolean;
   readonly now: () => Micros;
   readonly signal: AbortSignal;

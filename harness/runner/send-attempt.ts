@@ -32,7 +32,7 @@ function send(
   return sessions.send(attempt.caller, url, request, { timeoutMs, signal });
 }
 
-/** Where it is sent, for messages to people. */
+/** Where the attempt is sent, for error messages. */
 export function placeOf({ running }: Sender, { attempt, request, isMessage }: BuiltAttempt): string {
   return isMessage ? `the queue ${request.path}` : (running.urls[attempt.replica]?.origin ?? "");
 }

@@ -1,4 +1,4 @@
-/** Sends the attempts of a scenario, records how they end, and notices when there is no target left to play against. */
+/** Sends the attempts of a scenario, records how they end, and notices when the target is gone. */
 
 import { Failure } from "../core/fail.ts";
 import type { StoreProxy } from "../model/run/event.ts";
@@ -25,7 +25,7 @@ export class Sender {
   readonly #nextId: () => string;
   /** How attempts ended that went through the client's link, in order. */
   readonly throughLink: Outcome[] = [];
-  /** Operations that have their final answer. */
+  /** Operations that have their final response. */
   readonly answered = new Set<string>();
   /** When each operation was attempted first. */
   readonly begunAt = new Map<string, Micros>();
@@ -118,7 +118,7 @@ export class Sender {
     );
   }
 
-  /** Throws if a process of the target or of the lab has ended. */
+  /** Throws if a process of the target or of the environment has ended. */
   checkProcesses(): void {
     const environmentEnded = this.#stage.running.environmentEnded();
     if (environmentEnded !== null) throw new Failure("unavailable", environmentEnded);
@@ -149,7 +149,7 @@ function lacksToken(built: BuiltAttempt | undefined, outcome: Outcome): boolean 
   return Boolean(built?.token) && refusesToken(outcome);
 }
 
-/** A changed payload may have changed the reference, by which the books name the effect. */
+/** A changed payload may have another marker, by which the ground truth identifies the effect. */
 export function isAcknowledged({ file }: Stage["target"], { endpoint, payload }: Attempt, outcome: Outcome): boolean {
   const success = file.operations[endpoint]?.success ?? [];
   return outcome.kind === "responded" && success.includes(outcome.status) && payload.kind !== "changed";
@@ -157,6 +157,7 @@ export function isAcknowledged({ file }: Stage["target"], { endpoint, payload }:
 
 function linkUrl({ clientLinks }: Stage["running"], replica: number): URL {
   const url = clientLinks[replica];
-  if (url === undefined) throw new Error(`the plan goes through the link to replica ${replica}, and there is none`);
+  if (url === undefined)
+    throw new Error(`the plan goes through the link to replica ${replica}, but that replica has no link`);
   return url;
 }

@@ -1,4 +1,7 @@
-/** Names that were sent. Under load thousands are added in a second and none is asked for: sorting them in waits. */
+/**
+ * Names that were sent. Under load, thousands are added each second and none is looked up, so indexing waits until a
+ * lookup.
+ */
 export class SentNames {
   readonly #known = new Set<string>();
   #waiting: string[] = [];

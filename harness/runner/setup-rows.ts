@@ -1,5 +1,5 @@
 /**
- * Ties rows of `effects` and `totals` to operations by the values of their `setup`, and takes out what the setup itself
+ * Ties rows of `effects` and `totals` to operations by the values of their `setup`, and removes what the setup itself
  * wrote. The judge then sees only markers, and only what the operations did.
  */
 import { grouped } from "../core/grouped.ts";
@@ -65,7 +65,7 @@ export class SetupRows {
     );
   }
 
-  /** A setup may write its rows after its response. Those of the first setup then stand in for them. */
+  /** A setup may write its rows after its response. Then the rows of the first setup are used instead. */
   #beforeOf(source: RowSource, { endpoint, reference }: FinishedSetup): readonly Effect[] {
     const own = this.#before[source].get(reference) ?? [];
     const usual = this.rules.get(endpoint)?.[source].before ?? [];
@@ -81,7 +81,7 @@ function onlyOwner(source: RowSource, value: string, owners: Iterable<FinishedSe
   );
 }
 
-/** The operation may have changed a row of its setup, such as a status. So the most similar row is taken out. */
+/** The operation may have changed a row of its setup, such as a status. So the most similar row is removed. */
 function withoutRows(rows: readonly Effect[], before: readonly Effect[]): readonly Effect[] {
   const left = [...rows];
   for (const { columns } of before) {

@@ -1,6 +1,6 @@
 /**
- * A Standard Webhooks secret without `whsec_` has two readings. The specification's libraries decode it as base64, and
- * other receivers use its text. If both are possible, only the receiver can tell which is right.
+ * A Standard Webhooks secret without `whsec_` can be read in two ways. The specification's libraries decode it as
+ * base64, and other receivers use its text. If both are possible, only a request to the receiver shows which is right.
  */
 import { asBase64, type Sign } from "../model/target/delivery.ts";
 
@@ -8,7 +8,7 @@ import { asBase64, type Sign } from "../model/target/delivery.ts";
 const readings = new WeakMap<Sign, Sign>();
 const searches = new WeakMap<Sign, Promise<void>>();
 
-/** `sign` as the receiver reads it, as far as that is known. */
+/** `sign` with the secret read as the receiver reads it, if that is known. */
 export function signAsRead(sign: Sign): Sign {
   return readings.get(sign) ?? sign;
 }
@@ -23,7 +23,7 @@ export function learnSecret(sign: Sign, isAccepted: () => Promise<boolean>): Pro
 async function tryReadings(sign: Sign, isAccepted: () => Promise<boolean>): Promise<void> {
   const base64 = asBase64(sign);
   if (base64 === null) return;
-  // Twice, because the first requests may meet a service that is still starting.
+  // Twice, because the first requests may reach a service that is still starting.
   for (const reading of [sign, base64, sign, base64]) {
     readings.set(sign, reading);
     if (await isAccepted()) return;

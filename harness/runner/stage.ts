@@ -1,4 +1,4 @@
-/** Everything a plan is played on: the running target, its books, the clock and the journal. */
+/** Everything that a plan needs to run: the running target, its ground truth, the clock, and the history writer. */
 
 import { randomBytes } from "node:crypto";
 import type { RunningTarget } from "../environment/running-target.ts";
@@ -24,14 +24,14 @@ export interface Stage {
   readonly books: GroundTruthProbe;
   readonly secrets: readonly string[];
   readonly now: () => Micros;
-  /** The run is to stop. */
+  /** Aborts when the run must stop. */
   readonly signal: AbortSignal;
-  /** How long an answer is waited for. */
+  /** How long to wait for a response. */
   readonly timeoutMs: number;
   readonly load?: LoadLimits;
   /** Keys that were sent, to find their records. */
   readonly keys: SentNames;
-  /** Who the callers are in this copy of the target. */
+  /** The callers' logins in this environment. */
   readonly sessions: CallerSessions;
   /** What the operations act on, and how the ground truth shows it. */
   readonly setups: OperationSetups;
@@ -40,12 +40,12 @@ export interface Stage {
   readonly background: BackgroundClients;
 }
 
-/** A run's own mark on its references. The books may hold rows of other runs. */
+/** Makes the markers of a run unique. The ground truth may hold rows of other runs. */
 export function newRunId(): string {
   return `ip${randomBytes(4).toString("hex")}`;
 }
 
-/** The one way to make a stage: it adds the books of the target and an empty list of sent keys. */
+/** The only way to create a `Stage`. It adds the target's ground truth and an empty list of sent keys. */
 export function openStage(
   parts: Omit<Stage, "books" | "keys" | "background" | "sessions" | "setups" | "setupRows">,
 ): Stage {

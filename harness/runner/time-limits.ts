@@ -1,21 +1,24 @@
-/** Did a request of an order meet a time limit because the gate held it? Its error then says nothing about the service. */
+/**
+ * Did a request of an interleaving time out because the store proxy held it? Then its error says nothing about the
+ * service.
+ */
 import type { TimedStep } from "./scheduler.ts";
 
 /**
- * Errors by which PostgreSQL, and after them MySQL and MariaDB, end a statement or a session that took too long, or one
- * side of a deadlock.
+ * The errors with which PostgreSQL (listed first), MySQL, and MariaDB end a statement or a session that took too long,
+ * or one side of a deadlock.
  */
 const TIME_LIMITS = /^error (55P03|57014|25P03|25P04|57P05|40P01|1205|1213|1969|3024)\b/;
 /** The shortest usual limit of a client for a whole transaction. No message shows that it was reached. */
 const TRANSACTION_MS = 1_000;
-/** A request that ends sooner after it has sent a statement never meant to wait for it. */
+/** If a request ends sooner than this after it has sent a statement, it did not wait for that statement. */
 const STATEMENT_MS = 100;
 
 type Made = Pick<TimedStep, "statement" | "result" | "heldMs" | "leftAfterMs">;
 
-/** `steps`: those of one request. `hasFailed`: it got a server error, or no answer. */
+/** `steps`: those of one request. `hasFailed`: it got a server error, or no response. */
 export function hasMetTimeLimit(steps: readonly Made[], hasFailed: boolean): boolean {
-  // `nowait` has the error code of a time limit, and fails however short the other request holds its lock.
+  // `nowait` has the error code of a timeout, and fails even if the other request holds its lock only briefly.
   if (steps.some(({ statement, result }) => TIME_LIMITS.test(result) && !/\bnowait\b/.test(statement.text)))
     return true;
   if (!hasFailed) return false;

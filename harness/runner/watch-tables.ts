@@ -15,7 +15,7 @@ import type { Stages } from "./running-order.ts";
 import type { Stage } from "./stage.ts";
 import { TableWatch } from "./table-watch.ts";
 
-/** By the probe of an environment, which all copies of its stage share. */
+/** Keyed by the probe of an environment, which all its `Stage` objects share. */
 const watches = new WeakMap<Stage["books"], TableWatch>();
 
 export function tableWatchOf({ books }: Stage): TableWatch | undefined {
@@ -44,7 +44,7 @@ async function begin(stages: Stages, found: readonly (readonly (ChangeLog | stri
   const probes = stages.map((stage, index) => {
     const all = found[index] ?? [];
     const logs = all.filter((one) => typeof one !== "string");
-    // An operation may write to any of the databases, so a part of them would show effects as lost.
+    // An operation may write to any of the databases, so watching only some of them would show effects as lost.
     const probe = logs.length > 0 && logs.length === all.length ? new TableProbe(logs, shared) : null;
     const omitted = () =>
       all.flatMap((one) => (typeof one === "string" ? withoutStream(one, target.file) : one.omitted));

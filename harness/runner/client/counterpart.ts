@@ -1,4 +1,4 @@
-/** What a program talks to during one round: the failing processor, or the proxy of `stutter`. */
+/** The server that a program talks to during one round: the mock API that injects faults, or the proxy of `stutter`. */
 
 import type { KeyedRequest } from "../../environment/processor/keyed-request.ts";
 import type { Reaction } from "../../environment/processor/processor-server.ts";
@@ -11,7 +11,7 @@ export interface Handled extends Treated {
 }
 
 export interface Counterpart {
-  /** Is the request recorded and judged? Then it goes to `handle`, and else to `pass`. */
+  /** Is the request recorded and judged? Then it goes to `handle`, otherwise to `pass`. */
   isJudged(request: KeyedRequest): boolean;
   handle(request: KeyedRequest): Promise<Handled>;
   pass(request: KeyedRequest): Promise<Reaction>;

@@ -1,4 +1,4 @@
-/** Decides which requests of a round meet the steps of its script. */
+/** Decides which requests of a round get the faults of its script. */
 
 import { ContractApi } from "../../environment/processor/contract-api.ts";
 import { isOperation, type KeyedRequest } from "../../environment/processor/keyed-request.ts";
@@ -10,7 +10,7 @@ import type { Counterpart } from "./counterpart.ts";
 import { fingerprintOf, routeOf } from "./request-record.ts";
 import type { Script } from "./scenarios.ts";
 
-/** Each disturbed route adds the client's waits to every round. */
+/** Each route with faults adds the client's waits to every round. */
 const ROUTES_MAX = 5;
 
 interface Chosen {
@@ -19,7 +19,7 @@ interface Chosen {
   readonly until: number;
 }
 
-/** Each round has books of its own. `usual`: how many operations an undisturbed start makes on each route. */
+/** Each round has its own ground truth. `usual`: how many operations a fault-free start makes on each route. */
 export function failingApi(client: DescribedClient, script: Script, usual: ReadonlyMap<string, number>): Counterpart {
   const api = new ContractApi(lenient(client));
   const chosen = new Map<string, Chosen>();
@@ -61,7 +61,7 @@ function isRetryOf(first: KeyedRequest, request: KeyedRequest, isOnlyOperation: 
 }
 
 /**
- * A request with a missing or malformed key is executed, so that the other checks see the client at work. All
+ * A request with a missing or malformed key is executed, so that the other checks can still observe the client. All
  * credentials belong to one account, because a client may sign each attempt or renew its token.
  */
 function lenient(client: DescribedClient): DescribedClient {

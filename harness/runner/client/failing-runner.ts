@@ -1,4 +1,4 @@
-/** What `idemproof client` plays. */
+/** The scenarios and settings that `idemproof client` runs with. */
 import type { DescribedClient } from "../../model/client/client.ts";
 import { usualCounts } from "../../model/client/client-history.ts";
 import { failingApi } from "./failing-api.ts";
@@ -21,8 +21,9 @@ export function failingRunner(client: DescribedClient, silenceMs = SILENCE_MS): 
     }),
     advice: {
       noRequest:
-        "sent no operation to the test server. It must send a POST to the URL in API_URL (--url-variable) or in ${url}. If it reads something first, give the answer under `paths` in a client file.",
-      noSuccess: "If it expects other answers, describe them under `success`, `answers`, and `paths` in a client file.",
+        "sent no operation to the test server. It must send a POST to the URL in API_URL (--url-variable) or in ${url}. If it reads something first, define the response under `paths` in a client file.",
+      noSuccess:
+        "If it expects other responses, describe them under `success`, `answers`, and `paths` in a client file.",
     },
   };
 }

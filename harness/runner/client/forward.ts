@@ -1,4 +1,4 @@
-/** Sends a request on to the API behind the proxy, byte for byte, and reads the whole answer. */
+/** Sends a request on to the API behind the proxy, byte for byte, and reads the whole response. */
 import { once } from "node:events";
 import { request as http, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import { request as https } from "node:https";
@@ -13,7 +13,7 @@ import {
 /** These belong to one connection (RFC 9110 section 7.6.1), or to the address of the proxy. */
 const NOT_PASSED = ["connection", "keep-alive", "transfer-encoding", "upgrade", "te", "trailer", "expect", "host"];
 
-/** Null: there was no whole answer. The host is always that of `api`, whatever the request names. */
+/** Null: there was no whole response. The host is always that of `api`, whatever the request names. */
 export async function forwarded(
   api: URL,
   { method, path, query, headers, body, left }: Incoming,
@@ -22,7 +22,7 @@ export async function forwarded(
     method,
     path: `${api.pathname.replace(/\/$/, "")}${path}${query}`,
     headers: { ...passed(headers), ...(body.length > 0 && { "content-length": body.length }) },
-    // A connection that the API closes while it is idle would look like a lost answer.
+    // A connection that the API closes while it is idle would look like a lost response.
     agent: false,
     signal: left,
   });
@@ -31,10 +31,11 @@ export async function forwarded(
   try {
     const [response] = (await once(request.end(body), "response")) as [IncomingMessage];
     const bytes = await wholeBody(response);
-    if (bytes === null) return jsonReply(502, { error: `idemproof: the answer has more than ${BODY_BYTES_MAX} bytes` });
+    if (bytes === null)
+      return jsonReply(502, { error: `idemproof: the response has more than ${BODY_BYTES_MAX} bytes` });
     return { status: response.statusCode ?? 502, headers: passed(response.headers), body: bytes };
   } catch {
-    // The caller records the missing answer, and the tests see a closed connection as they would without the proxy.
+    // The caller records the missing response, and the tests see a closed connection as they would without the proxy.
     return null;
   }
 }

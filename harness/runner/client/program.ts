@@ -1,4 +1,4 @@
-/** The program under test: how it is started, and what it tells about its operation. */
+/** The program under test: how it is started, and how it reports the result of its operation. */
 import { readFile } from "node:fs/promises";
 import { filledIn } from "../../core/placeholder.ts";
 import { type Exit, ownEnvironment } from "../../environment/process/reaper.ts";
@@ -16,7 +16,10 @@ export interface Program {
   readonly urlVariable: string;
 }
 
-/** By these, Node.js, OpenSSL, Go, Python's requests, curl, and the AWS libraries find an authority to trust. */
+/**
+ * Node.js, OpenSSL, Go, Python's requests, curl, and the AWS libraries read the certificate authority to trust from
+ * these variables.
+ */
 const AUTHORITY_VARIABLES = [
   "NODE_EXTRA_CA_CERTS",
   "SSL_CERT_FILE",
@@ -54,7 +57,7 @@ export async function toldBy({ outcome = {} }: ClientFile, { code }: Exit, log: 
   if (output !== undefined) {
     const patterns = TOLD.flatMap((told) => (output[told] ? [{ told, pattern: new RegExp(output[told]) }] : []));
     for (const line of (await readFile(log, "utf8")).split(/\r?\n/).reverse()) {
-      // "not paid" matches a pattern for "paid" too, so a success counts last.
+      // "not paid" matches a pattern for "paid" too, so the pattern for success has the lowest priority.
       const found = patterns.findLast(({ pattern }) => pattern.test(line));
       if (found !== undefined) return found.told;
     }

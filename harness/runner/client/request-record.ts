@@ -40,7 +40,7 @@ export function requestRecord(
   };
 }
 
-/** A part of the path with a digit is taken for an id, unless it is a version. */
+/** A part of the path with a digit counts as an id, unless it is a version. */
 export function routeOf({ incoming: { method, path } }: KeyedRequest): string {
   const parts = path.split("/").map((part) => (/\d/.test(part) && !/^(v\d+|oauth2)$/.test(part) ? "*" : part));
   return kept(`${method} ${parts.join("/")}`);

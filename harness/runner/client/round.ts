@@ -1,4 +1,7 @@
-/** Plays one round: starts the program, answers and records its requests, restarts it after a kill, and sees it end. */
+/**
+ * Runs one round: starts the program, responds to its requests and records them, restarts it after a kill, and waits
+ * for its exit.
+ */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -127,7 +130,7 @@ export class RoundRunner {
     const log = join("logs", `${scenario}-${number}${this.#life === 0 ? "" : "-restart"}.log`);
     const process = await reaper.start(startOf(program, client.file, names, join(directory, log)));
     const stopped = await this.#waitFor(process);
-    // Also after its own end: what it has started must not send requests into the next round.
+    // Also after a normal exit: its child processes must not send requests into the next round.
     await process.signal("SIGKILL");
     const exit = await process.exited;
     addresses.cutConnections();

@@ -1,4 +1,4 @@
-/** Plays scenarios against a program, one start after the other, and writes the history. */
+/** Runs scenarios against a program, one start after the other, and writes the history. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { lastLines, Reaper } from "../../environment/process/reaper.ts";
@@ -21,7 +21,7 @@ export interface ClientRunner {
   readonly scenarios: readonly ClientScenario[];
   counterpart(script: Script, earlier: readonly Round[]): Counterpart;
   limits(script: Script): RoundLimits;
-  /** What to tell the user if an undisturbed start sends nothing that is judged, or reports no success. */
+  /** What to tell the user if a fault-free start sends nothing that is judged, or reports no success. */
   readonly advice: { readonly noRequest: string; readonly noSuccess: string };
 }
 
@@ -116,7 +116,7 @@ async function obstacleIn(
       : null;
   }
   if (number > 1) {
-    return "the program sent no operation when it was started again. Each start must make a new one: give it ${operation} as its reference, or ${state} as the folder for what it stores";
+    return "the program sent no operation when it was started again. Each start must make a new one: give it ${operation} as its marker, or ${state} as the folder for what it stores";
   }
   const message = `the program ${end.words}, and ${advice.noRequest} ${output}`;
   if (hasFailed) throw new Failure("not-ready", message);

@@ -1,4 +1,4 @@
-/** The situations into which a client is brought, in the order in which they are played. */
+/** The scenarios for a client, in the order in which they run. */
 import { CHAINS_MAX, chainsOf, growthIn, jitterIn, pauseIn, waitsOf, wasBusy } from "../../model/client/backoff.ts";
 import {
   type ClientScenarioFacts,
@@ -8,12 +8,14 @@ import {
 } from "../../model/client/client-history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 
-/** What happens to the first attempts of an operation. Later attempts are answered plainly. */
+/** What happens to the first attempts of an operation. Later attempts get normal responses. */
 export interface Script {
   readonly steps: readonly PlacedFault[];
-  /** The rest of the steps is dropped so long after the first one. */
+  /** The remaining steps are dropped this long after the first one. */
   readonly forMs?: number;
-  /** Strikes only one operation of a start, because it ends the work of the client. Default: the first on each route. */
+  /**
+   * Applies to only one operation of a start, because it ends the work of the client. Default: the first on each route.
+   */
   readonly only?: "first" | "middle" | "last";
 }
 
@@ -35,7 +37,7 @@ function oneByOne(...scripts: readonly Script[]): ClientScenario["next"] {
   return ({ length }) => scripts[length] ?? null;
 }
 
-/** Where the operation takes effect, at most two attempts fail: most clients make three. */
+/** If the operation takes effect, at most two attempts fail, because most clients make three. */
 export function clientScenarios({ inFlight: { answers } }: Contract): readonly ClientScenario[] {
   return [
     {
@@ -46,7 +48,7 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     },
     {
       id: "answer-lost",
-      title: "The answer is lost after the operation took effect, once and twice",
+      title: "The response is lost after the operation took effect, once and twice",
       requirement: "A retry has the same key and the same body.",
       next: inTurn(["lost"], ["lost", "lost"]),
     },
@@ -62,33 +64,33 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     {
       id: "server-error",
       title: "500, and 502 and 504 in HTML, after the operation took effect",
-      requirement: "A server error does not say that nothing happened. A retry has the same key.",
+      requirement: "A server error does not mean that nothing happened. A retry has the same key.",
       next: inTurn(["500"], ["502"], ["504"]),
     },
     {
       id: "told-to-wait",
       title: "429 and 503 with Retry-After",
-      requirement: "The client waits at least as long as it was told.",
+      requirement: "The client waits at least as long as Retry-After says.",
       next: inTurn(["429"], ["503"]),
     },
     {
       id: "still-in-progress",
       title: "The API says that the operation is still in progress",
-      requirement: "The client asks again with the same key.",
+      requirement: "The client retries with the same key.",
       ...((answers === "undocumented" || answers.length === 0) && {
-        skipped: "the contract promises no such answer (contract.inFlight.answers)",
+        skipped: "the contract promises no such response (contract.inFlight.answers)",
       }),
       next: inTurn(["in-progress"]),
     },
     {
       id: "slow-answer",
-      title: "The answer comes late",
+      title: "The response arrives late",
       requirement: "The client waits, or it retries with the same key.",
       next: inTurn(["slow"]),
     },
     {
       id: "truncated-answer",
-      title: "The answer ends in the middle",
+      title: "The response is cut off",
       requirement: "The client ends, and does not claim that the operation failed.",
       next: inTurn(["truncated"]),
     },
@@ -104,7 +106,7 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     },
     {
       id: "client-killed",
-      title: "The client is killed while it waits for its answer, and starts again",
+      title: "The client is killed while it waits for its response, and starts again",
       requirement: "The operation takes effect once, although the program starts twice.",
       // At its last operation, a client has the most that it could repeat.
       next: oneByOne({ steps: ["kill-after-effect"], only: "last" }, { steps: ["kill-before-effect"], only: "first" }),

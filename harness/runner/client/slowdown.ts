@@ -1,4 +1,4 @@
-/** Measures how busy the machine is. The load average cannot say it: in a container it is that of the host. */
+/** Measures how busy the machine is. The load average does not show that: in a container it is that of the host. */
 
 /** Longer than the time for which a scheduler prefers a process that has slept. */
 const WORK_MICROS = 20_000;

@@ -1,4 +1,4 @@
-/** Passes requests on to a real API. It sends those with a key twice, or loses their first answer. */
+/** Passes requests on to a real API. It sends those with a key twice, or loses their first response. */
 
 import { decoded } from "../../burst/content-encoding.ts";
 import { digestOf, isOperation, type KeyedRequest } from "../../environment/processor/keyed-request.ts";
@@ -19,7 +19,7 @@ interface Exchange {
 
 export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | null): Counterpart {
   const seenKeys = new Set<string | null>();
-  /** Fingerprints whose last answer was lost. The next equal request gets through, whatever its key. */
+  /** Fingerprints whose last response was lost. The next equal request gets through, whatever its key. */
   const waiting = new Set<string>();
 
   async function exchange({ incoming }: KeyedRequest): Promise<Exchange> {
@@ -36,7 +36,7 @@ export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | n
       return rankOf(other, contract) < rankOf(one, contract) ? [other, one] : [one, other];
     }
     const first = await exchange(request);
-    // After an error a copy may be executed, and the test would not know.
+    // After an error response the duplicate may be executed, and the test would not know.
     return how === "copy-later" && first.answer.kind === "success" ? [first, await exchange(request)] : [first];
   }
 
@@ -56,7 +56,7 @@ export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | n
   };
 }
 
-/** Of two answers, the tests get the one that a single request would have got. */
+/** Of two responses, the tests get the one that a single request would have got. */
 function rankOf({ reply, answer }: Exchange, { replay: { marker, statuses } }: Contract): number {
   const isReplay =
     (marker && reply?.headers[marker.header.toLowerCase()] === marker.value) || statuses.includes(answer.status ?? 0);

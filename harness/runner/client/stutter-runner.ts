@@ -1,4 +1,4 @@
-/** What `idemproof stutter` plays: a team's own tests, with a proxy in front of their API. */
+/** What `idemproof stutter` runs: a team's own tests, with a proxy in front of their API. */
 import type { DescribedClient } from "../../model/client/client.ts";
 import { type PlacedFault, UNDISTURBED } from "../../model/client/client-history.ts";
 import type { ClientRunner } from "./run-client.ts";
@@ -22,8 +22,8 @@ const SCENARIOS: readonly ClientScenario[] = [
   },
   {
     id: "repeated-later",
-    title: "Each keyed request is sent again after its answer",
-    requirement: "The API replays its answer, and the tests still pass.",
+    title: "Each keyed request is sent again after its response",
+    requirement: "The API replays its response, and the tests still pass.",
     next: withControl("copy-later"),
   },
   {
@@ -34,8 +34,8 @@ const SCENARIOS: readonly ClientScenario[] = [
   },
   {
     id: "answer-lost",
-    title: "The first answer to each keyed request is lost",
-    requirement: "A retry has the same key, and gets the answer that was lost.",
+    title: "The first response to each keyed request is lost",
+    requirement: "A retry has the same key, and gets the response that was lost.",
     next: inTurn(["lost"]),
   },
 ];
@@ -48,7 +48,7 @@ export function stutterRunner(client: DescribedClient, api: URL, totalMs: number
     limits: () => ({ silenceMs: Infinity, totalMs, requests: REQUESTS_MAX }),
     advice: {
       noRequest:
-        "sent no request with a key through the proxy. The tests must use the URL in API_URL (--url-variable, --port). If the key is not where the contract puts it, say `key` in a client file.",
+        "sent no request with a key through the proxy. The tests must use the URL in API_URL (--url-variable, --port). If the key is not where the contract puts it, set `key` in a client file.",
       noSuccess: "The tests must pass before faults can show anything.",
     },
   };

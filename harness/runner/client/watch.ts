@@ -2,7 +2,7 @@
 import type { RoundEnd } from "../../model/client/client-history.ts";
 
 export interface RoundLimits {
-  /** How long the program may neither send a request nor end. */
+  /** How long the program may stay silent, without a request and without exiting. */
   readonly silenceMs: number;
   readonly totalMs: number;
   readonly requests: number;
