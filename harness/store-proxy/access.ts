@@ -1,4 +1,4 @@
-/** What a step uses in its store. Two steps that do not conflict give the same results whichever comes first. */
+/** What a step uses in its store. Two steps that do not conflict give the same results in either order. */
 import { type Catalogue, linkedTables } from "./catalogue.ts";
 import type { Step } from "./held-session.ts";
 import { lockedBy } from "./statement.ts";
@@ -8,7 +8,7 @@ export interface Access {
   readonly reads: ReadonlySet<string>;
   /** What it changes or locks, or whose locks it releases. */
   readonly locks: ReadonlySet<string>;
-  /** Where a lock of another session would have changed its result, although it took none. */
+  /** Tables where another session's lock would have changed the step's result, although the step took no lock. */
   readonly avoids: ReadonlySet<string>;
   /** What others see changed from this step on. */
   readonly publishes: ReadonlySet<string>;

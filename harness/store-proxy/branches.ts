@@ -5,7 +5,7 @@ import { idOf, type MadeMove, type Move, type MoveId } from "./move.ts";
 import { MirroredTrace, type Traced } from "./trace.ts";
 
 export interface Cost {
-  /** How often a request is left that could have continued. */
+  /** How often the scheduler leaves a request that could have continued. */
   readonly switches: number;
   /** How often a statement overtakes one that the same request has sent in parallel. */
   readonly reorderings: number;
@@ -18,15 +18,17 @@ export interface Visit extends Cost {
 }
 
 export interface Branch extends Visit {
-  /** It makes the first `index` of these moves, and then `id`. */
+  /** The branch makes the first `index` of these moves, and then `id`. */
   readonly ids: readonly MoveId[];
   readonly index: number;
   readonly id: MoveId;
   readonly taken: Move;
   readonly delayed: Move;
-  /** It takes the other request without a switch, because the last one cannot continue or none has begun. */
+  /**
+   * The branch changes to the other request without a switch, because the last one cannot continue or none has begun.
+   */
   readonly isFree: boolean;
-  /** The request of the delayed move has other statements under way. */
+  /** The request of the delayed move has other statements in flight. */
   readonly isParallel: boolean;
   /** 0: between a read and a write of one table. 1: before another write or a commit. 2: before a read. */
   readonly urgency: number;
@@ -111,7 +113,7 @@ export function switchesIn(moves: readonly MadeMove[]): number {
   }).length;
 }
 
-/** `ready`: the moves that were possible there, the one that was made soonest first. */
+/** `ready`: the moves that were possible there, sorted by when they were made. */
 function pointsOf(
   moves: readonly MadeMove[],
 ): readonly { readonly made: MadeMove; readonly ready: readonly MadeMove[] }[] {

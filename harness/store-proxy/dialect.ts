@@ -1,4 +1,7 @@
-/** What a session needs to know of a store's protocol. The session decides what is held, and the dialect speaks. */
+/**
+ * What a session needs to know of a store's protocol. The session decides what is held, and the dialect reads and
+ * writes the bytes.
+ */
 import type { StepResult } from "./held-session.ts";
 import type { Statement } from "./statement.ts";
 import type { Wire } from "./wire.ts";
@@ -30,7 +33,7 @@ export interface Dialect {
   /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
   readonly pid: number | null;
   readonly isInTransaction: boolean;
-  /** Has the store answered everything that was sent? */
+  /** Has the store responded to everything that was sent? */
   readonly isQuiet: boolean;
   /** The client has announced that it ends the session. */
   readonly hasSaidGoodbye: boolean;

@@ -1,11 +1,11 @@
 /** One connection of a replica to a store, as the scheduler sees it: it holds a step, releases it, and delivers its response. */
 import type { Statement } from "./statement.ts";
 
-/** What a session waits with. */
+/** The statement that a session holds. */
 export interface Step {
   readonly session: HeldSession;
   readonly statement: Statement;
-  /** Tables or keys whose changes this step publishes, or whose locks it gives back. */
+  /** Tables or keys whose changes this step publishes, or whose locks it releases. */
   readonly publishes: readonly string[];
   /** Equal for a statement that is sent again with equal values, as a poll is. */
   readonly identity: string;
@@ -37,7 +37,7 @@ export interface HeldSession {
   /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
   readonly pid: number | null;
   readonly held: Step | null;
-  /** Does it keep its locks until the scheduler releases a step? A timer's session goes on by itself. */
+  /** Does it keep its locks until the scheduler releases a step? A timer's session continues by itself. */
   readonly standsStill: boolean;
   /** Do commands wait behind its step that other requests may have sent? Most clients of Redis share one connection. */
   readonly keepsOthersWaiting: boolean;
@@ -46,26 +46,26 @@ export interface HeldSession {
   readonly isEnded: boolean;
   /** Does the next statement belong to the same transaction as the last one? */
   readonly isInTransaction: boolean;
-  /** Lets the held step go. Resolves when the store has answered; the answer is kept until `deliver`. */
+  /** Sends the held step to the store. Resolves when the store has responded; the response is kept until `deliver`. */
   release(): Promise<StepResult>;
   /** The store refuses the held step, as if it had no space left. The error is kept until `deliver`. */
   refuse(): Promise<StepResult>;
-  /** Gives the client its answer. */
+  /** Gives the client its response. */
   deliver(): void;
-  /** Lets everything go that is held, and delivers what was kept. A step at work is delivered when it ends. */
+  /** Releases everything that is held, and delivers the kept responses. A running step is delivered when it ends. */
   open(): void;
-  /** Ends the connection on both sides. What was kept back is lost, as on a cut wire. */
+  /** Closes the connection on both sides. Kept responses are lost, as in a network failure. */
   cut(): void;
 }
 
 export interface SessionEvents {
-  /** Does the replica send this by itself, so that it passes a closed gate? */
+  /** Does the replica send this by itself, so that it passes a closed store proxy? */
   readonly isBackground: (statement: Statement, identity: string) => boolean;
   readonly isClosed: () => boolean;
   /** Is each statement of a batch a step of its own? */
   readonly splitsBatches: () => boolean;
   readonly onHeld: (step: Step) => void;
-  /** `isLost`: the store ended it unasked, as after a long idle time, or the client stopped waiting for a step. */
+  /** `isLost`: the store ended it by itself, as after a long idle time, or the client stopped waiting for a step. */
   readonly onEnded: (session: HeldSession, isLost: boolean) => void;
 }
 

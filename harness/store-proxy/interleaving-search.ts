@@ -14,8 +14,8 @@ export interface Interleaving extends Cost {
 
 /**
  * For equal requests it does not matter which one begins. `everywhere` also merges later states with their mirror
- * images. That pays if either request can win, and costs if the second one never gets far: all that the first one
- * uses then counts as a conflict.
+ * images. That saves work if either request can win. It adds work if the second one never gets far, because everything
+ * that the first one uses then counts as a conflict.
  */
 export type Symmetry = "none" | "at-start" | "everywhere";
 
@@ -58,7 +58,7 @@ export class InterleavingSearch {
     return { plan: [...ids.slice(0, index), id], switches, reorderings };
   }
 
-  /** Takes in the moves of an interleaving that was run. `planned`: how many of them its plan made. */
+  /** Records the moves of an interleaving that was run. `planned`: how many of them its plan made. */
   learn(interleaving: Interleaving, moves: readonly MadeMove[], planned = interleaving.plan.length): void {
     for (const { side, footprint } of moves) this.#footprints[side].add(footprint);
     const { visits, branches } = branchesOf(moves, planned, interleaving, this.#symmetry === "everywhere");
@@ -102,7 +102,7 @@ export class InterleavingSearch {
     return taken.side === delayed.side && this.isHarmless(taken) && !this.isHarmless(delayed);
   }
 
-  /** A step without a conflict can as well go first. The same switch then follows it, at the same cost. */
+  /** A step without a conflict can just as well go first. The same switch then follows it, at the same cost. */
   #isNeeded({ delayed: { side, footprint }, isParallel, isFree }: Branch): boolean {
     if (isFree || conflicts(footprint, this.#footprints[otherSide(side)])) return true;
     return isParallel && conflicts(footprint, this.#footprints[side]);

@@ -1,6 +1,6 @@
 /**
- * The phases of an operation, read from the statements that one request was seen to make. So faults can be placed at an
- * operation that has no failpoints. A phase that these statements do not show is missing.
+ * Derives the phases of an operation from the statements of one request. So faults can be placed in an operation that
+ * has no failpoints. A phase that these statements do not show is left out.
  */
 import type { Statement } from "./statement.ts";
 import { type Position, shortName } from "./statement-watch.ts";
@@ -16,7 +16,7 @@ export interface SeenStatement {
   readonly isSplitCommit: boolean;
 }
 
-/** Right before a statement, or right after it while its answer is on the way. */
+/** Right before a statement, or right after it while its response is on the way. */
 export interface Moment {
   readonly position: Position;
   readonly name: string;
@@ -32,7 +32,7 @@ export interface Moment {
 
 export type Moments = ReadonlyMap<string, Moment>;
 
-/** `effectTables`: where the books find effects. */
+/** `effectTables`: the tables from which the ground truth reads effects. */
 export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: readonly string[]): Moments {
   const at = (position: Position, index: number | undefined): Moment | null => momentAt(seen, position, index);
   const writes = indexesOf(seen, ({ statement }) => statement.kind === "write");
@@ -45,7 +45,8 @@ export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: 
   const isClaimedHere = writes.some((index) => seen[index]?.hasKey);
   const claimed = published.find((index) => index < (effect ?? seen.length - 1)) ?? first;
   const isAlone = seen[claimed + 1]?.isSplitCommit ?? false;
-  // All requests of a replica may share one connection to Redis. To hold the answer to a claim there would hold them all.
+  // All requests of a replica may share one connection to Redis. To hold the response to a claim there would hold them
+  // all.
   const isPublishedAtOnce = writes.includes(claimed) && published.includes(claimed);
   const isHeldAtNext = isAlone || (isPublishedAtOnce && effect === claimed + 1);
   const commit = seen.findLastIndex(({ statement }) => statement.kind === "commit");
@@ -65,7 +66,7 @@ export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: 
   );
 }
 
-/** A retry of a finished operation reads its answer. */
+/** A retry of a finished operation reads its response. */
 export function momentsOfReplay(seen: readonly SeenStatement[]): Moments {
   const last = momentAt(
     seen,
@@ -75,7 +76,10 @@ export function momentsOfReplay(seen: readonly SeenStatement[]): Moments {
   return new Map(last === null ? [] : [["replaying", last]]);
 }
 
-/** `firstUse`: what a request makes that finds no claim. A takeover begins where it first writes something else. */
+/**
+ * `firstUse`: the statements of a request that finds no claim. A takeover begins at the first write that differs from
+ * them.
+ */
 export function momentsOfTakeover(seen: readonly SeenStatement[], firstUse: readonly SeenStatement[]): Moments {
   const known = new Set(firstUse.map(({ name }) => name));
   const writes = indexesOf(seen, ({ statement }) => statement.kind === "write");

@@ -8,7 +8,7 @@ export interface Move {
   readonly side: Side;
   /** The same for this step in every interleaving. Steps of one kind on the same tables share it. */
   readonly name: string;
-  /** Tells parallel steps of one name apart: first by their text, then by the number of their arrival. */
+  /** Distinguishes parallel steps of one name: first by their text, then by the number of their arrival. */
   readonly text: string;
   readonly arrival: number;
   readonly access: Access;

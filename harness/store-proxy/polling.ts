@@ -10,9 +10,12 @@ export interface FinishedStep {
   readonly result: string;
 }
 
-/** Repeated groups of so many statements are a poll. */
+/** Repeated groups of up to this many statements are a poll. */
 const POLL_STEPS_MAX = 4;
-/** So many rounds show a poll with equal values, one whose values change (such as the time), and a habit that polls. */
+/**
+ * The rounds needed to recognise a poll: with equal values, with changing values (such as the time), and with a text in
+ * `habits`.
+ */
 const ROUNDS = { equal: 2, changing: 3, habit: 20 };
 
 /**
@@ -38,7 +41,7 @@ export function pollingSide(steps: readonly FinishedStep[], habits: Set<string> 
   return !isHabit || roundOf(alone, ROUNDS.habit, ({ statement }) => statement.text).length > 0 ? side : null;
 }
 
-/** The last steps, if they came so many times in a row with the same names and results. Otherwise none. */
+/** The last steps, if they repeated this many times in a row with the same names and results. Otherwise none. */
 function roundOf(
   steps: readonly FinishedStep[],
   rounds: number,

@@ -29,7 +29,7 @@ test("a result of which the client wants only some rows says how many came", asy
   expect(await step?.session.release()).toEqual({ result: "SELECT 1", hasFailed: false });
 });
 
-test("a pool that gives back all locks after each use makes no step, unless there is a lock", async () => {
+test("a pool that releases all locks after each use makes no step, unless there is a lock", async () => {
   await using postgres = await ScriptedPostgres.start(() => [message("C", "SELECT 1"), READY]);
   const { gate } = postgres;
   const client = await postgres.client();

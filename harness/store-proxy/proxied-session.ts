@@ -1,6 +1,6 @@
 /**
- * One connection of a replica to a store, which passes through the gate. While the gate is closed, the session holds
- * every statement until it is released, and keeps the answer back until it is delivered.
+ * One connection of a replica to a store, through the store proxy. While the proxy is closed, the session holds every
+ * statement until it is released, and keeps the response until it is delivered.
  */
 import type { Socket } from "node:net";
 import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
@@ -28,7 +28,7 @@ export class ProxiedSession implements HeldSession {
   #heldPart: Part | null = null;
   /** The open transaction has made a plain read. Its snapshot is taken by then at the latest. */
   #hasRead = false;
-  /** The step that the store works on. `isLeft`: the gate was opened meanwhile, so no `deliver` will come. */
+  /** The step that the store is executing. `isLeft`: the proxy was opened meanwhile, so no `deliver` will come. */
   #working: { readonly resolve: (result: StepResult) => void; isLeft: boolean } | null = null;
   #isBackground = false;
   /** The open transaction is that of a worker, which has looked for a job as it does while the replica is idle. */
@@ -142,7 +142,7 @@ export class ProxiedSession implements HeldSession {
     this.#hasRead = false;
   }
 
-  /** Holds the first command that decides something, once all that was sent before it is answered. */
+  /** Holds the first command that can affect other requests, once all earlier commands have their responses. */
   #advance(): void {
     while (this.#held === null && !this.#wire.isKeeping && !this.#isEnded) {
       const [next] = this.#waiting;
@@ -158,7 +158,10 @@ export class ProxiedSession implements HeldSession {
     }
   }
 
-  /** `begin` decides nothing, and neither does the end of a transaction in which no request has changed anything. */
+  /**
+   * `begin` cannot affect other requests. Neither can the end of a transaction in which no request has changed
+   * anything.
+   */
   #isDecision({ statement, identity }: Command): boolean {
     if (this.#isWorker || statement.kind === "none" || statement.kind === "begin") return false;
     if (isEnd(statement) && this.#locked.size > 0) return true;
@@ -209,7 +212,7 @@ export class ProxiedSession implements HeldSession {
     for (const table of lockedBy(statement)) this.#locked.add(table);
   }
 
-  /** Resolves with the answer, or when the connection ends. */
+  /** Resolves with the response, or when the connection ends. */
   #await(answer: Promise<StepResult>): Promise<StepResult> {
     return new Promise((resolve) => {
       const working = { resolve, isLeft: false };

@@ -39,7 +39,7 @@ export function isPlainFunction(qualified: string): boolean {
   return PLAIN_FUNCTIONS.has(name) || CATALOGUE_FUNCTION.test(name);
 }
 
-/** True for a pool's check, which reads no table, and for a driver's look at the catalogue. */
+/** True for a pool's check, which reads no table, and for a driver's query of the catalogue. */
 export function readsNoData({ reads, subqueries }: SqlNames): boolean {
   const tables = reads.filter((name) => !subqueries.includes(name));
   if (tables.length === 0) return reads.length === 0;

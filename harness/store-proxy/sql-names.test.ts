@@ -56,6 +56,6 @@ test.each([
   `with recursive tree(oid, depth) as (select oid, 0 from pg_catalog.pg_type union all
    select t.oid, depth + 1 from (select * from pg_catalog.pg_type) t, tree) select distinct * from tree`,
   "select column_name, if(is_nullable = 'YES', 1, 0) from information_schema.columns where table_schema = database()",
-])("what drivers ask about the server is no step: %s", (sql) => {
+])("what drivers ask about the server is not a step: %s", (sql) => {
   expect(readStatement(sql).kind).toBe("none");
 });

@@ -26,7 +26,7 @@ const NAME = /^[\p{L}\d_]/u;
 const QUERY = /^(select|with|values|update|delete|merge)$/;
 const MODIFIER = /^(only|lateral|ignore|low_priority|table)$/;
 const LIST_END = /^(select|with|values|set|where|group by|order by|having|window|limit|for|returning|update|into)$/;
-/** Words that stand before a parenthesis and are no functions. */
+/** Words that can come before a parenthesis and are not functions. */
 const KEYWORDS = new Set(
   (
     "all,and,any,array,as,between,by,case,check,conflict,distinct,else,end,except,filter,from,group,group by,having,ilike,in,index,insert," +

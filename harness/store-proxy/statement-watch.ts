@@ -1,6 +1,6 @@
 /**
- * Lets the statements of all replicas go on one by one, and says whose each of them is. Statements of the same name stand
- * at the same place of an operation, whichever request sends them.
+ * Passes on the statements of all replicas one by one, and finds the request that sent each. Statements of the same
+ * name are at the same position in an operation, no matter which request sends them.
  */
 
 import type { HeldSession, Step } from "./held-session.ts";
@@ -12,21 +12,21 @@ export interface Passing {
   readonly replica: number;
   /** Its text without values. A commit is named after the last write before it. */
   readonly name: string;
-  /** The request that sent it. Null: it shows nothing by which a request can be known. */
+  /** The request that sent it. Null: nothing in the statement identifies a request. */
   readonly owner: string | null;
 }
 
 export type Position = "before" | "after";
 
-/** What happens to a statement, or to its answer. */
+/** What happens to a statement, or to its response. */
 export type Decision = "go" | "cut" | "refuse";
 
 export interface WatchHooks {
-  /** The request whose key or reference is among these values. */
+  /** The request whose key or marker is among these values. */
   readonly ownerOf: (values: string) => string | null;
   /** A weaker guess, for a transaction without an owner so far. */
   readonly likelyOwnerOf: (values: string) => string | null;
-  /** Resolves when the statement, or after it its answer, may go on. Null: at once. */
+  /** Resolves when the statement, or after it its response, may continue. Null: at once. */
   readonly decide: (passing: Passing, position: Position) => Promise<Decision> | null;
 }
 
@@ -36,7 +36,7 @@ interface Transaction {
 }
 
 export class StatementWatch {
-  /** One for each gate, which begins to watch it and returns what ends that. */
+  /** One function for each store proxy. It starts to watch the proxy, and returns a function that stops. */
   readonly #watch: readonly (() => () => void)[];
   readonly #hooks: WatchHooks;
   readonly #transactions = new WeakMap<HeldSession, Transaction>();
@@ -54,7 +54,7 @@ export class StatementWatch {
   /** Watches every statement until the returned function is called. */
   begin(): () => void {
     this.#users += 1;
-    // The player of orders may have closed and opened the gates since then.
+    // The scheduler of interleavings may have closed and opened the proxies since then.
     this.#stop = this.#watch.map((watch) => watch());
     let isOver = false;
     return () => {
@@ -102,7 +102,7 @@ export class StatementWatch {
 const COMMIT_OF = "commit of ";
 const SQL = /^(select|insert|update|delete|merge|replace|with|call)\b/;
 
-/** Texts are cut to what tells statements apart: "insert into ledger", "the commit of update keys". */
+/** Texts are cut to what distinguishes statements: "insert into ledger", "the commit of update keys". */
 export function shortName(name: string): string {
   if (name.startsWith(COMMIT_OF)) return `the commit of ${shortName(name.slice(COMMIT_OF.length))}`;
   const write = /^(with\b.*?\()?\s*((?:insert into|update|delete from|merge into)\s+(?:only\s+)?[\w.$]+)/.exec(name);

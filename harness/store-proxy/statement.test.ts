@@ -17,7 +17,7 @@ test("a statement tells what it reads and writes, however names are written", ()
   expect(readStatement("SELECT * FROM keys WHERE key = 'a' FOR UPDATE").locks).toBe(true);
 });
 
-test("a pool's check decides nothing, and a look that begins with select 1 does", () => {
+test("a pool's check is not a step, and a lookup that begins with select 1 is", () => {
   expect(readStatement("select 1").kind).toBe("none");
   expect(readStatement('SELECT 1 AS "row_exists" FROM keys WHERE key = $1').kind).toBe("read");
 });

@@ -1,6 +1,6 @@
 /**
- * What a statement does, read from its text: which tables it reads and writes, and whether it locks. When in
- * doubt, a statement touches everything.
+ * What a statement does, read from its text: which tables it reads and writes, and whether it locks. A statement that
+ * is not understood counts as touching everything.
  */
 
 import { isPlainFunction, readsNoData } from "./sql-builtins.ts";
@@ -9,9 +9,9 @@ import { type SqlNames, sqlNames } from "./sql-names.ts";
 export type StatementKind = "read" | "write" | "begin" | "commit" | "rollback" | "none";
 
 export interface Statement {
-  /** The text with its literals, spaces, and quotes made equal, for people and for comparing. */
+  /** The text with its literals, spaces, and quotes normalised, for people and for comparing. */
   readonly text: string;
-  /** `none`: no decision. It changes nothing that another request can see, such as a setting or a pool's check. */
+  /** `none`: the statement changes nothing that another request can see, such as a setting or a pool's check. */
   readonly kind: StatementKind;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
@@ -67,7 +67,7 @@ function read(sql: string): Statement {
   return statementOf(text, names, { isUnderstood, takesLocks: ROW_LOCK.test(text) });
 }
 
-/** A statement that reads or changes data. */
+/** Builds a statement that reads or changes data. */
 export function statementOf(
   text: string,
   names: SqlNames,
@@ -98,7 +98,10 @@ export function withoutTexts(sql: string): string {
   });
 }
 
-/** `"public"."Keys"` and `public.keys`, 'a' and 'b', one space and a line break: equal statements read equally. */
+/**
+ * Normalises a text, so that these are equal: `"public"."Keys"` and `public.keys`, 'a' and 'b', a space and a line
+ * break.
+ */
 export function plainText(sql: string): string {
   return withoutTexts(sql)
     .toLowerCase()
@@ -109,7 +112,7 @@ export function plainText(sql: string): string {
     .trim();
 }
 
-/** What a commit publishes or a rollback gives back concerns whatever touches the same tables. */
+/** A commit or a rollback affects every statement that touches the same tables. */
 export function publishes(written: readonly string[], other: Statement): boolean {
   return other.touchesAll || shares(written, touched(other));
 }

@@ -11,7 +11,7 @@ import type { Statement } from "./statement.ts";
 export class StoreProxy implements AsyncDisposable {
   readonly #listeners: Server[] = [];
   readonly #sessions = new Set<HeldSession>();
-  /** Statements that the replica sends by itself, such as a cleanup on a timer. They pass a closed gate. */
+  /** Statements that the replica sends by itself, such as a cleanup on a timer. A closed proxy does not hold them. */
   readonly #background = new Set<string>();
   /** The tables that those statements write. */
   readonly backgroundWrites = new Set<string>();
@@ -57,7 +57,7 @@ export class StoreProxy implements AsyncDisposable {
     return (door.address() as AddressInfo).port;
   }
 
-  /** The scheduler of an interleaving releases the steps, not an escort that only watches them. */
+  /** The steps are released by the scheduler of an interleaving, not by an `escort` that only watches them. */
   get isScheduled(): boolean {
     return this.#isClosed && this.#escort === null;
   }
@@ -70,12 +70,12 @@ export class StoreProxy implements AsyncDisposable {
     return this.#sessions;
   }
 
-  /** The statements that wait here, the one that came first at the front. */
+  /** The statements that wait here, oldest first. */
   get held(): readonly Step[] {
     return [...this.#sessions].flatMap(({ held }) => held ?? []).sort((one, other) => one.heldAt - other.heldAt);
   }
 
-  /** Has the store ended a session, or a client given up on a step, since the gate was closed? */
+  /** Has the store ended a session, or a client given up on a step, since the proxy was closed? */
   get hasLostSession(): boolean {
     return this.#hasLostSession;
   }
@@ -97,15 +97,15 @@ export class StoreProxy implements AsyncDisposable {
   }
 
   /**
-   * Gives every statement from now on to `escort`, which lets it go on. The function that it returns ends that, and the
-   * escort still gets what waits by then.
+   * Gives every statement from now on to `escort`, which releases it. The returned function ends that. `escort` still
+   * gets the statements that are waiting at that time.
    */
   watch(escort: (step: Step) => void, isOfRequest: (identity: string) => boolean = () => false): () => void {
     this.#isOfRequest = isOfRequest;
     this.#escort = escort;
     this.#isClosed = true;
     return () => {
-      // Meanwhile the gate may have been closed for good.
+      // Meanwhile the proxy may have been closed permanently.
       if (this.#escort === escort) this.#isClosed = false;
     };
   }

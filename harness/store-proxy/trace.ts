@@ -45,7 +45,7 @@ class Trace {
       : this.#changes.find(({ move }) => move.side === side && move.arrival === unlocks);
   }
 
-  /** A statement that found nothing tells its request the same, whatever came before it. */
+  /** A statement that found nothing gives its request the same result, no matter what came before it. */
   #hashOf(id: string, move: Traced): number {
     const isEmpty = move.isEmpty || move.unlocks !== undefined;
     let before = 0;

@@ -1,4 +1,6 @@
-/** A connection of a replica, the connection to the store that belongs to it, and the answers kept back between them. */
+/**
+ * A connection of a replica, the connection to the store that belongs to it, and the responses kept back between them.
+ */
 import { connect, type Socket } from "node:net";
 
 /** `path`: a socket file. */
@@ -8,8 +10,8 @@ interface WireEvents {
   readonly clientSent: (bytes: Buffer) => void;
   readonly storeSent: (bytes: Buffer) => void;
   /**
-   * `byStore`: the store ended its connection first. A reset says so too: it answers a statement that was on its way when
-   * the store had ended the session.
+   * `byStore`: the store ended its connection first. A reset means the same: it is the reaction to a statement that was
+   * in transit when the store ended the session.
    */
   readonly ended: (byStore: boolean) => void;
 }
@@ -17,7 +19,7 @@ interface WireEvents {
 export class Wire {
   readonly #client: Socket;
   readonly #store: Socket;
-  /** Null: answers pass at once. */
+  /** Null: responses pass at once. */
   #kept: Buffer[] | null = null;
 
   constructor(client: Socket, upstream: Upstream, { clientSent, storeSent, ended }: WireEvents) {
@@ -46,12 +48,12 @@ export class Wire {
     else this.#kept.push(bytes);
   }
 
-  /** Keeps answers back until `flush`. */
+  /** Keeps responses back until `flush`. */
   keep(): void {
     this.#kept ??= [];
   }
 
-  /** Takes out the answers that were kept so far. The client does not get them. */
+  /** Takes out the responses that were kept so far. The client does not get them. */
   takeKept(): readonly Buffer[] {
     return this.#kept?.splice(0) ?? [];
   }
