@@ -18,7 +18,7 @@ const storeProxies: readonly StoreProxy[] = ["last-body-byte", "last-header-byte
 
 for (const gate of storeProxies) {
   test.each(Object.entries(requests))(
-    `${gate}: of %s only the bytes behind the gate are missing`,
+    `${gate}: of %s only the bytes behind the barrier are missing`,
     async (_, request) => {
       await using server = await RawServer.start(wholeResponse);
       const exchange = openExchange(server.url, request, { gate, timeoutMs: 5_000 });
@@ -54,14 +54,14 @@ test("each wake sends one more byte, and the release sends the rest", async () =
   }
 });
 
-test("a release before the request waits at its gate sends the whole request", async () => {
+test("a release before the request waits at its barrier sends the whole request", async () => {
   await using server = await RawServer.start(wholeResponse);
   const exchange = openExchange(server.url, post("{}"), { gate: "last-body-byte", timeoutMs: 5_000 });
   exchange.release();
   expect(await exchange.outcome).toMatchObject({ kind: "responded", status: 201 });
 });
 
-test("a large answer is complete although the connection closes after it", async () => {
+test("a large response is complete although the connection closes after it", async () => {
   const body = "y".repeat(3_000_000);
   await using server = await RawServer.start((connection) => {
     if (!isWhole(connection.received())) return;
@@ -97,7 +97,7 @@ async function settledReceipt(server: RawServer): Promise<string> {
   return before;
 }
 
-/** Where each gate must hold the request back. */
+/** Where each barrier must hold the request back. */
 function heldFrom(request: string, gate: StoreProxy): number {
   if (gate === "none") return 0;
   if (gate === "last-header-byte") return request.indexOf("\r\n\r\n") + 3;

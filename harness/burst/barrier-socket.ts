@@ -1,13 +1,13 @@
 /**
  * A socket that holds back the end of a request. `node:http` writes the whole request into it. `sendUpTo` sends
- * everything before the gate, and `release` sends the rest. So Node writes the HTTP, and a release is one write for
+ * everything before the barrier, and `release` sends the rest. So Node writes the HTTP, and a release is one write for
  * each connection.
  */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import type { StoreProxy } from "../model/run/event.ts";
 
-/** The number of bytes before the gate that are kept to wake the target, one at a time. */
+/** The number of bytes before the barrier that are kept to wake the target, one at a time. */
 export const WAKE_BYTES = 6;
 
 export class BarrierSocket extends Duplex {
@@ -31,18 +31,18 @@ export class BarrierSocket extends Duplex {
       this.push(null);
     });
     connection.on("error", (error) => this.destroy(error));
-    // After a regular end, a part of the answer may still wait to be read.
+    // After a regular end, a part of the response may still wait to be read.
     connection.on("close", () => {
       if (!this.#isEnded) this.destroy();
     });
   }
 
-  /** Sends the request up to its gate, except the bytes for `wake`. Resolves when the kernel has taken them. */
+  /** Sends the request up to its barrier, except the bytes for `wake`. Resolves when the kernel has taken them. */
   sendUpTo(gate: StoreProxy): Promise<void> {
     const request = Buffer.concat(this.#written);
     this.#written = [];
     this.#isAtBarrier = true;
-    // After an early release the gate is open, and the whole request goes out.
+    // After an early release the barrier is open, and the whole request goes out.
     const gateAt = this.#isOpen ? request.length : positionOf(gate, request);
     const until = this.#isOpen ? gateAt : wakeBytesFrom(request, gateAt);
     this.#rest = request.subarray(until);
@@ -53,7 +53,7 @@ export class BarrierSocket extends Duplex {
     });
   }
 
-  /** Sends one more byte before the gate, as long as there is one. */
+  /** Sends one more byte before the barrier, as long as there is one. */
   wake(): void {
     if (this.#isOpen || this.#wakeBytes === 0) return;
     this.#connection.write(this.#rest.subarray(0, 1));
@@ -92,7 +92,7 @@ export class BarrierSocket extends Duplex {
 
 const END_OF_HEADERS = "\r\n\r\n";
 
-/** The offset of the first byte that the gate holds back. */
+/** The offset of the first byte that the barrier holds back. */
 function positionOf(gate: StoreProxy, request: Buffer): number {
   switch (gate) {
     case "last-header-byte":
@@ -104,7 +104,7 @@ function positionOf(gate: StoreProxy, request: Buffer): number {
   }
 }
 
-/** A gate in the body holds back no byte of the headers, because a target may answer to the headers alone. */
+/** A barrier in the body holds back no byte of the headers, because a target may respond to the headers alone. */
 function wakeBytesFrom(request: Buffer, gateAt: number): number {
   const body = bodyFrom(request);
   return Math.max(0, gateAt - WAKE_BYTES, body <= gateAt ? body : 0);

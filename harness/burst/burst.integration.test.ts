@@ -7,7 +7,7 @@ import type { HttpRequest } from "../model/target/operation.ts";
 import { type BurstOptions, type BurstRequest, burst, type Completion } from "./burst.ts";
 
 const CREATED = "HTTP/1.1 201 Created\r\ncontent-length: 2\r\n\r\n{}";
-/** A busy machine answers in this time. */
+/** A busy machine responds in this time. */
 const TIMEOUT_MS = 1_500;
 const STORE_PROXIES: readonly StoreProxy[] = ["last-body-byte", "last-header-byte", "none"];
 
@@ -84,7 +84,7 @@ test("requests go to the replicas that they name", async () => {
   expect([one.connections.length, other.connections.length]).toEqual([2, 3]);
 });
 
-test("a request that takes another way still names its replica as the host", async () => {
+test("a request that takes another route still names its replica as the host", async () => {
   await using server = await RawServer.start(behave);
   await using way = await RawServer.start(behave);
   const named = new URL(`http://target.example:${server.url.port}`);
@@ -93,7 +93,7 @@ test("a request that takes another way still names its replica as the host", asy
   expect(server.received).toBe("");
 });
 
-test("a client closes its connection after its time, unless the answer came first", async () => {
+test("a client closes its connection after its time, unless the response came first", async () => {
   await using server = await RawServer.start(behave);
   const timers = countOf("Timeout");
   const completions = await fire(
@@ -166,7 +166,7 @@ test("HTTP/2: each replica gets one connection, and none stays open", async () =
   await untilNothingIsOpen(one, other);
 });
 
-test("an empty burst is no error, and a burst without a URL is one", async () => {
+test("an empty burst is not an error, but a burst without a URL is", async () => {
   expect(await fire([], { gate: "http2" })).toEqual([]);
   await expect(fire([requestTo("/")], { gate: "none" })).rejects.toThrow("no URL");
 });

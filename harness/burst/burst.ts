@@ -1,6 +1,6 @@
 /**
- * Sends a burst of requests. Each request has a gate, which holds back its last bytes. When every request waits at its
- * gate, all are released in one tick.
+ * Sends a burst of requests. Each request has a barrier, which holds back its last bytes. When every request waits at
+ * its barrier, all are released in one tick.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StoreProxy } from "../model/run/event.ts";
@@ -12,9 +12,9 @@ import { Http2Connections } from "./http2-connections.ts";
 import { urlOf } from "./replica-url.ts";
 
 /**
- * After the kernel has taken the bytes, the target still has to accept the connections and read the headers. What it
- * reads only after the release spreads the arrivals. The harness cannot see when the target is done, but both sides
- * have about the same work. So the target gets as much time as the harness needed, within these limits.
+ * After the kernel has taken the bytes, the target still has to accept the connections and read the headers. Anything
+ * that it reads only after the release spreads the arrivals out. Idemproof cannot see when the target is done, but both
+ * sides have about the same work. So the target gets as much time as Idemproof needed, within these limits.
  */
 const SETTLE_MS = 3;
 const SETTLE_MS_EACH = 0.2;
@@ -22,8 +22,8 @@ const SETTLE_MS_MAX = 100;
 /** The target reads one byte from each connection in this time. */
 const WAKE_PAUSE_MS = 1;
 /**
- * The harness sleeps after the release. On a busy machine the target shares its processor, and work of the harness
- * would lie between the first and the last arrival.
+ * Idemproof sleeps after the release. On a busy machine the target shares its processor, so any work here would delay
+ * the later arrivals.
  */
 const YIELD_MS = 2;
 /** Limit for a target that does not accept the connections. */
@@ -32,9 +32,9 @@ const BARRIER_MS = 6_000;
 export interface BurstRequest extends ClientAbort {
   readonly replica: number;
   readonly request: HttpRequest;
-  /** Another way to the replica than its own URL. */
+  /** A URL that leads to the replica by another route. */
   readonly url?: URL;
-  /** For what is no HTTP request, such as a message. */
+  /** For anything that is not an HTTP request, such as a message. */
   readonly open?: (options: ExchangeOptions) => Exchange;
 }
 
@@ -44,7 +44,7 @@ export interface BurstOptions {
   readonly urls: readonly URL[];
   readonly http2Urls: readonly URL[];
   readonly now: () => Micros;
-  /** Aborted when the run is to stop. The clients then close their connections. */
+  /** Aborted when the run must stop. The clients then close their connections. */
   readonly signal?: AbortSignal;
 }
 
@@ -69,7 +69,7 @@ export async function burst(
   };
   const stop = (): void => {
     abortAll();
-    // A connection may still wait for a round trip, and the burst with it.
+    // A connection may still be waiting for a round trip, which blocks the burst too.
     connections[Symbol.dispose]();
   };
   options.signal?.addEventListener("abort", stop);
@@ -110,7 +110,7 @@ function open(sent: BurstRequest, options: BurstOptions, connections: Http2Conne
   if (gate === "http2") return connections.to(replica).open(request, { gate, timeoutMs });
   const own = urlOf(options.urls, replica);
   if (url === undefined) return openExchange(own, request, { gate, timeoutMs });
-  // Some targets answer only requests that name their own host.
+  // Some targets respond only to requests that name their own host.
   const headers = { host: own.host, ...request.headers };
   return openExchange(url, { ...request, headers }, { gate, timeoutMs });
 }
@@ -128,7 +128,7 @@ function settleMs(exchanges: number, openingMs: number): number {
 
 /**
  * A target that slept while the requests settled reads its next bytes slowly, and these would be the released ones. One
- * more byte on each connection, several times, keeps the target at work until the release.
+ * more byte on each connection, several times, keeps the target busy until the release.
  */
 async function keepAwake(exchanges: readonly Exchange[]): Promise<void> {
   for (let times = 1; times < WAKE_BYTES; times += 1) {
@@ -148,7 +148,7 @@ function releaseAll(exchanges: readonly Exchange[], now: () => Micros): readonly
   return releasedAt;
 }
 
-/** A target may answer before the release. A request never completes before it was released. */
+/** A target may respond before the release. A request never completes before it was released. */
 function completionOf(outcome: Outcome, releasedAt: Micros, completedAt: Micros): Completion {
   return { releasedAt, completedAt: Math.max(completedAt, releasedAt), outcome };
 }

@@ -1,10 +1,10 @@
-/** Clients of a burst that close their connection before the answer comes. */
+/** Clients of a burst that close their connection before the response comes. */
 import type { Exchange } from "./exchange.ts";
 
 export interface ClientAbort {
-  /** The client closes its connection this long after the release. Null: it waits for the answer. */
+  /** The client closes its connection this long after the release. Null: it waits for the response. */
   readonly abortAfterMs: number | null;
-  /** `abortAfterMs` counts from here when this settles after the release. */
+  /** If this settles after the release, `abortAfterMs` counts from that moment. */
   readonly abortSince?: Promise<void>;
 }
 

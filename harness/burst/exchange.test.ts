@@ -19,7 +19,7 @@ afterAll(() => certificate[Symbol.dispose]());
 
 const ofOurs: readonly [name: string, reply: (socket: Socket) => unknown, outcome: object][] = [
   [
-    "interim answers before the final one",
+    "interim responses before the final one",
     (socket) => socket.write(`HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n${CREATED}`),
     created,
   ],
@@ -37,7 +37,7 @@ test.each<[string, (socket: Socket) => unknown]>([
   ["nothing", () => undefined],
   ["headers that never end", (socket) => dribble(socket, "HTTP/1.1 200 OK\r\n", "x: y\r\n")],
   ["a body that stalls", (socket) => socket.write("HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nhalf")],
-  ["interim answers only", (socket) => dribble(socket, "", "HTTP/1.1 102 Processing\r\n\r\n")],
+  ["interim responses only", (socket) => dribble(socket, "", "HTTP/1.1 102 Processing\r\n\r\n")],
 ])("%s until the limit is a timeout", async (_, reply) => {
   await using server = await RawServer.start(({ socket, received }) => {
     if (isWhole(received())) reply(socket);
@@ -57,7 +57,7 @@ test("the limit counts from the release", async () => {
   expect(await exchange.outcome).toMatchObject(created);
 });
 
-test("an oversized answer is read up to the limit, and the connection closes", async () => {
+test("an oversized response is read up to the limit, and the connection closes", async () => {
   const mebibyte = Buffer.alloc(1024 * 1024, "y");
   let taken = 0;
   await using server = await RawServer.start(({ socket, received }) => {
@@ -97,7 +97,7 @@ test("a request that cannot be written is refused before anything is sent", asyn
   expect(server.received).toBe("");
 });
 
-test("an answer before the release is the outcome, and the release then starts nothing", async () => {
+test("a response before the release is the outcome, and the release then starts nothing", async () => {
   await using server = await RawServer.start(({ socket, received }) => {
     if (received().includes("\r\n\r\n")) socket.write("HTTP/1.1 401 Unauthorized\r\ncontent-length: 0\r\n\r\n");
   });
@@ -110,10 +110,10 @@ test("an answer before the release is the outcome, and the release then starts n
   expect(countOf("Timeout")).toBeLessThanOrEqual(timers);
 });
 
-test("a request does not ask for a close, which would reset the connection of a target that answers early", async () => {
+test("a request does not ask for a close, which would reset the connection of a target that responds early", async () => {
   await using server = await RawServer.start(({ socket, received }) => {
     if (!received().includes("\r\n\r\n")) return;
-    // Closing a connection with unread bytes resets it, and an answer that the client has not read by then is lost.
+    // Closing a connection with unread bytes resets it, and a response that the client has not read by then is lost.
     if (/^connection: close/im.test(received().toString())) socket.resetAndDestroy();
     else socket.write(CREATED);
   });
@@ -190,7 +190,7 @@ test("a TLS target whose certificate is not trusted is refused, with the reason"
 });
 
 test.each(["localhost", "127.0.0.1"])(
-  "a TLS target at %s whose certificate is trusted, through every gate",
+  "a TLS target at %s whose certificate is trusted, through every barrier",
   async (host) => {
     await using server = await tlsTarget();
     const outcomes = await firedByTrustingProcess(new URL(`https://${host}:${server.url.port}`));

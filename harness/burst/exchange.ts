@@ -13,30 +13,30 @@ import { ResponseReader, responseHeaders } from "./response-reader.ts";
 import { Settlement } from "./settlement.ts";
 
 export interface Exchange {
-  /** Settles when the request waits at its gate, or already has its outcome. Never rejects. */
+  /** Settles when the request waits at its barrier, or already has its outcome. Never rejects. */
   readonly atGate: Promise<void>;
   /** Sends the rest of the request and starts the timeout. */
   release(): void;
-  /** Sends one more byte, to keep the target awake. The bytes behind the gate stay. */
+  /** Sends one more byte, to keep the target awake. The bytes behind the barrier are still held. */
   wake(): void;
   /** The first half of `release`: one write and nothing else. A burst does all of these before any second half. */
   sendRest(): void;
   /** The second half of `release`. */
   startTimeout(): void;
-  /** Closes the connection as a client does that no longer wants the answer. */
+  /** Closes the connection like a client that no longer wants the response. */
   abort(): void;
   readonly outcome: Promise<Outcome>;
 }
 
 export interface ExchangeOptions {
   readonly gate: StoreProxy;
-  /** From the release to the end of the answer. */
+  /** From the release to the end of the response. */
   readonly timeoutMs: number;
-  /** Keeps the whole answer up to this limit. Default: what the history records. */
+  /** Keeps the whole response up to this limit. Default: what the history records. */
   readonly bytesMax?: number;
 }
 
-/** Opens a connection and sends the request up to its gate. Neither throws nor rejects. */
+/** Opens a connection and sends the request up to its barrier. Neither throws nor rejects. */
 export function openExchange(base: URL, request: HttpRequest, options: ExchangeOptions): Exchange {
   const connection = connectTo(base);
   const socket = new BarrierSocket(connection);
@@ -108,8 +108,8 @@ function send(
       port: base.port,
       method: request.method,
       path: joinPath(base, request.path),
-      // The harness closes the connection itself. A target that is told to close may answer the headers alone and close
-      // at once. The rest of the request is then unread, so the connection is reset and the answer is lost.
+      // Idemproof closes the connection itself. A target that is told to close may respond to the headers alone and
+      // close at once. The rest of the request is then unread, so the connection is reset and the response is lost.
       headers: {
         connection: "keep-alive",
         ...request.headers,
@@ -129,7 +129,7 @@ function receive(client: ClientRequest, opening: Opening, settlement: Settlement
     hasResponse = true;
     void readResponse(response, bytesMax, () => failure).then((outcome) => settlement.settle(outcome));
   });
-  // After the first bytes of an answer, `readResponse` decides how it ended.
+  // After the first bytes of a response, `readResponse` decides how it ended.
   client.on("error", (error: NodeJS.ErrnoException) => {
     failure = error;
     if (!hasResponse) settlement.settle(outcomeOfError(error, opening.isDone()));

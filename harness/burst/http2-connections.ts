@@ -1,5 +1,5 @@
 /**
- * The HTTP/2 connections of a burst. Each replica has one, or as many as its limit for simultaneous requests calls for.
+ * The HTTP/2 connections of a burst. Each replica has one, or as many as its limit for simultaneous requests requires.
  */
 import { Http2Connection } from "./http2-exchange.ts";
 import { urlOf } from "./replica-url.ts";
@@ -27,7 +27,7 @@ export class Http2Connections implements Disposable {
       [...this.#open.values()].map(async (connected) => {
         const [first] = connected.all;
         connected.streamsMax = Math.max(1, (await first?.streamsMax(SETTINGS_MS)) ?? Infinity);
-        // The requests then show themselves how the target fails.
+        // In that case the outcomes of the requests show how the target fails.
         if (first?.hasEnded) connected.all.length = 0;
       }),
     );

@@ -25,12 +25,12 @@ const indeterminate = (reason: string) => ({ kind: "indeterminate", reason });
 /** What a server that writes single frames does with a request, and the expected outcome. */
 const answers: readonly [name: string, reply: (socket: Socket, stream: number) => unknown, outcome: object][] = [
   [
-    "a whole answer",
+    "a whole response",
     (socket, id) => send(socket, frames.answer(id), frames.body(id, "all", { isLast: true })),
     { kind: "responded", status: 200, body: { text: "all", bytes: 3 } },
   ],
   [
-    "a whole answer and a reset behind it",
+    "a whole response and a reset behind it",
     (socket, id) => send(socket, frames.answer(id), frames.body(id, "all", { isLast: true }), frames.reset(id, 0)),
     { kind: "responded", status: 200, body: { text: "all", bytes: 3 } },
   ],
@@ -96,7 +96,7 @@ test.each<[string, (socket: Socket, stream: number) => unknown]>([
   await untilNothingIsOpen(server);
 });
 
-test("GOAWAY in a burst: the streams before it get answers, the others are refused, and the burst ends", async () => {
+test("GOAWAY in a burst: the streams before it get responses, the others are refused, and the burst ends", async () => {
   await using server = await startRawHttp2((socket, id) => {
     if (id === 5) send(socket, frames.goAway(3, 0));
     if (id <= 3) setTimeout(() => send(socket, frames.answer(id), frames.body(id, "all", { isLast: true })), 50);
@@ -106,7 +106,7 @@ test("GOAWAY in a burst: the streams before it get answers, the others are refus
   expect(outcomes).toMatchObject([{ status: 200 }, { status: 200 }, refused, refused]);
 });
 
-test("interim answers, trailers, and an error status do not change the outcome", async () => {
+test("interim responses, trailers, and an error status do not change the outcome", async () => {
   await using server = await http2Server((stream) => {
     stream.additionalHeaders({ ":status": 103 });
     stream.respond({ ":status": 422, "x-a": "1" }, { waitForTrailers: true });
@@ -120,7 +120,7 @@ test("interim answers, trailers, and an error status do not change the outcome",
   });
 });
 
-test("an answer before the release is the outcome", async () => {
+test("a response before the release is the outcome", async () => {
   await using server = await http2Server(
     () => undefined,
     (stream) => {
@@ -131,7 +131,7 @@ test("an answer before the release is the outcome", async () => {
   expect(await fired(server.url, LONG_MS)).toMatchObject({ kind: "responded", status: 401 });
 });
 
-test("an oversized answer is read up to the limit", async () => {
+test("an oversized response is read up to the limit", async () => {
   const mebibyte = Buffer.alloc(1024 * 1024, "y");
   let taken = 0;
   await using server = await http2Server((stream) => {
@@ -264,7 +264,7 @@ test("a request that cannot be sent is refused, and the others go out", async ()
   expect(outcomes).toMatchObject([{ kind: "responded" }, { kind: "refused" }]);
 });
 
-test("a target that speaks only HTTP/1.1 gives no answer, and does not block the burst", async () => {
+test("a target that speaks only HTTP/1.1 gives no response, and does not block the burst", async () => {
   await using server = await listening(createHttp1((_, response) => response.end("{}")));
   expect(await fired(server.url, LONG_MS)).toMatchObject({ kind: "indeterminate" });
 });

@@ -50,8 +50,8 @@ export class Http2Connection implements Disposable {
   }
 
   /**
-   * How many requests the target takes at once on one connection, as far as it has said. It refuses streams beyond that (RFC
-   * 9113 section 5.1.2).
+   * How many requests the target takes at once on one connection, according to its settings so far. It refuses streams
+   * beyond that (RFC 9113 section 5.1.2).
    */
   async streamsMax(waitMs: number): Promise<number> {
     const limit = new AbortController();
@@ -136,8 +136,8 @@ export class Http2Connection implements Disposable {
       hasResponse = true;
       void readResponse(stream, headers, bytesMax).then((outcome) => settlement.settle(outcome));
     });
-    // After the first bytes of an answer, `readResponse` decides how it ended. A stream hears of a lost connection before
-    // its session does.
+    // After the first bytes of a response, `readResponse` decides how it ended. A stream reports a lost connection
+    // before its session does.
     const lose = (error: Error | null): void => {
       if (!hasResponse) settlement.settle(this.#lost(stream, causeOf(error) ?? this.#failure));
     };
@@ -148,7 +148,7 @@ export class Http2Connection implements Disposable {
   #lost(stream: ClientHttp2Stream, error: NodeJS.ErrnoException | null): Outcome {
     if (!this.#isConnected) return { kind: "refused", reason: error?.code ?? error?.message ?? "closed" };
     if (error?.code === "ERR_HTTP2_ERROR") return malformed(error);
-    // The target has not looked at the request (RFC 9113 section 8.7).
+    // The target has not processed the request (RFC 9113 section 8.7).
     if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM) return { kind: "refused", reason: "REFUSED_STREAM" };
     // A stream that ends while its connection stays open was reset.
     const reason = !this.#session.closed ? "reset" : error === null ? "closed" : lossOf(error);

@@ -1,4 +1,4 @@
-/** The outcome of a request that got no whole answer. */
+/** The outcome of a request that got no whole response. */
 import type { IndeterminateReason, Outcome } from "../model/target/operation.ts";
 
 /** Before there is a connection, nothing can have been executed. */
@@ -8,7 +8,7 @@ export function outcomeOfError(error: NodeJS.ErrnoException, isConnected: boolea
   return { kind: "indeterminate", reason: lossOf(error) };
 }
 
-/** The answer had begun. `error` is null when the connection closed without one. */
+/** The response had begun. `error` is null when the connection closed without one. */
 export function truncatedBy(error: NodeJS.ErrnoException | null): Outcome {
   if (error !== null && isMalformed(error)) return malformed(error);
   return { kind: "indeterminate", reason: "truncated" };

@@ -20,7 +20,7 @@ function flight(from: number, until: number, changes: Partial<Flight> = {}): Fli
   };
 }
 
-/** A flight whose answer has the target's times. */
+/** A flight whose response has the target's times. */
 function timed(from: number, until: number, arrived: string, answered: string, changes: Partial<Flight> = {}): Flight {
   const headers = { "arrived-micros": arrived, "answered-micros": answered };
   return flight(from, until, { outcome: answer(201, {}, headers), ...changes });
@@ -132,7 +132,7 @@ test("each replica has its own clock", () => {
   expect(receipt(flights, ARRIVED_ONLY).inFlight).toBe(2);
 });
 
-test("an answer time before the arrival time is ignored", () => {
+test("a response time before the arrival time is ignored", () => {
   const flights = [timed(0, 100, "1000", "900"), timed(0, 100, "1010", "soon")];
   expect(receipt(flights, NAMES)).toMatchObject({ measuredBy: "target", inFlight: 2 });
 });

@@ -2,7 +2,7 @@
 import type { RaceReceipt, StoreProxy } from "../model/run/event.ts";
 import type { Headers, Micros, Outcome } from "../model/target/operation.ts";
 
-/** One attempt of a burst. Its times are those of the harness's clock. */
+/** One attempt of a burst. Its times are those of Idemproof's clock. */
 export interface Flight {
   readonly attemptId: string;
   /** Attempts with the same text race each other. It is their key. */
@@ -13,7 +13,7 @@ export interface Flight {
   readonly outcome: Outcome;
 }
 
-/** Names of the answer headers with the times at which a request arrived and its answer left. */
+/** Names of the response headers with the times at which a request arrived and its response left. */
 export interface ArrivalHeaders {
   readonly header: string;
   readonly answered?: string | undefined;
@@ -21,7 +21,7 @@ export interface ArrivalHeaders {
 
 /**
  * A larger difference between the clocks of two replicas means that they run on different hosts, or that a clock is
- * wrong. The times of each replica are then converted to the harness's clock. A smaller difference is the time that
+ * wrong. The times of each replica are then converted to Idemproof's clock. A smaller difference is the time that
  * requests waited.
  */
 const ONE_CLOCK_MICROS = 60_000_000;
@@ -95,9 +95,9 @@ function microsIn(headers: Headers, name: string): number | null {
 }
 
 /**
- * The upper limit of how far each replica's clock is ahead of the harness's. The fastest request sets it. It converts
- * the end of an answer to the clock of the target. The client's waiting time cannot replace it: when requests queue at
- * the target, that time includes the queue, and requests that ran one after another would seem to overlap.
+ * The upper limit of how far each replica's clock is ahead of Idemproof's. The fastest request sets it. It converts the
+ * end of a response to the clock of the target. The client's waiting time cannot replace it: when requests queue at the
+ * target, that time includes the queue, and requests that ran one after another would seem to overlap.
  */
 function clocksOf(arrivals: readonly Arrival[]): ReadonlyMap<number, number> {
   const clocks = new Map<number, number>();

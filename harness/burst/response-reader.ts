@@ -4,11 +4,11 @@ import { createHash } from "node:crypto";
 import type { Body, Headers, Outcome } from "../model/target/operation.ts";
 import { decoded } from "./content-encoding.ts";
 
-/** No order or payment API answers with more. */
+/** No order or payment API responds with more. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
-/** The history keeps this much of an answer. Longer answers are compared by their digest. */
+/** The history keeps this much of a response. Longer responses are compared by their digest. */
 const RECORDED_BYTES_MAX = 16 * 1024;
-/** Stands before a body that no client can read, so that it never equals a readable one. */
+/** Prefix for a body that no client can read, so that it never equals a readable one. */
 const CORRUPT = Buffer.from("(not encoded as Content-Encoding says) ");
 
 export class ResponseReader {
@@ -17,13 +17,13 @@ export class ResponseReader {
   readonly #recordMax: number;
   #bytes = 0;
 
-  /** With `bytesMax` the whole answer is kept, up to this limit. By default the limits of the history hold. */
+  /** With `bytesMax` the whole response is kept, up to this limit. By default the limits of the history hold. */
   constructor(bytesMax?: number) {
     this.#readMax = bytesMax ?? RESPONSE_BYTES_MAX;
     this.#recordMax = bytesMax ?? RECORDED_BYTES_MAX;
   }
 
-  /** False when the answer exceeds the limit. */
+  /** False when the response exceeds the limit. */
   add(chunk: Buffer): boolean {
     this.#bytes += chunk.length;
     if (this.#bytes > this.#readMax) return false;
@@ -57,7 +57,7 @@ export class ResponseReader {
   }
 }
 
-/** The headers of an answer, with repeated ones joined and without the pseudo-headers of HTTP/2. */
+/** The headers of a response, with repeated ones joined and without the pseudo-headers of HTTP/2. */
 export function responseHeaders(headers: NodeJS.Dict<string | string[] | number>): Headers {
   return Object.fromEntries(
     Object.entries(headers)

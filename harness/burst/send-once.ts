@@ -1,11 +1,11 @@
-/** Sends one request that belongs to no scenario: to see whether a target is ready, or to read its books. */
+/** Sends one request that belongs to no scenario: to see whether a target is ready, or to read its ground truth. */
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { type Exchange, openExchange } from "./exchange.ts";
 
 export interface SendOptions {
-  /** From the release to the end of the answer. */
+  /** From the release to the end of the response. */
   readonly timeoutMs: number;
-  /** Keeps the whole answer up to this limit. Default: what the history records. */
+  /** Keeps the whole response up to this limit. Default: what the history records. */
   readonly bytesMax?: number;
   readonly signal: AbortSignal;
 }
@@ -32,24 +32,24 @@ export async function outcomeOf(exchange: Exchange, signal: AbortSignal): Promis
   }
 }
 
-/** Why there was no answer, to complete a sentence such as "GET /health got …". */
+/** Why there was no response, to complete a sentence such as "GET /health got …". */
 export function lossInWords(outcome: Exclude<Outcome, { kind: "responded" }>, timeoutMs: number): string {
   if (outcome.kind === "refused") return `no connection (${outcome.reason})`;
   switch (outcome.reason) {
     case "timeout":
-      return `no answer within ${timeoutMs} ms`;
+      return `no response within ${timeoutMs} ms`;
     case "reset":
-      return "a connection that was reset before the answer";
+      return "a connection that was reset before the response";
     case "closed":
-      return "a connection that was closed before the answer";
+      return "a connection that was closed before the response";
     case "truncated":
-      return "an answer that broke off";
+      return "a response that was cut off";
     case "malformed":
-      return `something that is not an HTTP answer${outcome.detail === undefined ? "" : ` (${outcome.detail})`}`;
+      return `something that is not an HTTP response${outcome.detail === undefined ? "" : ` (${outcome.detail})`}`;
     case "oversized":
-      return "an answer too large to be read to its end";
+      return "a response too large to read completely";
     case "aborted":
     case "open":
-      return "no answer";
+      return "no response";
   }
 }

@@ -32,7 +32,7 @@ test.concurrent.each(STORE_PROXIES)("a burst at a server that sends nothing ends
   ]);
 });
 
-test.concurrent.each(STORE_PROXIES)("a burst ends when the run is to stop: %s", async (gate) => {
+test.concurrent.each(STORE_PROXIES)("a burst ends when the run must stop: %s", async (gate) => {
   const stop = new AbortController();
   const began = performance.now();
   setTimeout(() => stop.abort(), 200);

@@ -17,7 +17,7 @@ test.concurrent.each(STORE_PROXIES)(
   },
 );
 
-test.concurrent("a target that never answers a ping does not block the burst", async () => {
+test.concurrent("a target that never responds to a ping does not block the burst", async () => {
   await using server = await startRawHttp2(() => undefined, { isMute: true });
   expect(await fired(server.url, "http2")).toEqual({ kind: "indeterminate", reason: "timeout" });
 });
