@@ -8,8 +8,8 @@ export function callsBetween(start: Calls, end: Calls): Calls {
 
 /**
  * How many calls one request needs. `requests` has the calls counted during each of several requests. For each
- * statement the smallest count is right: what a target does in the background falls into some of the requests, but not
- * into all.
+ * statement the smallest count is right, because the target's background work adds to some of the counts but not to
+ * all.
  */
 export function callsOfOne(requests: readonly Calls[]): number {
   const names = new Set(requests.flatMap((calls) => Object.keys(calls)));

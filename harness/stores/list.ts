@@ -28,7 +28,7 @@ export function sqlAt(url: string, context?: FileContext): SqlAccess {
   return sql;
 }
 
-/** The databases that a bench measures. `urls`: those of a lab, by their names in the target file. */
+/** The databases that a bench measures. `urls`: those of an environment, by their names in the target file. */
 export function mainDatabases(urls: Readonly<Record<string, string>>): readonly Database<Store>[] {
   return databasesIn(STORES, urls).filter(isMain);
 }

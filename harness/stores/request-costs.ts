@@ -1,4 +1,4 @@
-/** What one request costs in all stores that can count, from as many requests as it takes to know. */
+/** What one request costs in all stores that can count, measured with as many requests as needed. */
 
 import type { Cost } from "../report/bench-report.ts";
 import { type Calls, callsBetween, callsOfOne } from "./calls.ts";

@@ -42,7 +42,7 @@ interface Request {
   readonly bytes: Buffer;
   readonly statements: readonly Statement[];
   readonly identity: string;
-  /** Null: the server does not answer it. */
+  /** Null: the server does not respond to it. */
   readonly kind: ResponseKind | null;
   /** The text of a statement that this command prepares. */
   readonly prepares?: string;
@@ -60,7 +60,7 @@ interface Expected {
 }
 
 export class MysqlDialect implements Dialect {
-  /** The server's lists of waiting sessions are too slow to ask, so that a wait is told by its time. */
+  /** The server's lists of waiting sessions are too slow to query, so a lock wait is recognised by its duration. */
   readonly pid = null;
   hasSaidGoodbye = false;
   splitCommit: Dialect["splitCommit"] = null;
@@ -110,7 +110,7 @@ export class MysqlDialect implements Dialect {
     const read = together(statements);
     this.#seesWrites ||= read.kind === "none" && SEES_WRITES.test(identity);
     const statement = this.#seesWrites && read.kind === "read" ? { ...read, locks: true } : read;
-    // These open a transaction or handle locks, and show others no rows.
+    // These open a transaction or handle locks, and make no rows visible to other sessions.
     const mayPublish = !/^(begin|start|lock|unlock|do)\b/.test(statement.text);
     return {
       statement,
@@ -200,7 +200,7 @@ export class MysqlDialect implements Dialect {
       this.#sendOwn("begin", null);
     }
     const found = await new Promise<StepResult>((resolve) => this.#send(request, resolve));
-    // What failed has nothing to commit, so its end is no step of its own.
+    // A failed statement has nothing to commit, so its end is not a separate step.
     if (isAlone && found.hasFailed) await this.#end("rollback");
     return found;
   }

@@ -1,4 +1,4 @@
-/** The keeper starts this process at the end of a run. Its last line is the reason when it fails. */
+/** The reaper starts this process at the end of a run. Its last line is the reason when it fails. */
 import { messageOf } from "../../core/fail.ts";
 import { SERVER_VARIABLE } from "./existing-server.ts";
 import { MysqlSession } from "./session.ts";

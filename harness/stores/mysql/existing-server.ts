@@ -1,4 +1,7 @@
-/** A MySQL server that already runs. Each lab has a database of its own there, and the keeper drops it at the end. */
+/**
+ * A MySQL server that already runs. Each environment has a database of its own there, and the reaper drops it at the
+ * end.
+ */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -18,7 +21,7 @@ export async function databaseOnServer(
 ): Promise<string> {
   const name = `idemproof_${randomBytes(8).toString("hex")}`;
   await using session = await MysqlSession.open(url, { signal });
-  // First, so that a harness that is killed at any moment leaves no database behind.
+  // This comes first, so that no database is left behind if Idemproof is killed at any moment.
   await reaper.runAtEnd({
     file: process.execPath,
     args: [fileURLToPath(new URL("./drop-database-process.js", import.meta.url)), name],

@@ -1,4 +1,4 @@
-/** A server of the run's own: MariaDB or MySQL of this machine, with its data in a temporary directory. */
+/** A server that the run starts itself: MariaDB or MySQL of this machine, with its data in a temporary directory. */
 import { delimiter, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { unlessAborted } from "../../environment/abort.ts";
@@ -7,7 +7,7 @@ import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../
 import { outputOf } from "../../environment/program.ts";
 import type { ServerOptions } from "../../environment/server.ts";
 
-/** Debian puts servers into the `sbin` beside a `bin`, where the PATH of ordinary users does not lead. */
+/** Debian puts servers into the `sbin` beside a `bin`, which is not on the PATH of ordinary users. */
 function foldersToSearch(): readonly string[] {
   const folders = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
   return ["", ...folders.filter((folder) => folder.endsWith("/bin")).map((folder) => `${folder.slice(0, -3)}sbin/`)];

@@ -47,7 +47,7 @@ export async function openLockMonitor(url: string, signal: AbortSignal): Promise
   };
 }
 
-/** Such a lock has not changed hands as long as no statement has left its queue. */
+/** Such a lock has the same holder as long as no statement has left its queue. */
 function otherWaitsOf(session: MysqlSession): () => Promise<readonly LockWait[]> {
   let before: readonly string[] = [];
   let changes = 0;

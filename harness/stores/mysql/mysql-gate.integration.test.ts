@@ -37,7 +37,7 @@ async function urlThrough(gate: StoreProxy): Promise<URL> {
   return proxied;
 }
 
-test("the gate holds a write of MySQL twice: before it is executed, and before it is committed", async () => {
+test("the proxy holds a write of MySQL twice: before it is executed, and before it is committed", async () => {
   await using gate = new StoreProxy();
   const proxied = await urlThrough(gate);
   await using beside = await MysqlSession.open(url);
@@ -91,7 +91,7 @@ test("a session that MySQL ends while a statement is held is not taken for one t
   expect(gate.hasLostSession).toBe(true);
 });
 
-test("the gate commits nothing for a client that has switched autocommit off", async () => {
+test("the proxy commits nothing for a client that has switched autocommit off", async () => {
   await using gate = new StoreProxy();
   await using session = await MysqlSession.open((await urlThrough(gate)).href);
   await session.query("create table undone (id int)");

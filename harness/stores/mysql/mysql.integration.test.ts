@@ -40,7 +40,9 @@ test("a server of this machine is started with an empty database, and ends with 
   expect(await accepts(Number(new URL(url).port))).toBe(false);
 });
 
-test("on a server that runs already, each lab has a database of its own, and drops it", { tags: "mysql" }, async () => {
+test("on a server that runs already, each environment has a database of its own, and drops it", {
+  tags: "mysql",
+}, async () => {
   const { url } = await startMysql(reaper, folder, OPTIONS);
   process.env["IDEMPROOF_MYSQL_URL"] = url;
   const own = new Reaper();
@@ -55,7 +57,7 @@ test("on a server that runs already, each lab has a database of its own, and dro
   expect(await rowsOf(url, "show databases like 'idemproof%'")).toHaveLength(1);
 });
 
-test("books in MySQL are read exactly, as of one moment, and cannot be changed", { tags: "mysql" }, async () => {
+test("ground truth in MySQL is read exactly, as of one moment, and cannot be changed", { tags: "mysql" }, async () => {
   const { url } = await startMysql(reaper, folder, OPTIONS);
   await rowsOf(url, "create table ledger (id bigint, amount decimal(30))");
   await rowsOf(url, "insert into ledger values (9007199254740993, 900719925474099312345)");
@@ -70,7 +72,7 @@ test("books in MySQL are read exactly, as of one moment, and cannot be changed",
   });
 });
 
-test("a target that names MySQL is skipped in plain words without any", async () => {
+test("a target that names MySQL is skipped with a clear reason if none is installed", async () => {
   const place = await writeTargetFolder(join(folder, "absent"), {
     start: { command: misbehaving("none"), env: { PORT: "${port}", MYSQL: "${mysql}" } },
   });

@@ -44,12 +44,14 @@ export function errorPacket(code: number, message: string): Buffer {
   return packet(1, Buffer.concat([head, Buffer.from(`#HY000${message}`)]));
 }
 
-/** Flags that a server offers in its greeting: TLS, compression, and shapes of answers that the gate does not read. */
+/**
+ * Flags that a server offers in its greeting: TLS, compression, and shapes of responses that the proxy does not read.
+ */
 const OFFERS = { low: 0x0820, high: 0x0900 };
-/** Places after the zero byte that ends the version. */
+/** Offsets after the zero byte that ends the version. */
 const PLACES = { low: 14, high: 19, mariadb: 28 };
 
-/** The greeting without what the gate cannot read. A client then does not use it. */
+/** The greeting without what the proxy cannot read. A client then does not use it. */
 export function plainGreeting({ bytes }: Packet): Buffer {
   const greeting = Buffer.from(bytes);
   const end = greeting.indexOf(0, HEADER_BYTES + 1);

@@ -1,4 +1,4 @@
-/** Reads the target's books from MySQL or MariaDB. */
+/** Reads the target's ground truth from MySQL or MariaDB. */
 
 import { QueryFailed } from "../../probes/query-failed.ts";
 import { GROUND_TRUTH_CHARACTERS_MAX, GROUND_TRUTH_ROWS_MAX, type Reading, tooManyRows } from "../../probes/reading.ts";

@@ -1,4 +1,4 @@
-/** Finds the end of an answer of MySQL or MariaDB, without the flag DEPRECATE_EOF, and says what it was. */
+/** Finds the end of a response of MySQL or MariaDB, without the flag DEPRECATE_EOF, and summarises it. */
 import type { StepResult } from "../../store-proxy/held-session.ts";
 import { lengthAt, type Packet } from "./packets.ts";
 
@@ -43,17 +43,17 @@ export class ResponseReader {
     this.#stage = kind === "rows" ? "rows" : "first";
   }
 
-  /** Null: the answer did not say it. */
+  /** Null: the response did not say it. */
   get isInTransaction(): boolean | null {
     return this.#status === null ? null : (this.#status & STATUS.inTransaction) !== 0;
   }
 
-  /** Null: the answer did not say it. */
+  /** Null: the response did not say it. */
   get isAutocommit(): boolean | null {
     return this.#status === null ? null : (this.#status & STATUS.autocommit) !== 0;
   }
 
-  /** Returns whether this packet ends the answer. */
+  /** Returns whether this packet ends the response. */
   add({ payload }: Packet): boolean {
     const type = payload[0];
     if (type === ERROR) {

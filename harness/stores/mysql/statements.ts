@@ -13,7 +13,7 @@ const ATOMIC = /^(insert|update|delete|replace|with|select)\b/;
 /** `begin` would release these locks. */
 const LOCKS_TABLES = /^lock tables?\b|^flush\b.*\b(read lock|for export)\b/;
 
-/** The server runs what stands in these comments. */
+/** The server runs the code in these comments. */
 const CODE_IN_COMMENT = /\/\*M?!/;
 /** Such statements contain no semicolon of their own, as a compound statement does. */
 const SIMPLE =
@@ -25,7 +25,7 @@ export function mysqlStatements(sql: string): readonly Statement[] {
   return hidesCode ? statements.map((one) => ({ ...one, kind: "write", touchesAll: true, locks: true })) : statements;
 }
 
-/** The statements of a batch, byte for byte. Null: their borders are not certain, or the batch must stay whole. */
+/** The statements of a batch, byte for byte. Null: their boundaries are not certain, or the batch must stay whole. */
 export function batchParts(bytes: Buffer): readonly { readonly sql: Buffer; readonly statement: Statement }[] | null {
   const text = bytes.toString("latin1");
   // A setting of the session decides whether this backslash escapes the quote.

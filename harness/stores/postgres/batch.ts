@@ -18,7 +18,7 @@ export interface Batch {
   readonly isImplicit: boolean;
 }
 
-/** They mean the same in a transaction block as in the implicit transaction of a batch. */
+/** These statements mean the same in a transaction block as in the implicit transaction of a batch. */
 const PLAIN = [...DATA_STATEMENTS, "VariableSetStmt", "VariableShowStmt", "LockStmt", "NotifyStmt", "ExecuteStmt"];
 
 /** Null: it has to stay whole. `isIdle`: no transaction is open. */

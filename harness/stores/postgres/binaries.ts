@@ -25,7 +25,7 @@ export function ownerIn(passwd: string): Owner | undefined {
   const users = passwd.split("\n").map((line) => line.split(":"));
   for (const name of ["postgres", "nobody"]) {
     const [, , uid, gid] = users.find(([user]) => user === name) ?? [];
-    // Some systems write the id of nobody as -2, which has the same 32 bits.
+    // Some systems write the id of the user `nobody` as -2, which has the same 32 bits.
     if (uid !== undefined && gid !== undefined) return { uid: Number(uid) >>> 0, gid: Number(gid) >>> 0 };
   }
   return undefined;
@@ -100,7 +100,7 @@ async function link(source: string, target: string): Promise<void> {
   try {
     await symlink(relative(dirname(target), source), target);
   } catch (error) {
-    // Another lab may have created the link meanwhile.
+    // Another environment may have created the link meanwhile.
     if (!(await isThere(target))) throw error;
   }
 }

@@ -2,10 +2,10 @@
 
 const BINARY = 1;
 const UUID_BYTES = 16;
-/** SHA-512 is the longest hash under which a key is looked for. */
+/** SHA-512 is the longest hash under which a key is searched for. */
 const HASH_BYTES_MAX = 64;
 
-/** `body`: what follows the names of the portal and the statement. The server reports a message that breaks off. */
+/** `body`: what follows the names of the portal and the statement. The server reports a message that is truncated. */
 export function boundValues(body: Buffer): readonly string[] {
   const int16 = (at: number): number => (at + 2 <= body.length ? body.readUInt16BE(at) : 0);
   const formats = int16(0);
@@ -22,7 +22,7 @@ export function boundValues(body: Buffer): readonly string[] {
   return values;
 }
 
-/** The message does not name the type, so the length stands for it. */
+/** The message does not name the type, so the type is guessed from the length. */
 function readingsOf(bytes: Buffer): readonly string[] {
   if (bytes.length === 2 || bytes.length === 4) return [String(bytes.readIntBE(0, bytes.length))];
   if (bytes.length === 8) return [String(bytes.readBigInt64BE())];

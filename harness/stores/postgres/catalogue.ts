@@ -21,7 +21,7 @@ const LINKS = `
   union select name, 'reads', '*' from own where relkind in ('v', 'f') or relrowsecurity
   union select name, 'writes', '*' from own where relkind = 'f' or relhasrules`;
 
-/** The triggers of Idemproof's own faults are no part of the application. */
+/** The triggers of Idemproof's own faults are not part of the application. */
 const TRIGGERS = `
   select lower(relname) as "table", case when lanname = 'plpgsql' then prosrc end as body
   from pg_trigger join pg_class on pg_class.oid = tgrelid join pg_proc on pg_proc.oid = tgfoid

@@ -1,7 +1,7 @@
 /**
  * The changes of a PostgreSQL database during a run, from a logical replication slot. On the run's own server the slot
  * is permanent, so that it survives a crash. On any other server it is temporary: the server drops it with the session,
- * however the harness ends.
+ * however Idemproof ends.
  */
 import { randomBytes } from "node:crypto";
 import { messageOf } from "../../core/fail.ts";
@@ -47,7 +47,7 @@ class SlotLog implements ChangeLog {
   #tables: ReadonlyMap<string, StoredTable> = new Map();
   /** Tables of the log that the database no longer has. */
   readonly #gone = new Set<string>();
-  /** After a crash the slot repeats commits that it has given already. */
+  /** After a crash the slot repeats commits that it has returned already. */
   #readUntil = 0n;
 
   constructor(url: string, options: ChangeLogOptions) {
@@ -150,7 +150,10 @@ class SlotLog implements ChangeLog {
   }
 }
 
-/** A pooler would keep our session, and so the slot, after the run. It shows by a process id of its own making. */
+/**
+ * A pooler would keep our session, and so the slot, after the run. A pooler is recognised by the fake process id that
+ * it reports.
+ */
 async function checkDirect(session: PostgresSession): Promise<void> {
   const { rows } = await session.query<{ pid: number }>("select pg_backend_pid() as pid");
   if (rows[0]?.pid === (session as { readonly processID?: number }).processID) return;

@@ -1,6 +1,6 @@
 /**
  * Asks whether an open transaction has changed or locked a row: PostgreSQL gives it an id only then. A claim that lost
- * has done neither, so its commit is no step, and two of them need not be tried both ways.
+ * has done neither, so its commit is not a step, and two such commits need not be tried in both orders.
  */
 import { rowsIn, type StepResult } from "../../store-proxy/held-session.ts";
 import type { Statement } from "../../store-proxy/statement.ts";
@@ -36,7 +36,7 @@ export function mayBeUnchanged({ touchesAll, text, writes }: Statement, { result
   );
 }
 
-/** The result counts the rows of the outermost statement, so it says all only if no subquery writes too. */
+/** The result counts the rows of the outermost statement, so it is complete only if no subquery also writes. */
 export function hasOnlyLocked({ text }: Statement, { result }: StepResult): boolean {
   const changes = text.match(/(?<!\b(for|key|do) )\b(insert|update|delete|merge)\b/g) ?? [];
   return changes.length === 1 && /^(INSERT 0|UPDATE|DELETE) 0$/.test(result);

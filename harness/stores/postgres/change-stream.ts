@@ -1,6 +1,6 @@
 /**
- * The rows that are written to a PostgreSQL database, from its write-ahead log. The slot is temporary: the server drops it
- * with the session, however the harness ends.
+ * The rows that are written to a PostgreSQL database, from its write-ahead log. The slot is temporary: the server drops
+ * it with the session, however Idemproof ends.
  */
 import { randomBytes } from "node:crypto";
 import type { ChangeStream } from "../store.ts";

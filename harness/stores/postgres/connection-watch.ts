@@ -1,6 +1,6 @@
 /**
- * Notices when a given server has no connection left. All copies of the target share its connections, and a target that is
- * refused one answers with errors for which it is not to blame.
+ * Notices when a given server has no connection left. All environments share its connections. A target that is refused
+ * a connection responds with errors that are not its fault.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { placeOf } from "../../probes/address.ts";
@@ -41,5 +41,5 @@ export function watchConnections(url: string, database: string): () => string | 
   watch().catch(() => undefined);
   return () =>
     reached &&
-    `PostgreSQL at ${placeOf(url)} had no connection left (${reached}), because up to four copies of the target share it: raise the limit, give the target smaller pools, or leave --database out`;
+    `PostgreSQL at ${placeOf(url)} had no connection left (${reached}), because up to four environments of the target share it: raise the limit, give the target smaller pools, or leave --database out`;
 }

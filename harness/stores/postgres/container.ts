@@ -1,6 +1,6 @@
 /**
- * PostgreSQL in a container of the run's own. The engine may publish its port on more than loopback, so each run has a
- * new password.
+ * PostgreSQL in a container that the run starts itself. The engine may publish its port on more than loopback, so each
+ * run has a new password.
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";

@@ -1,7 +1,7 @@
 /**
  * What one request costs in the database, exactly. The server counts before and after single requests, one after
- * another, so that other requests cannot disturb the counts. What a target does in the background falls into some of
- * the counts, and what a request costs is in all of them.
+ * another, so that other requests cannot affect the counts. The target's background work adds to only some of the
+ * counts, but the cost of a request is in all of them.
  */
 import { messageOf } from "../../core/fail.ts";
 import { median } from "../../core/median.ts";

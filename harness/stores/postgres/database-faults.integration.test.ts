@@ -49,7 +49,7 @@ async function leftBehind(): Promise<unknown[]> {
   return rows;
 }
 
-test.each(errors)("%s strikes the next write, once, and its transaction has no effect", async (_, error) => {
+test.each(errors)("%s hits the next write, once, and its transaction has no effect", async (_, error) => {
   await pool.query('truncate "Orders"');
   const takeBack = await controls.readyToFail(error);
   await write("before");
@@ -87,7 +87,7 @@ test("one of many writers at once fails, in tables and in partitions", async () 
   expect([...(await namesIn("keys")), ...(await namesIn('"Orders"'))]).toHaveLength(19);
 });
 
-test("an error that struck nothing says so, strikes nothing later, and leaves no trigger behind", async () => {
+test("an error that never fired says so, does not fire later, and leaves no trigger behind", async () => {
   const takeBack = await controls.readyToFail(CONFLICT);
   const heal = await controls.failOnce();
   await pool.query('select from "Orders"');
@@ -151,7 +151,7 @@ test("an operation has no further moments, and a delete is not one", async () =>
   await takeBack();
 });
 
-test("a write a moment after the answer is struck too", async () => {
+test("a write a moment after the response fails too", async () => {
   const takeBack = await controls.readyToFail(CONFLICT);
   const heal = await controls.failOnce();
   const healed = heal();

@@ -19,7 +19,10 @@ export function databaseControls({ url, mayBeKilled }: Pick<PostgresServer, "url
   };
 }
 
-/** Only those that this user may end: a superuser's monitoring, the server's processes, and our change stream are not the target's. */
+/**
+ * Only the sessions that this user may end: a superuser's monitoring, the server's processes, and our change stream are
+ * not the target's.
+ */
 const END_SESSIONS = `
   select pg_terminate_backend(pid) from pg_stat_activity
   where datname = current_database() and pid <> pg_backend_pid()
@@ -34,7 +37,7 @@ async function endSessions(url: string): Promise<void> {
 /**
  * Kills one process of the server, as the kernel would when it runs out of memory. PostgreSQL then assumes that its
  * shared memory is damaged, ends every session, and recovers from its log. What is not in the log, such as an unlogged
- * table, is lost. The cure resolves when the server has recovered.
+ * table, is lost. The returned cure resolves when the server has recovered.
  */
 async function crash(url: string): Promise<() => Promise<void>> {
   await using session = await PostgresSession.open(url);

@@ -16,7 +16,7 @@ const CHANGE = new RegExp(String.raw`^table (${NAME}\.${NAME}): (INSERT|UPDATE|D
 const CELL = new RegExp(String.raw` new-tuple:| (${NAME})\[(.+?)\]:(?:'([^']*(?:''[^']*)*)'|(\S+))`, "gs");
 const KINDS = { INSERT: "insert", UPDATE: "update", DELETE: "delete" } as const;
 
-/** Null: the line is no change of a row. */
+/** Null: the line is not a row change. */
 export function decodedChange(line: string): DecodedChange | null {
   const [head = "", table, verb] = CHANGE.exec(line) ?? [];
   if (table === undefined) return null;

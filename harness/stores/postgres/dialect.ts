@@ -39,9 +39,12 @@ export class PostgresDialect implements Dialect {
   readonly #fromClient = new MessageReader(false);
   readonly #fromStore = new MessageReader(true);
   readonly #groups = new GroupReader();
-  /** ReadyForQuery's transaction state: I (idle), T (in a transaction), E (in a failed one). Null: the login goes on. */
+  /**
+   * ReadyForQuery's transaction state: I (idle), T (in a transaction), E (in a failed one). Null: the login is not
+   * finished.
+   */
   #state: string | null = null;
-  /** A Flush came last, after which the transaction of the statements before it goes on. */
+  /** A Flush came last, after which the transaction of the statements before it stays open. */
   #hasFlushed = false;
   /** Groups that were passed on and have no ReadyForQuery yet. */
   #outstanding = 0;
@@ -106,7 +109,7 @@ export class PostgresDialect implements Dialect {
     this.#outstanding = Math.max(0, this.#outstanding - 1);
   }
 
-  /** Most clients send their data only after this answer, so it cannot be kept back. */
+  /** Most clients send their data only after this response, so it cannot be kept back. */
   #beginCopy(): void {
     if (this.#wire.isKeeping) {
       this.#wire.flush();
@@ -147,7 +150,7 @@ export class PostgresDialect implements Dialect {
     if (executes === 0) return end === "S" && this.#hasFlushed && this.#state === "I" ? COMMIT : NOTHING;
     if (/\bpg_(try_)?advisory_lock/.test(statement.text)) this.#hasSessionLock = true;
     if (statement.text === "discard all" && this.#hasSessionLock) return { ...statement, ...UNLOCKS_ALL };
-    // A pool may give back all locks of a session after each use. That decides nothing if the session has none.
+    // A pool may release all locks of a session after each use. That has no effect if the session has none.
     return statement.text === "select pg_advisory_unlock_all()" && !this.#hasSessionLock ? NOTHING : statement;
   }
 
@@ -211,7 +214,7 @@ export class PostgresDialect implements Dialect {
     const found = isInBlock
       ? await this.#ask([message("Q", "begin"), bytesOf(group)], { own: ["C", "Z", "Z"] })
       : await this.#ask([withoutCommit(group)], { executes: group.executes });
-    // What failed has nothing to commit, so its end is no step of its own.
+    // A failed statement has nothing to commit, so its end is not a separate step.
     if (found.hasFailed) await commit.execute();
     return found;
   }
@@ -236,7 +239,7 @@ export class PostgresDialect implements Dialect {
 
   #refuseSplit(isInBlock: boolean): Promise<StepResult> {
     this.splitCommit = null;
-    // The client must not read that the statement was complete. It may need the other answers, such as ParseComplete.
+    // The client must not read that the statement was complete. It may need the other responses, such as ParseComplete.
     this.#dropKept(COMMAND_COMPLETE);
     return isInBlock ? this.#refuseBlock() : this.#ask([DISK_FULL], {});
   }

@@ -1,5 +1,5 @@
 /**
- * The keeper starts this process at the end of a run to drop the run's database. Its last line is the reason when it
+ * The reaper starts this process at the end of a run to drop the run's database. Its last line is the reason when it
  * fails.
  */
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,7 +11,7 @@ import type { PostgresSession } from "./session.ts";
 const CONNECT_MS = 3_000;
 const BETWEEN_LOOKS_MS = 50;
 const TRIES_MAX = 20;
-/** Monitoring looks into every database for a moment. The keeper waits somewhat longer than this. */
+/** Monitoring connects to every database for a moment. The reaper waits somewhat longer than this. */
 const OTHERS_MS = 8_000;
 
 /** A worker of autovacuum has no user. */
@@ -62,7 +62,7 @@ async function drop(database: string, url: string): Promise<void> {
   }
 }
 
-/** A harness that was killed may have left a session that is still creating the database. */
+/** An Idemproof process that was killed may have left a session that is still creating the database. */
 async function endCreators(session: PostgresSession, database: string): Promise<void> {
   for (;;) {
     const { rowCount } = await session.query(

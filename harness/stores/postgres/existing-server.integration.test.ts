@@ -11,7 +11,7 @@ import { checkVersion } from "./existing-server.ts";
 import { startPostgres } from "./postgres.ts";
 import { PostgresSession } from "./session.ts";
 
-/** This long after the end of its harness, nothing of a run may be left. */
+/** This long after the end of Idemproof's process, nothing of a run may be left. */
 const GONE_WITHIN_MS = 5_000;
 
 let folder = "";
@@ -94,7 +94,7 @@ test("a run on it passes, its command repeats it, and no output has its password
   expect(written[0]).toContain("--database 'postgres://owner:…@127.0.0.1:");
 });
 
-test.each([0, 30, 100, 300, 1000])("a harness that is killed leaves no database: + %i ms", async (ms) => {
+test.each([0, 30, 100, 300, 1000])("an Idemproof process that is killed leaves no database: + %i ms", async (ms) => {
   const args = ["run", "--database", server, "--quick", "--only", "duplicates-at-once", "--report-dir", logs];
   await killedRun(args, { words: "starting PostgreSQL", ms });
   const end = performance.now() + GONE_WITHIN_MS;

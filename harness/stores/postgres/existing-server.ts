@@ -1,6 +1,6 @@
 /**
  * A PostgreSQL server that already runs. The run creates a database of its own there, with a unique name, and the
- * keeper drops it at the end. Nothing else on the server changes.
+ * reaper drops it at the end. Nothing else on the server changes.
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 import { adviceOn, openServerSession, withDatabase } from "./server-session.ts";
 import { PostgresSession } from "./session.ts";
 
-/** A server across a network may take its time. */
+/** A server across a network may be slow. */
 const CONNECT_MS = 10_000;
 /** Copying the template takes a second on a slow disk. */
 const CREATE_MS = 30_000;
@@ -28,13 +28,13 @@ export async function postgresOnServer(
 ): Promise<PostgresServer> {
   const name = `idemproof_${randomBytes(8).toString("hex")}`;
   try {
-    // A harness that is killed may leave the session behind. The process that drops the database ends it by its name.
+    // If Idemproof is killed, it may leave the session behind. The process that drops the database ends it by its name.
     const options = { connectMs: CONNECT_MS, statementMs: CREATE_MS, name, signal };
     await using session = await openServerSession(url, options);
     checkVersion(
       (await session.query<{ server_version: string }>("show server_version")).rows[0]?.server_version ?? "",
     );
-    // First, so that a harness that is killed at any moment leaves no database behind.
+    // This comes first, so that no database is left behind if Idemproof is killed at any moment.
     await reaper.runAtEnd({
       file: process.execPath,
       args: [fileURLToPath(new URL("./drop-database-process.js", import.meta.url)), name],
@@ -50,7 +50,7 @@ export async function postgresOnServer(
   }
   const own = withDatabase(url, name);
   await checkOwnDatabase(own, name, signal);
-  // A bench has one copy, and counts the work of the server.
+  // A bench has one environment, and counts the work of the server.
   return { url: own, mayBeKilled: false, ended: isBench ? () => null : watchConnections(url, name) };
 }
 

@@ -9,7 +9,7 @@
  * A transaction counts from its first write that belongs to the request.
  *
  * Deletes are not counted: nearly all of them clean up old rows, at any time. The triggers are made before the fault
- * strikes, because PostgreSQL makes none while a transaction holds the table.
+ * fires, because PostgreSQL cannot create them while a transaction holds the table.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -122,12 +122,12 @@ async function changeTable(session: PostgresSession, statements: string): Promis
     const sqlState = sqlStateOf(error);
     if (sqlState === UNDEFINED_TABLE) return;
     if (sqlState !== LOCK_NOT_AVAILABLE) throw error;
-    const message = `a transaction of the target has held a table for ${LOCK_MS} ms, while no request was at work; it was not ended`;
+    const message = `a transaction of the target has held a table for ${LOCK_MS} ms, while no request was in flight; it was not ended`;
     throw new Failure("target-lost", message, { cause: error });
   }
 }
 
-/** The target may write a moment after its answer. */
+/** The target may write a moment after its response. */
 const AFTER_RESPONSE_MS = 150;
 const BETWEEN_LOOKS_MS = 20;
 const DISARM = `

@@ -1,4 +1,7 @@
-/** What a server given by URL can look like: sockets, TLS, other people's sessions, and what the lab then can do. */
+/**
+ * What a server given by URL can look like: sockets, TLS, other people's sessions, and what the environment then can
+ * do.
+ */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -77,7 +80,7 @@ test("a superuser's session that stays is named beside the database that it keep
   await admin.query(`drop database ${new URL(url).pathname.slice(1)}`);
 });
 
-test("a server without a database called postgres is used all the same", async () => {
+test("a server without a database called postgres is used anyway", async () => {
   await using admin = await PostgresSession.open(`${ofSuperuser}template1`);
   await admin.query("alter database postgres rename to other");
   try {
@@ -90,7 +93,7 @@ test("a server without a database called postgres is used all the same", async (
   }
 });
 
-test("a server without a free connection is a loss of the lab, which names the limit", async () => {
+test("a server without a free connection is a loss of the environment, which names the limit", async () => {
   await using admin = await PostgresSession.open(ofSuperuser);
   await admin.query("create role limited login createdb connection limit 8");
   await using one = new Reaper();
@@ -109,7 +112,7 @@ test("a server without a free connection is a loss of the lab, which names the l
   await Promise.all(pool.map((session) => session.end()));
 });
 
-test("locked tables are freed although no further connection is to be had", async () => {
+test("locked tables are freed although no further connection is available", async () => {
   await using one = new Reaper();
   const { url } = await onServer(server, one);
   const free = await databaseControls({ url, mayBeKilled: false }).lockTables();

@@ -13,12 +13,12 @@ export interface Group {
   readonly messages: readonly Message[];
   /** Q: a simple query. S: Sync. H: Flush, after which the session is not idle. F: a function call. */
   readonly end: "Q" | "S" | "H" | "F";
-  /** How many statements it executes. Zero: it only prepares something, and decides nothing. */
+  /** How many statements it executes. Zero: it only prepares something, and affects no other request. */
   readonly executes: number;
   /** All of its statements together, as one. */
   readonly statement: Statement;
   readonly statements: readonly SqlStatement[];
-  /** Its values, inline or bound. They show whose it is, and tell a repeated poll from progress. */
+  /** Its values, inline or bound. They show which request sent it, and tell a repeated poll from progress. */
   readonly parameters: string;
 }
 
@@ -43,7 +43,7 @@ export class GroupReader {
     return this.#groupOf(messages, one.type as Group["end"]);
   }
 
-  /** Is a group begun and not complete? */
+  /** Is a group started but not complete? */
   get isOpen(): boolean {
     return this.#messages.length > 0;
   }

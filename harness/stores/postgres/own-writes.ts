@@ -10,7 +10,10 @@ export function isOwnFunction(own?: OwnWrites): string {
       select ${own === undefined ? "true" : conditionOf(own)} $$`;
 }
 
-/** A row without a name of the request counts unless something speaks against it: a lost fault hides a defect. */
+/**
+ * A row without a name of the request counts as its write unless there is evidence against that. A fault that never
+ * fires would hide a defect.
+ */
 function conditionOf({ names, all, unnamed, ofJobs }: OwnWrites): string {
   return `
     exists (select from unnest(${arrayOf(names)}) as own where strpos(written, own) > 0)

@@ -24,7 +24,7 @@ async function responseOf(url: string, sql: string): Promise<unknown> {
   return Object.values((await session.query<Record<string, unknown>>(sql)).rows[0] ?? {})[0];
 }
 
-test("two labs at once have a server each, and leave nothing behind", async () => {
+test("two environments at once have a server each, and leave nothing behind", async () => {
   const keepers = [new Reaper(), new Reaper()];
   const databases = await Promise.all(keepers.map((reaper) => startPostgres(reaper, folder)));
   const places = await Promise.all(
@@ -62,7 +62,7 @@ test("the result of initdb is cached for later runs, and made again when it is d
   expect(await start()).toBe(1);
 });
 
-test("a run that is to stop does not wait for PostgreSQL", async () => {
+test("a run that must stop does not wait for PostgreSQL", async () => {
   const reaper = new Reaper();
   const stop = new AbortController();
   const starting = startPostgres(reaper, folder, { secrets: [], signal: stop.signal });

@@ -12,7 +12,7 @@ const SETTINGS = {
   max_connections: 200,
   /** Only a crash of the operating system needs it, and the data does not outlive the run. */
   fsync: "off",
-  /** By default two transactions that wait for each other stand still for a second. */
+  /** By default two transactions that wait for each other are blocked for a second. */
   deadlock_timeout: "100ms",
   log_min_messages: "warning",
   log_line_prefix: "%m [%p] %a ",

@@ -1,4 +1,4 @@
-/** Reads the target's books from PostgreSQL. */
+/** Reads the target's ground truth from PostgreSQL. */
 
 import { QueryFailed } from "../../probes/query-failed.ts";
 import {
@@ -17,7 +17,7 @@ const FETCH_CHARACTERS = 4 * 1024 * 1024;
 
 /**
  * Reads the results of all queries as of one moment, in a transaction that cannot write. Otherwise an operation that
- * completes between two queries would be in one book and not in the other.
+ * completes between two queries would be in one result and not in the other.
  */
 export async function readSql(
   url: string,

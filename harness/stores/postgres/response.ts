@@ -1,11 +1,11 @@
-/** Finds the end of PostgreSQL's answer to one step, and says what it was. */
+/** Finds the end of PostgreSQL's response to one step, and summarises it. */
 import type { StepResult } from "../../store-proxy/held-session.ts";
 import { BodyReader, type Message } from "./messages.ts";
 
 export interface Expectation {
-  /** The answer ends when so many statements are executed. Default: it ends with ReadyForQuery. */
+  /** The response ends when this many statements are executed. Default: it ends with ReadyForQuery. */
   readonly executes?: number;
-  /** The types of the messages that answer a `begin` or `commit` of the gate, in their order. */
+  /** The types of the messages that the server sends for the proxy's own `begin` or `commit`, in order. */
   readonly own?: readonly string[];
 }
 
@@ -40,7 +40,7 @@ export class PostgresResponse {
     if (one.type === "E") this.result = { result: errorText(one), hasFailed: true };
     else if (one.type === "C") this.result = { ...this.result, result: new BodyReader(one).text() };
     else if (one.type === "D") this.#rows += 1;
-    // The client asked for so many rows and no more, so the database does not say how many there are.
+    // The client asked for a limited number of rows, so the database does not say how many there are.
     else if (one.type === "s") this.result = { ...this.result, result: `SELECT ${this.#rows}` };
   }
 }

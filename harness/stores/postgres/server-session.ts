@@ -1,4 +1,4 @@
-/** Sessions with a server that the lab did not start, and what to do when it cannot be used. */
+/** Sessions with a server that Idemproof did not start, and what to do when it cannot be used. */
 import { messageOf } from "../../core/fail.ts";
 import { PostgresSession, type SessionOptions } from "./session.ts";
 import { sqlStateOf } from "./user-tables.ts";
@@ -48,8 +48,8 @@ export function adviceOn(error: unknown): string {
   if (/no encryption|SSL off|SSL required/i.test(message))
     return "add sslmode=verify-full to the URL: the server asks for TLS";
   if (/expected 13 or newer/.test(message))
-    return "give another server, or leave --database out for a server of the run's own";
-  return "expected a server on which this user may create a database: correct the URL, or leave --database out for a server of the run's own";
+    return "give another server, or leave --database out so that Idemproof starts its own";
+  return "expected a server on which this user may create a database: correct the URL, or leave --database out so that Idemproof starts its own server";
 }
 
 function codeOf(error: unknown): string {

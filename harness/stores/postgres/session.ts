@@ -10,7 +10,8 @@ export { DatabaseError } from "pg";
 
 const CONNECT_MS = 5_000;
 /**
- * The server may end a statement that takes too long. A server that does not answer is given up after this much longer.
+ * The server may end a statement that takes too long. If the server does not respond, the session gives up this much
+ * later.
  */
 const RESPONSE_MS = 500;
 /** A server that hangs does not confirm the end of a session. */
@@ -19,8 +20,8 @@ const END_MS = 1_000;
 export interface SessionOptions {
   readonly connectMs?: number;
   /**
-   * Limit for each statement. Default: none. The session gives up, but the server goes on: see `statementLimit` for a limit
-   * that the server keeps.
+   * Limit for each statement. Default: none. The session gives up, but the server continues: see `statementLimit` for a
+   * limit that the server enforces.
    */
   readonly statementMs?: number;
   /** The name of the session in `pg_stat_activity`. */

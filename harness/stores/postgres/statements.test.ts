@@ -29,7 +29,7 @@ test.each([
 });
 
 test.each(["", ";", "-- ping", "select 1", "show timezone", "savepoint a", "select oid from pg_catalog.pg_type"])(
-  "%j is no step",
+  "%j is not a step",
   (sql) => expect(read(sql)?.kind).toBe("none"),
 );
 

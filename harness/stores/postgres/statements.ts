@@ -31,7 +31,10 @@ const TRANSACTION_KINDS: Partial<Record<TransactionStmtKind, StatementKind>> = {
   TRANS_STMT_RELEASE: "none",
   TRANS_STMT_ROLLBACK_TO: "none",
 };
-/** Functions that lock one thing beside the tables. It counts as a table, so that they do not conflict with every read. */
+/**
+ * Functions that lock one resource that is not a table. The resource counts as a table, so that they do not conflict
+ * with every read.
+ */
 const SHARED_THINGS: readonly (readonly [RegExp, string])[] = [
   [/^(pg_catalog\.)?pg_(try_)?advisory_/, "advisory locks"],
   [/^(pg_catalog\.)?(nextval|setval|currval|lastval)$/, "all sequences"],
@@ -100,7 +103,7 @@ function unknown(text: string): Statement {
 
 type Found = Record<keyof SqlNames, string[]> & { takesLocks: boolean; createsTable: boolean };
 
-/** Visits every member, so that a table or a call is found in whichever clause it stands. */
+/** Visits every member, so that a table or a call is found in any clause. */
 function collect(root: Node, found: Found): void {
   const values: object[] = [root];
   for (let value = values.pop(); value !== undefined; value = values.pop()) {

@@ -1,4 +1,4 @@
-/** Locks every table of the target, so that each statement of the target waits, and its connection with it. */
+/** Locks every table of the target, so that each statement of the target waits, and blocks its connection. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Injection } from "../../model/run/controls.ts";
 import { PostgresSession } from "./session.ts";
@@ -32,7 +32,10 @@ async function lockAll(session: PostgresSession): Promise<void> {
   });
 }
 
-/** The holder asks itself. Behind a pooler, another session would wait for one of the connections that wait for the holder. */
+/**
+ * The session that holds the locks runs the query itself. Behind a pooler, another session would need one of the
+ * connections that the locks block.
+ */
 async function freeTables(holder: PostgresSession): Promise<Injection> {
   await using session = holder;
   const end = performance.now() + FIRST_WAITER_MS;

@@ -1,4 +1,4 @@
-/** The tables of the target, and how faults change them while the target is at work. */
+/** The tables of the target, and how faults change them while the target is running. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PostgresSession } from "./session.ts";
 
@@ -23,7 +23,7 @@ export async function userTables(session: PostgresSession): Promise<readonly Tab
 /** Limit for a lock that the target holds. After it the fault cannot be injected or healed. */
 export const LOCK_MS = 5_000;
 const BETWEEN_TRIES_MS = 20;
-/** Partitions are made and dropped seldom. */
+/** Partitions are rarely created or dropped. */
 const TRIES_MAX = 50;
 
 /**

@@ -1,7 +1,7 @@
 /** What a Redis command does, in the same words as an SQL statement: which keys it reads and writes. */
 import { NOTHING, type Statement } from "../../store-proxy/statement.ts";
 
-/** They set up a connection, and decide nothing. */
+/** These commands set up a connection, and affect no other request. */
 const SETTINGS = new Set(
   "auth client command config echo hello info ping quit readonly readwrite reset select time".split(" "),
 );
@@ -55,7 +55,7 @@ function keysOf(name: string, rest: readonly string[]): readonly string[] {
   return rest.slice(0, TWO_KEYS.has(name) ? 2 : 1);
 }
 
-/** Commands with other keys and values read equally, so that two interleavings can be compared. */
+/** Removes keys and values from a command, so that two interleavings can be compared. */
 function withoutValues(word: string): string {
   if (word.length > 60) return "?";
   return word.replace(/[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{16,}|ip[0-9a-f]{8}-[0-9a-f]{16}|\d+/gi, "?");

@@ -31,7 +31,7 @@ describe("the commands of a request", { tags: "redis" }, () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  /** Sends lines, and waits for as many answers of one line. */
+  /** Sends lines, and waits for as many one-line responses. */
   function say(...commands: readonly string[]): Promise<void> {
     return new Promise((resolve, reject) => {
       const socket = connect(Number(new URL(url).port), "127.0.0.1", () =>

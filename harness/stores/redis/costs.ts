@@ -56,7 +56,7 @@ export class RedisCounter implements CommandCounter {
   }
 
   /**
-   * Sends one command at a time. It reads simple and bulk strings only, because these commands have no other answers.
+   * Sends one command at a time. It reads simple and bulk strings only, because these commands have no other responses.
    */
   async #send(...words: readonly string[]): Promise<string> {
     const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
@@ -65,7 +65,7 @@ export class RedisCounter implements CommandCounter {
     let answer = "";
     for (;;) {
       const [bytes] = (await once(this.#socket, "data", { signal })) as [Buffer];
-      // The answers are ASCII, so that each character is one byte.
+      // The responses are ASCII, so that each character is one byte.
       answer += bytes.toString("latin1");
       const [head, length] = /^[$+-](\d*).*\r\n/.exec(answer) ?? [];
       if (head === undefined) continue;

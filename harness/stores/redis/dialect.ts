@@ -22,7 +22,7 @@ export class RedisDialect implements Dialect {
   readonly #wire: Wire;
   readonly #commands = new RespReader();
   readonly #replies = new RespReader();
-  /** One for each command that has no reply yet. Null: it is no step. */
+  /** One for each command that has no reply yet. Null: it is not a step. */
   readonly #expected: (((reply: StepResult) => void) | null)[] = [];
   /** Commands since MULTI. Null: no transaction is open. */
   #queued: Statement[] | null = null;

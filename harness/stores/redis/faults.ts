@@ -1,4 +1,4 @@
-/** What faults do to the keys of a Redis server that the lab started. */
+/** What faults do to the keys of a Redis server that the environment started. */
 import { createConnection } from "node:net";
 import type { Injection, StoreControls } from "../../model/run/controls.ts";
 
@@ -30,7 +30,7 @@ async function evictedKeys(url: string): Promise<number> {
   return Number(/evicted_keys:(\d+)/.exec(await ask(url, ["INFO stats"]))?.[1] ?? 0);
 }
 
-/** Sends the commands together, and returns the text of all answers. */
+/** Sends the commands together, and returns the text of all responses. */
 export function ask(url: string, commands: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     const { hostname, port } = new URL(url);
@@ -39,7 +39,7 @@ export function ask(url: string, commands: readonly string[]): Promise<string> {
     socket.setEncoding("utf8").on("data", (part: string) => {
       text += part;
     });
-    socket.once("timeout", () => socket.destroy(new Error("Redis did not answer in time")));
+    socket.once("timeout", () => socket.destroy(new Error("Redis did not respond in time")));
     socket.once("error", reject);
     socket.once("end", () => resolve(text));
     socket.write([...commands, "QUIT", ""].join("\r\n"));

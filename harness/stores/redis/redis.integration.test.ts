@@ -54,7 +54,7 @@ test("a Redis on PATH is started for the run, saves nothing, and ends with the r
 test("a Redis that ends says so", { tags: "redis" }, async () => {
   const reaper = new Reaper();
   const { url, ended } = await startRedis(reaper, folder, OPTIONS);
-  // Redis does not answer this command.
+  // Redis does not respond to this command.
   void ask(url, "SHUTDOWN NOSAVE");
   await expect.poll(ended).toMatch(/^Redis ended with exit code 0 \(its output is in .*\)$/);
   await reaper[Symbol.asyncDispose]();
@@ -100,7 +100,7 @@ describe.concurrent("a target that names Redis", () => {
     expect(code).toBe(2);
   });
 
-  test("is skipped in plain words without any Redis", async () => {
+  test("is skipped with a clear reason if no Redis is installed", async () => {
     const { code, stderr } = await runWithRedis("absent", { PATH: "" });
     expect(stderr).toContain(
       "idemproof: skipped: the target needs Redis, and none was found: give its URL in IDEMPROOF_REDIS_URL, put redis-server or valkey-server on PATH (Debian: apt-get install redis-server), or pull the image redis:7-alpine for a running Docker engine",

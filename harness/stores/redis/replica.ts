@@ -1,4 +1,4 @@
-/** A replica of a Redis server that the lab started. It can take over the address of its primary. */
+/** A replica of a Redis server that the environment started. It can take over the address of its primary. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import type { KeptProcess } from "../../environment/process/reaper.ts";
@@ -46,7 +46,7 @@ async function checkFollowing(port: number): Promise<void> {
   if (!state.includes("master_link_status:up")) throw new Error("it does not follow its primary yet");
 }
 
-/** The operating system may give the port of a killed process free a moment later. */
+/** The operating system may free the port of a killed process a moment later. */
 async function moveTo(
   port: number,
   from: number,

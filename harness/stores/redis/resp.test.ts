@@ -44,7 +44,7 @@ test.each([
   ["$2\r\nhi\r\n", "hi"],
   ["*2\r\n:1\r\n:2\r\n", "2 values"],
   ["-NOSCRIPT missing\r\n", "error NOSCRIPT missing"],
-])("the reply %j is told as %s", (reply, words) => {
+])("the reply %j is described as %s", (reply, words) => {
   expect(replyText(Buffer.from(reply))).toBe(words);
 });
 

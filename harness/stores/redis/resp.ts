@@ -33,7 +33,7 @@ export class RespReader {
 }
 
 interface Ending {
-  /** Behind the last byte of the value. Null: bytes are missing. */
+  /** The offset after the last byte of the value. Null: bytes are missing. */
   readonly end: number | null;
   /** How long the stream must be at least to hold the whole value. */
   readonly least: number;
