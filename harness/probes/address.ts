@@ -1,5 +1,5 @@
 /**
- * Where the URL of a PostgreSQL server leads. Its parameters `host` and `port` win over the same parts before the path,
+ * Where the URL of a PostgreSQL server leads. Its parameters `host` and `port` override the same parts before the path,
  * and a host that begins with a slash is the folder of a Unix socket (PostgreSQL documentation, "Connection URIs").
  */
 

@@ -21,11 +21,11 @@ test("a command prints its rows as a JSON list, as lines of JSON, or as CSV", as
   expect(rowsIn("operation,note\n")).toEqual({ columns: ["operation", "note"], rows: [] });
 });
 
-test("the command gets the names of the lab's databases", async () => {
+test("the command gets the names of the environment's databases", async () => {
   expect((await read("printf 'operation\\n${postgres}\\n'")).rows).toEqual([{ operation: "postgres://here" }]);
 });
 
 test("a command that fails or takes too long says so, without its text", async () => {
   await expect(read("echo no such table >&2; exit 1 # secret")).rejects.toThrow(/^the command failed: no such table$/);
-  await expect(read("sleep 5 # secret", 50)).rejects.toThrow(/^the command was not done within 50 ms$/);
+  await expect(read("sleep 5 # secret", 50)).rejects.toThrow(/^the command did not finish within 50 ms$/);
 });

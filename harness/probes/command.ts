@@ -1,4 +1,4 @@
-/** Reads the target's books with a command of the target file, for databases that the harness does not know. */
+/** Reads the target's ground truth with a command of the target file, for databases that Idemproof does not know. */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { parseJson } from "../core/json.ts";
@@ -25,7 +25,7 @@ export async function readCommand(
     signal.throwIfAborted();
     const { stderr = "", killed } = error as { readonly stderr?: string; readonly killed?: boolean };
     const how = killed
-      ? `was not done within ${timeoutMs} ms`
+      ? `did not finish within ${timeoutMs} ms`
       : `failed: ${excerpt(stderr.trim()) || "it wrote nothing"}`;
     // The error itself would repeat the command with its passwords.
     throw new Error(`the command ${how}`);

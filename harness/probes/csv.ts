@@ -1,5 +1,5 @@
 /**
- * Reads CSV (RFC 4180): fields may stand in quotes, and then contain commas, lines, and doubled quotes. A quote within a
+ * Reads CSV (RFC 4180): fields may be in quotes, and then contain commas, lines, and doubled quotes. A quote within a
  * bare field is text, as `psql --no-align` prints it.
  */
 export function csvRecords(text: string): string[][] {

@@ -91,7 +91,7 @@ const LEDGER: GroundTruthSource = {
   columns: { operation: "/ref", amount: "/amount/value" },
 };
 
-describe.concurrent("books in SQL", () => {
+describe.concurrent("ground truth in SQL", () => {
   test("only the rows of this run are kept, with values of every type as text", async () => {
     const effects = sql("select reference as operation, amount, at, raw, extra from ledger order by id; -- all of it");
     expect(await probe({ effects }).read()).toEqual({
@@ -146,7 +146,7 @@ describe.concurrent("books in SQL", () => {
     expect(effects).toEqual([{ operation: "ours-1", columns: { who: "by [redacted]" } }]);
   });
 
-  test("books that do not change are quiet, in any order of their rows", async () => {
+  test("ground truth that does not change is quiet, in any order of its rows", async () => {
     const effects = sql("select 'ours-' || n as operation from generate_series(1, 50) n order by random()");
     expect(await probe({ effects }).readWhenQuiet(5_000)).toMatchObject({ quiet: true, failure: null });
   });
@@ -178,7 +178,7 @@ describe.concurrent("books in SQL", () => {
     expect(await foundBy(late)).toBe(3);
   });
 
-  test("books that have lost an effect are incomplete", async () => {
+  test("ground truth that has lost an effect is incomplete", async () => {
     const books = probe({ effects: sql("select reference as operation from ledger") });
     books.remember("ours-1");
     expect((await books.readAtTheEnd(5_000)).failure).toBeNull();
@@ -189,7 +189,7 @@ describe.concurrent("books in SQL", () => {
     });
   });
 
-  test("books that always change are not quiet, and the wait for them ends", async () => {
+  test("ground truth that always changes is not quiet, and the wait for it ends", async () => {
     const effects = sql("select 'ours-1' as operation, clock_timestamp() as at");
     const began = performance.now();
     expect(await probe({ effects }).readWhenQuiet(1_500)).toMatchObject({ quiet: false, failure: null });
@@ -249,7 +249,7 @@ describe.concurrent("books in SQL", () => {
     );
   });
 
-  test("the wait for a database that does not answer ends", async () => {
+  test("the wait for a database that does not respond ends", async () => {
     const began = performance.now();
     const { failure } = await probe({ effects: sql("select 1", `postgres://u@127.0.0.1:${await silence()}/db`) }).read(
       600,
@@ -258,7 +258,7 @@ describe.concurrent("books in SQL", () => {
     expect(performance.now() - began).toBeLessThan(5_000);
   });
 
-  test("the wait for books that cannot be read ends early", async () => {
+  test("the wait for ground truth that cannot be read ends early", async () => {
     const began = performance.now();
     const books = await probe({ effects: sql("select * from nowhere") }).readWhenQuiet(60_000);
     expect(books).toMatchObject({ quiet: false, effects: null, failure: expect.stringContaining("nowhere") });
@@ -266,7 +266,7 @@ describe.concurrent("books in SQL", () => {
   });
 
   test.each(["a query that runs", "a database that does not answer"])(
-    "a run that is to stop does not wait for %s",
+    "a run that must stop does not wait for %s",
     async (what) => {
       const stop = new AbortController();
       const on = what === "a query that runs" ? "postgres" : `postgres://u@127.0.0.1:${await silence()}/db`;
@@ -282,7 +282,7 @@ describe.concurrent("books in SQL", () => {
   );
 });
 
-describe.concurrent("books over HTTP", () => {
+describe.concurrent("ground truth over HTTP", () => {
   test("rows and columns are found by their pointers, and only those of this run are kept", async () => {
     const rows = [
       { ref: "ours-1", amount: { value: 5 } },
@@ -299,7 +299,7 @@ describe.concurrent("books over HTTP", () => {
     ]);
   });
 
-  test("another replica is asked when the first one does not answer", async () => {
+  test("another replica is asked when the first one does not respond", async () => {
     const stuck = new URL(`http://127.0.0.1:${await silence()}`);
     const base = await listen((_, response) => response.end('{"rows":[{"ref":"ours-1"}]}'));
     const { effects, failure } = await probe({ effects: LEDGER }, { urls: [stuck, base] }).read(1_500);
@@ -311,10 +311,10 @@ describe.concurrent("books over HTTP", () => {
     [
       "a 404",
       (_, response) => response.writeHead(404).end("no such page"),
-      "effects: GET /ledger answered 404 with no such page, expected 200",
+      "effects: GET /ledger responded 404 with no such page, expected 200",
     ],
-    ["a page", (_, response) => response.end("<html>"), "effects: GET /ledger answered <html>, expected JSON"],
-    ["nothing", (_, response) => response.end(), "effects: GET /ledger answered an empty body, expected JSON"],
+    ["a page", (_, response) => response.end("<html>"), "effects: GET /ledger responded with <html>, expected JSON"],
+    ["nothing", (_, response) => response.end(), "effects: GET /ledger responded with an empty body, expected JSON"],
     [
       "rows elsewhere",
       (_, response) => response.end('{"data":[]}'),
@@ -328,24 +328,24 @@ describe.concurrent("books over HTTP", () => {
     [
       "a broken connection",
       (request) => request.socket.destroy(),
-      "effects: GET /ledger got a connection that was closed before the answer",
+      "effects: GET /ledger got a connection that was closed before the response",
     ],
     [
-      "half an answer",
+      "half a response",
       (_, response) => void response.writeHead(200, { "content-length": 99 }).write("{", () => response.destroy()),
-      "effects: GET /ledger got an answer that broke off",
+      "effects: GET /ledger got a response that was cut off",
     ],
     [
       "no end",
       (_, response) => void setInterval(() => response.write("x"), 50).unref(),
-      "effects: GET /ledger got no answer within 700 ms",
+      "effects: GET /ledger got no response within 700 ms",
     ],
   ])("%s is an error in words", async (_, handler, words) => {
     const { failure } = await probe({ effects: LEDGER }, { urls: [await listen(handler)] }).read(700);
     expect(failure).toBe(words);
   });
 
-  test("books without end are read up to a limit", async () => {
+  test("endless ground truth is read up to a limit", async () => {
     const piece = Buffer.alloc(1024 * 1024, "x");
     const base = await listen((_, response) => {
       const pour = (): void => void response.write(piece, (error) => !error && !response.destroyed && pour());
@@ -354,13 +354,13 @@ describe.concurrent("books over HTTP", () => {
     const { failure } = await probe({ effects: LEDGER }, { urls: [base] }).read(20_000);
     // On a slow machine the time limit comes first.
     expect(failure).toMatch(
-      /^effects: GET \/ledger got (an answer too large to be read to its end|no answer within 5000 ms)$/,
+      /^effects: GET \/ledger got (a response too large to read completely|no response within 5000 ms)$/,
     );
   });
 
   test("a failure contains no secret", async () => {
     const base = await listen((_, response) => response.writeHead(401).end("alice-token is unknown"));
     const { failure } = await probe({ effects: LEDGER }, { urls: [base] }).read();
-    expect(failure).toContain("answered 401 with [redacted] is unknown");
+    expect(failure).toContain("responded 401 with [redacted] is unknown");
   });
 });

@@ -1,5 +1,5 @@
 /**
- * Reads the target's own books, which are the only evidence of effects. Keeps only the rows of this run's operations,
+ * Reads the target's ground truth, which is the only evidence of effects. Keeps only the rows of this run's operations,
  * because others may use the same database.
  */
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,15 +14,15 @@ import { checkedRows, effectOf, PROBES, type ProbeName, recordOf } from "./probe
 import { QueryFailed } from "./query-failed.ts";
 import type { QueryReader, Reading, Row } from "./reading.ts";
 
-/** The books are quiet when two readings this far apart are equal. */
+/** The ground truth is quiet when two readings this far apart are equal. */
 const QUIET_MS = 250;
 /** Limit for one reading. */
 const READ_MS = 10_000;
-/** Limit for effects that the target writes after its answer. */
+/** Limit for effects that the target writes after its response. */
 export const EFFECT_WITHIN_MS = 3_000;
 /** A reading needs at least this much time. */
 const READ_MS_MIN = 500;
-/** The probe gives up when the books have been unreadable for this long. */
+/** The probe gives up when the ground truth has been unreadable for this long. */
 const FAILING_MS = 2_000;
 /** Shorter texts can be a part of a key by chance. */
 const PART_MIN = 8;
@@ -32,16 +32,16 @@ export interface GroundTruthOptions {
   readonly urls: readonly URL[];
   /** The folder of the target file, in which commands run. */
   readonly directory?: string;
-  /** The URLs of the lab's databases by their names, for books with `on: postgres`. */
+  /** The URLs of the environment's databases by their names, for sources with `on: postgres`. */
   readonly databases: Readonly<Record<string, string>>;
   /** What each `${name}` in a command stands for. Default: the databases. */
   readonly names?: Readonly<Record<string, string>>;
   /** How to query the database at a URL. */
   readonly sqlAt: (url: string) => { readonly query: QueryReader };
-  /** The lab's processor, when the target uses it. */
+  /** The environment's processor, when the target uses it. */
   readonly processor?: { account(): Promise<Account> } | null;
   readonly secrets: readonly string[];
-  /** Aborted when the run is to stop. Readings then reject. */
+  /** Aborted when the run must stop. Readings then reject. */
   readonly signal: AbortSignal;
   /** Gives rows the markers of their operations. Default: they have them. */
   readonly ofOperations?: (source: "effects" | "totals", rows: readonly Effect[]) => readonly Effect[];
@@ -51,7 +51,7 @@ export interface GroundTruthOptions {
 
 export class GroundTruthProbe {
   readonly #options: GroundTruthOptions;
-  /** References of acknowledged operations, and of effects that were seen before the first scenario. */
+  /** Markers of acknowledged operations, and of effects that were seen before the first scenario. */
   readonly #acknowledged = new Set<string>();
   readonly #seen = new Set<string>();
   #isLate = false;
@@ -70,19 +70,20 @@ export class GroundTruthProbe {
     this.#acknowledged.add(reference);
   }
 
-  /** This effect was in the books. Every complete reading must have it. */
+  /** This effect was in the ground truth. Every complete reading must have it. */
   remember(reference: string): void {
     this.#seen.add(reference);
   }
 
   /**
-   * The target answers before it finishes. The last reading also waits for effects that the target did not acknowledge.
+   * The target responds before it finishes. The last reading also waits for effects that the target did not
+   * acknowledge.
    */
   expectLate(): void {
     this.#isLate = true;
   }
 
-  /** Reads the books once. Books that cannot be read are evidence too, so this rejects only when aborted. */
+  /** Reads the ground truth once. A failed reading is evidence too, so this rejects only when aborted. */
   async read(withinMs = READ_MS): Promise<GroundTruthReader> {
     const { signal, secrets } = this.#options;
     const timeoutMs = Math.max(1, Math.round(Math.min(withinMs, READ_MS)));
@@ -96,8 +97,8 @@ export class GroundTruthProbe {
   }
 
   /**
-   * Reads until two readings agree. `quiet` is false when none did within `withinMs`, or when the books cannot be read.
-   * Rejects when aborted.
+   * Reads until two readings agree. `quiet` is false when none did within `withinMs`, or when the ground truth cannot
+   * be read. Rejects when aborted.
    */
   async readWhenQuiet(withinMs: number): Promise<GroundTruthReader> {
     const end = performance.now() + withinMs;
@@ -115,7 +116,7 @@ export class GroundTruthProbe {
     }
   }
 
-  /** The last reading of a run. Waits until the books are quiet and have the acknowledged effects. */
+  /** The last reading of a run. Waits until the ground truth is quiet and has the acknowledged effects. */
   async readAtTheEnd(withinMs: number): Promise<GroundTruthReader> {
     const end = performance.now() + EFFECT_WITHIN_MS;
     let last = await this.readWhenQuiet(withinMs);
@@ -124,7 +125,7 @@ export class GroundTruthProbe {
     }
     if (!this.#lacks(last, this.#seen)) return last;
     const failure =
-      "the books had the effects of the first requests and have them no longer: found a part of the books, such as one page, expected all";
+      "the ground truth no longer shows the effects of the first requests: found only a part of the rows, such as one page, expected all";
     return { effects: null, records: null, quiet: false, failure };
   }
 
@@ -158,7 +159,7 @@ export class GroundTruthProbe {
     };
   }
 
-  /** Books in one database are read as of one moment. */
+  /** Sources in one database are read as of one moment. */
   async #readings(timeoutMs: number): Promise<ReadonlyMap<ProbeName, Reading>> {
     const { file, urls, databases, names = databases, sqlAt, directory = ".", signal } = this.#options;
     const readings = new Map<ProbeName, Reading>();
@@ -179,7 +180,8 @@ export class GroundTruthProbe {
       }
       for (const place of [source.on].flat()) {
         const url = place.includes("://") ? place : databases[place];
-        if (url === undefined) throw new Error(`${name}: the books are in the lab's ${place}, but the lab has none`);
+        if (url === undefined)
+          throw new Error(`${name}: the ground truth is read from ${place}, but this run has no such database`);
         byUrl.set(url, [...(byUrl.get(url) ?? []), { name, sql: source.sql }]);
       }
     }
@@ -224,7 +226,7 @@ async function readTogether(
   }
 }
 
-/** Errors begin with the name of the book. */
+/** Errors begin with the name of the source. */
 function named<Value>(name: ProbeName, value: Promise<Value>): Promise<Value> {
   return value.catch((error: unknown) => {
     throw new Error(`${name}: ${messageOf(error)}`, { cause: error });
@@ -232,7 +234,7 @@ function named<Value>(name: ProbeName, value: Promise<Value>): Promise<Value> {
 }
 
 /**
- * A query without an order may return the same rows in another order. Completed records do not count, because the
+ * A query without `order by` may return the same rows in another order. Completed records do not count, because the
  * target removes them when their retention ends.
  */
 function isEqual(one: GroundTruthReader, other: GroundTruthReader, completed: readonly string[]): boolean {

@@ -1,10 +1,13 @@
-/** Reads the target's books over HTTP. The target file has the path, a pointer to the rows, and one for each column. */
+/**
+ * Reads the target's ground truth over HTTP. The target file has the path, a pointer to the rows, and one for each
+ * column.
+ */
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
 import { parseJson, valueAt } from "../core/json.ts";
 import { excerpt, type HttpRequest, type Responded } from "../model/target/operation.ts";
 import type { Reading } from "./reading.ts";
 
-/** Limit for one answer. The books of a test are much smaller. */
+/** Limit for one response. The ground truth of a test is much smaller. */
 const GROUND_TRUTH_BYTES_MAX = 64 * 1024 * 1024;
 /** Limit for all replicas together. */
 const RESPONSE_MS = 5_000;
@@ -26,7 +29,7 @@ export async function readHttp(
   const request = { method, path, headers: { ...books.headers }, body: "" };
   const answer = await firstResponse(urls, request, signal, timeoutMs);
   if (answer.status !== 200) {
-    throw new Error(`${books.http} answered ${answer.status} with ${excerpt(answer.body.text)}, expected 200`);
+    throw new Error(`${books.http} responded ${answer.status} with ${excerpt(answer.body.text)}, expected 200`);
   }
   const rows = rowsIn(answer, books);
   const names = Object.entries(books.columns);
@@ -36,7 +39,7 @@ export async function readHttp(
   };
 }
 
-/** Tries one replica after another, because a fault may have paused or ended one. All have the same books. */
+/** Tries one replica after another, because a fault may have paused or ended one. All return the same rows. */
 async function firstResponse(
   urls: readonly URL[],
   request: HttpRequest,
@@ -56,10 +59,10 @@ async function firstResponse(
 function rowsIn(answer: Responded, books: HttpGroundTruth): readonly unknown[] {
   const document = parseJson(answer.body.text);
   if (document === undefined) {
-    throw new Error(`${books.http} answered ${excerpt(answer.body.text) || "an empty body"}, expected JSON`);
+    throw new Error(`${books.http} responded with ${excerpt(answer.body.text) || "an empty body"}, expected JSON`);
   }
   const rows = valueAt(document, books.rows);
   if (Array.isArray(rows)) return rows;
-  const place = books.rows === "" ? "the top of its answer" : books.rows;
+  const place = books.rows === "" ? "the top of its response" : books.rows;
   throw new Error(`${books.http}: found no list at ${place}, expected the rows there`);
 }

@@ -1,4 +1,4 @@
-/** Turns the rows of the books into effects and key records. */
+/** Turns the rows of the ground truth into effects and key records. */
 import type { Effect, KeyRecord } from "../model/run/event.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Reading, Row } from "./reading.ts";
@@ -12,7 +12,7 @@ const COLUMNS_NEEDED: Readonly<Record<ProbeName, readonly string[]>> = {
   totals: ["operation"],
 };
 
-/** Throws when a column that the harness needs is missing. */
+/** Throws when a column that Idemproof needs is missing. */
 export function checkedRows(name: ProbeName, { columns, rows }: Reading): readonly Row[] {
   const needed = COLUMNS_NEEDED[name];
   const missing = needed.filter((column) => !columns.includes(column));

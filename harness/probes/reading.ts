@@ -1,4 +1,4 @@
-/** The rows of one book. The columns are known even without rows. */
+/** The rows of one source of the ground truth. The columns are known even without rows. */
 import { Failure } from "../core/fail.ts";
 
 export interface Reading {

@@ -38,7 +38,7 @@ export interface TableShape {
   readonly references: Readonly<Record<string, string>>;
 }
 
-/** Tells a row from the others of its database. A row without a primary key is known by all its values. */
+/** Distinguishes a row from the other rows of its database. A row without a primary key is known by all its values. */
 export function identityOf({ name, primaryKey }: TableShape, values: Values): string {
   return idIn(name, (primaryKey.length > 0 ? primaryKey.map((one) => values[one]) : Object.values(values)).join("\0"));
 }

@@ -1,4 +1,4 @@
-/** The times at which one operation was being retried and no other was in flight. They are by the clock of commits. */
+/** The times at which one operation was being retried and no other was in flight. They use the clock of the commits. */
 import type { Attempt } from "../../model/target/operation.ts";
 
 interface Period {
@@ -8,7 +8,7 @@ interface Period {
 }
 
 export class LoneRetries {
-  /** The references of the attempts in flight, by their ids. */
+  /** The markers of the attempts in flight, by their ids. */
   readonly #inFlight = new Map<string, string>();
   readonly #sent = new Map<string, number>();
   readonly #periods: Period[] = [];
@@ -28,7 +28,7 @@ export class LoneRetries {
     if (retried !== undefined) this.#periods.push({ reference: retried, fromMs: atMs, untilMs: Infinity });
   }
 
-  /** The reference of the operation that was being retried alone. */
+  /** The marker of the operation that was being retried alone. */
   at(ms: number): string | undefined {
     return this.#periods.find(({ fromMs, untilMs }) => fromMs <= ms && ms <= untilMs)?.reference;
   }

@@ -4,11 +4,11 @@ import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import { LoneRetries } from "./lone-retries.ts";
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
-/** Shorter words are also equal by chance. */
+/** Shorter words can be equal by chance. */
 const WORD = /[\w-]{12,}/g;
 /** Dates, and times as numbers. */
 const TIME = /^(\d{4}-\d\d-\d\d|\d{1,15}$)/;
-/** A name in a longer text is found only in its beginning. */
+/** Only this many characters at the start of a text are searched for names. */
 const SEARCHED_CHARACTERS = 16_384;
 
 /** The words of a text that can be ids. */
@@ -58,7 +58,7 @@ export class OperationNames {
     return text.match(this.#marker) ?? [];
   }
 
-  /** The reference of the only operation that has this key or id. */
+  /** The marker of the only operation that has this key or id. */
   ownerOf(name: string): string | undefined {
     if (this.#waiting.length > 0) this.#catchUp();
     return this.#claims.get(name)?.reference;

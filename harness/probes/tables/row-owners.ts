@@ -22,7 +22,7 @@ type Votes = readonly (readonly string[])[];
 
 const mentionsOfChanges = new WeakMap<RowChange, Mentions>();
 
-/** By reference. `given`: the owners of rows that setups returned, by `idIn`. */
+/** By marker. `given`: the owners of rows that setups returned, by `idIn`. */
 export function changesByOperation(
   commits: readonly Commit[],
   names: OperationNames,
@@ -65,8 +65,9 @@ class Pass {
   }
 
   /**
-   * A retry whose insert does nothing, and which adds to a balance again, leaves no name in its transaction. It shows by adding
-   * to the same row what the operation has added before, while no other operation is in flight.
+   * Finds the owner of a repeated addition. A retry whose insert does nothing, but which adds to a balance again,
+   * leaves no name in its transaction. It is recognised because it adds the same amount to the same row as the
+   * operation did before, while no other operation is in flight.
    */
   #repeaterOf({ changes, atMs }: Commit): string | undefined {
     if (changes.some(({ kind }) => kind !== "update")) return undefined;

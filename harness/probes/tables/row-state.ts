@@ -6,7 +6,7 @@ const STATUS = /(^|_)(status|state|state_type|outcome|phase|stage)$|[a-z](Status
 /** Such a column undoes its row when it is set. */
 const UNDONE = /deleted|cancel|void|revers|revoked|failed|discarded|error/i;
 
-/** An entry of another kind, or with the other sign, may take an earlier one back. */
+/** An entry of another kind, or with the other sign, may reverse an earlier one. */
 const KIND = /(^|_)(kind|type|direction|action)$/;
 
 const columnsOfTables = new WeakMap<TableShape, readonly string[]>();

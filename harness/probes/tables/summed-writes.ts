@@ -21,7 +21,7 @@ export interface SummedWrite {
 const DIGITS = 10;
 const ID = /(^|_)id$|[a-z]I[dD]$/;
 
-/** Is it a number that is no id? */
+/** Is it a number that is not an id? */
 export function isAmount({ columns, primaryKey, references }: TableShape, column: string): boolean {
   return columns[column] === "number" && !primaryKey.includes(column) && !references[column] && !ID.test(column);
 }

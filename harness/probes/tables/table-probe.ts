@@ -8,7 +8,7 @@ import { changesByOperation } from "./row-owners.ts";
 import { addChangedColumns, summedWrites } from "./summed-writes.ts";
 import { type SentSample, traitsOf } from "./traits.ts";
 
-/** The changes stay in memory until the run ends. A default run of the reference makes a tenth of this. */
+/** The changes stay in memory until the run ends. A default run of the reference service makes a tenth of this. */
 const CHANGES_MAX = 500_000;
 
 /** What the environments of a run share. */
@@ -26,7 +26,7 @@ export interface Lateness {
 interface Database {
   readonly log: ChangeLog;
   readonly commits: Commit[];
-  /** By reference: where its setup ended, and where its sample had its response. */
+  /** By marker: where its setup ended, and where its sample had its response. */
   readonly setUpAt: Map<string, bigint>;
   readonly respondedAt: Map<string, bigint>;
   /** The owners of rows whose short id a setup returned. Null: several setups returned it. */
@@ -49,7 +49,7 @@ export class TableProbe {
     this.#shared = shared;
   }
 
-  /** What is committed by now belongs to the setups of these operations, and is no part of their footprints. */
+  /** What is committed by now belongs to the setups of these operations, and is not part of their footprints. */
   async noteSetups(setups: readonly { reference: string; values: Readonly<Record<string, unknown>> }[]): Promise<void> {
     for (const { log, setUpAt, setupRows } of this.#databases) {
       const position = await log.position();
@@ -100,7 +100,7 @@ export class TableProbe {
     return { ms: Math.max(0, ...late.map(({ ms }) => ms)), tables: new Set(late.map(({ table }) => table.name)) };
   }
 
-  /** `isPublic`: may this number stand in a history? */
+  /** `isPublic`: may this number appear in a history? */
   reading(isPublic: (text: string) => boolean): Pick<TableReading, "written" | "samples"> {
     const tied = this.#tied();
     const summed = (changes: readonly Tied[]) =>

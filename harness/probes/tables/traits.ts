@@ -49,7 +49,7 @@ function traitsOfRow({ change, isLinked }: OwnedChange, sample: SentSample, name
   return Object.entries(found).flatMap(([trait, isThere]) => (isThere ? [trait as Trait] : []));
 }
 
-/** Tables count in step, so a short id proves something only of a row that also has the marker. */
+/** Different tables often have the same short ids, so a short id is evidence only in a row that also has the marker. */
 function isInResponse(id: string, { body: { text } }: Responded, hasMarker: boolean): boolean {
   if (idsIn(id).length > 0) return text.includes(id);
   return hasMarker && /^\d+$/.test(id) && new RegExp(String.raw`id"\s*:\s*"?${id}\b`, "i").test(text);
