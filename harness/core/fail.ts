@@ -6,7 +6,7 @@
 export type FailureCode =
   /** The command line or a file of the user is wrong. */
   | "usage"
-  /** The target, the database, or another server does not start or does not answer. */
+  /** The target, the database, or another server does not start or does not respond. */
   | "not-ready"
   /** Only some targets need the missing part. The run skips this target and says so. */
   | "unavailable"
