@@ -5,7 +5,7 @@ import { CHAINS_MAX, growthIn, jitterIn, pauseIn, type Sign, type Waits } from "
 const RUNS = 100;
 type Policy = (attempt: number, chance: number) => number;
 
-/** Plays chains until the test can tell, as a run does. Counts the runs that end with each sign. */
+/** Repeats chains until there is a result, as a run does. Counts the runs that end with each sign. */
 function signsOf(signIn: (chains: readonly Waits[]) => Sign, policy: Policy, retries: number, noiseMs = 1) {
   const counts = { present: 0, absent: 0, open: 0, unseen: 0 };
   for (let seed = 0; seed < RUNS; seed += 1) {
@@ -29,7 +29,7 @@ test.each<[string, Policy, number]>([
   ["a slow first retry", (attempt, chance) => 25 * 2 ** attempt * chance + (attempt === 0 ? 60 : 0), 3],
   ["a floor", (attempt, chance) => Math.max(500, 250 * 2 ** attempt * (1 + chance)), 2],
   ["an early ceiling", (attempt, chance) => Math.min(200, 100 * 2 ** attempt) * chance, 4],
-])("a backoff with %s is never accused, and passes in 95 of 100 runs", (_, policy, retries) => {
+])("a backoff with %s is never reported, and passes in 95 of 100 runs", (_, policy, retries) => {
   for (const signIn of [growthIn, jitterIn]) {
     const { present, absent } = signsOf(signIn, policy, retries);
     expect(absent).toBe(0);

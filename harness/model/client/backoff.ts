@@ -1,6 +1,6 @@
 /**
- * What the waits of a client show. With jitter, a single chain of retries says nothing. So the player plays chains
- * until these functions can tell, and the judge asks them again.
+ * Analyses the waits of a client. With jitter, a single chain of retries says nothing. So the runner repeats chains
+ * until these functions have a result, and the judge calls them again.
  */
 
 import { grouped } from "../../core/grouped.ts";
@@ -14,7 +14,7 @@ export type Sign = "present" | "absent" | "open" | "unseen";
 
 export const CHAINS_MIN = 5;
 export const CHAINS_MAX = 60;
-/** After so many chains, the best guess about jitter counts. */
+/** After this many chains, the best guess about jitter counts. */
 const JITTER_CHAINS_MAX = 12;
 /** The smallest growth over a chain that the test must not overlook, as a share of the early wait. */
 const GROWTH_MIN = 0.2;
@@ -29,7 +29,7 @@ const BUSY_NOISE_MS = 10;
 /** A new connection and a request take less than this, without any wait. */
 const AT_ONCE_MS = 25;
 
-/** For each round and route: the requests that met the mishap, and the retry after the last of them. */
+/** For each round and route: the requests that got the fault, and the retry after the last of them. */
 export function chainsOf(rounds: readonly Round[], mishap: ResponseFault): readonly (readonly ClientRequest[])[] {
   return rounds.flatMap(({ requests }) =>
     [...grouped(requests, ({ route }) => route).values()].flatMap((sent) => {

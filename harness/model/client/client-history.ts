@@ -1,4 +1,4 @@
-/** The lines of `history.ndjson` for a client. They hold no header and no body, only keys, references, and digests. */
+/** The lines of `history.ndjson` for a client. They hold no header and no body, only keys, markers, and digests. */
 
 import { grouped } from "../../core/grouped.ts";
 import type { Contract } from "../target/contract.ts";
@@ -6,17 +6,17 @@ import type { Micros } from "../target/operation.ts";
 import type { ClientFile, Place, Told } from "./client.ts";
 import type { ResponseFault, ResponseKind } from "./response-fault.ts";
 
-/** The scenario that every run plays first. It shows what the client does when nothing fails. */
+/** The scenario that every run executes first. It shows what the client does when nothing fails. */
 export const UNDISTURBED = "undisturbed";
 
-/** What a run does to one request. `kill-*` kills the client while it waits. Only `stutter` sends copies. */
+/** What a run does to one request. `kill-*` kills the client while it waits. Only `stutter` sends duplicates. */
 export type PlacedFault = ResponseFault | "kill-before-effect" | "kill-after-effect" | "copy-later" | "copy-at-once";
 
 export interface ClientScenarioFacts {
   readonly id: string;
   readonly title: string;
   readonly requirement: string;
-  /** Why it is not played. */
+  /** Why it is not run. */
   readonly skipped?: string;
 }
 
@@ -37,9 +37,9 @@ export interface ClientFacts {
   readonly scenarios: readonly ClientScenarioFacts[];
 }
 
-/** What the real API behind `stutter` answered. */
+/** The response of the real API behind `stutter`. */
 export interface ApiResponse {
-  /** Null: no answer. */
+  /** Null: no response. */
   readonly status: number | null;
   readonly kind: ResponseKind;
   readonly digest: string;
@@ -52,14 +52,14 @@ export interface ClientRequest {
   /** 0, or 1 after the client was killed and started again. */
   readonly life: number;
   readonly arrivedAt: Micros;
-  /** Taken before the answer is written, so that a wait is never measured too short. */
+  /** Taken before the response is written, so that a wait is never measured too short. */
   readonly answeredAt: Micros;
   /** Method and path, with `*` for each id. */
   readonly route: string;
   readonly key: string | null;
   /** The API would not accept this key. */
   readonly isMalformed?: true;
-  /** For a request without a key: where something stands that looks like one. */
+  /** For a request without a key: the place of a value that looks like a key. */
   readonly keyElsewhere?: Place;
   readonly reference: string | null;
   /** Equal for requests that ask for the same thing. */
@@ -71,20 +71,20 @@ export interface ClientRequest {
   readonly status: number | null;
   readonly retryAfterMs: number | null;
   readonly hasEffect: boolean;
-  /** The answers of the real API to this request and to its copies. */
+  /** The responses of the real API to this request and to its duplicates. */
   readonly apiAnswers?: readonly ApiResponse[];
 }
 
 export interface RoundEnd {
-  /** `hung`: it sent nothing more. `endless`: it kept sending. `flooded`: it sent too much. The harness ended these. */
+  /** `hung`: it sent nothing more. `endless`: it kept sending. `flooded`: it sent too much. Idemproof ended these. */
   readonly how: "exited" | "hung" | "endless" | "flooded" | "interrupted";
   /** Such as `ended with exit code 1`. */
   readonly words: string;
-  /** `error`: no success, and no claim about the effect. Null: it told nothing. */
+  /** `error`: no success, and no claim about the effect. Null: it reported nothing. */
   readonly told: Told | "error" | null;
   /** The file with its output, from the folder of the history. */
   readonly log: string;
-  /** What its last GET got, of those that followed an effect without a final answer. */
+  /** What its last GET got, of those that followed an effect without a final response. */
   readonly lookUp?: "found" | "not-found";
   /** How many times as long work took just then, compared with an idle machine. */
   readonly slowdown?: number;
@@ -125,7 +125,7 @@ export function identityOf({ id, key, fingerprint }: ClientRequest): string {
   return `${key || id} ${fingerprint}`;
 }
 
-/** How many operations an undisturbed start makes on each route, at most. */
+/** How many operations a fault-free start makes on each route, at most. */
 export function usualCounts(rounds: readonly Round[]): ReadonlyMap<string, number> {
   const calm = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
   const counts = new Map<string, number>();

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { type Contract, contractOverridesSchema, LEVELS, status } from "../target/contract.ts";
 import { headers, json, pointer, route, text } from "../target/schema-text.ts";
 
-/** In the order of the report. Each has a file of that name in `client-judge/invariants/`. */
+/** In the order of the report. Each has a file of that name in `judge/client/invariants/`. */
 export const CLIENT_INVARIANT_IDS = [
   "key-is-sent",
   "one-key-per-operation",
@@ -113,17 +113,17 @@ export const clientSchema = z.strictObject({
   answers: z
     .strictObject({
       success: answer.optional().describe("Default: the fields of the request, an `id`, and `status: succeeded`"),
-      error: errorResponse.optional().describe("Every answer that is not a success"),
+      error: errorResponse.optional().describe("Every response that is not a success"),
       conflict: errorResponse.optional().describe('Replaces `error` for "still in progress"'),
       refusal: answer.optional().describe("Replaces `error` for a final refusal"),
     })
     .default({})
-    .describe("How answers look. Texts can hold `${id}`, `${key}`, `${status}`, `${code}`, and `${message}`"),
+    .describe("How responses look. Texts can hold `${id}`, `${key}`, `${status}`, `${code}`, and `${message}`"),
   paths: z
     .record(route, answer)
     .meta({ title: "a map from routes such as POST /oauth/token to status, headers, body" })
     .default({})
-    .describe("Requests with a fixed answer, which are never disturbed or judged. `*` in a path matches any text"),
+    .describe("Requests with a fixed response. They get no faults and are not judged. `*` in a path matches any text"),
   addresses: z
     .array(text(/^\w+$/, "a name such as files"))
     .max(20)
@@ -135,7 +135,7 @@ export const clientSchema = z.strictObject({
     .min(1)
     .max(600_000)
     .default(5_500)
-    .describe("How long a slow answer takes. Choose more than the timeout of the client"),
+    .describe("How long a slow response takes. Choose more than the timeout of the client"),
   levels: z
     .partialRecord(z.enum(CLIENT_INVARIANT_IDS), z.enum(LEVELS))
     .meta({ title: "a map from invariants to must, should, or info" })

@@ -1,15 +1,15 @@
-/** A mishap is what the lab's processor does to one request of a client, instead of answering it plainly. */
+/** The faults that the test processor can inject into one request of a client, instead of a normal response. */
 
-/** Each mishap, as `idemproof serve --help` explains it. */
+/** Each fault, as `idemproof serve --help` explains it. */
 export const RESPONSE_FAULTS = {
-  lost: "the operation takes effect, and the connection closes without an answer",
+  lost: "the operation takes effect, and the connection closes without a response",
   reset: "the connection is reset, and nothing takes effect",
-  truncated: "the operation takes effect, and its answer ends in the middle",
-  slow: "the operation takes effect, and its answer comes late",
-  "in-progress": "the operation takes effect, and the answer says that it is still in progress",
-  "500": "the operation takes effect, and the answer is 500",
-  "502": "the operation takes effect, and a gateway answers 502 in HTML",
-  "504": "the operation takes effect, and a gateway answers 504 in HTML",
+  truncated: "the operation takes effect, and its response is cut off",
+  slow: "the operation takes effect, and its response arrives late",
+  "in-progress": "the operation takes effect, and the response says that it is still in progress",
+  "500": "the operation takes effect, and the response is 500",
+  "502": "the operation takes effect, and a gateway returns 502 in HTML",
+  "504": "the operation takes effect, and a gateway returns 504 in HTML",
   "503": "503 with Retry-After, and nothing takes effect",
   "429": "429 with Retry-After, and nothing takes effect",
   outage: "503 without Retry-After, and nothing takes effect",
@@ -24,5 +24,5 @@ export function isResponseFault(name: unknown): name is ResponseFault {
   return typeof name === "string" && Object.hasOwn(RESPONSE_FAULTS, name);
 }
 
-/** What an answer tells a client. `success` and `refusal` are final. `unanswered`: it got no whole answer. */
+/** What a response tells a client. `success` and `refusal` are final. `unanswered`: it got no whole response. */
 export type ResponseKind = "success" | "refusal" | "conflict" | "error" | "unanswered";

@@ -1,4 +1,4 @@
-/** The books of the lab's processor: every call that it received, and every charge that it made. */
+/** The ledger of the environment's processor: every call that it received, and every charge that it made. */
 
 export type ChargeStatus = "succeeded" | "declined";
 
@@ -15,7 +15,7 @@ export interface Charge {
 
 /**
  * The result of a call. `charged` and `declined` are decisions, and `replayed` repeats one. `mismatch` and `in-flight`
- * refuse a key. `failed` is a 5xx, or no answer. `found` and `unknown` answer a status query.
+ * refuse a key. `failed` is a 5xx, or no response. `found` and `unknown` are the results of a status query.
  */
 export type CallResult =
   | "charged"

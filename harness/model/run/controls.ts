@@ -1,4 +1,7 @@
-/** What the lab can do to a running target. A power is missing where the lab did not start the part that it needs. */
+/**
+ * What the environment can do to a running target. A control is missing if the environment did not start the part that
+ * it needs.
+ */
 import type { LinkName, ProcessorBehaviour } from "./fault.ts";
 import type { Toxic } from "./toxic.ts";
 
@@ -17,7 +20,8 @@ export interface Controls {
   /** Null: the link does not lead through Toxiproxy. */
   readonly link?: (name: LinkName, replica: number) => FaultyLink | null;
   /**
-   * Tells the processor or a dependency what to do with the next calls for a reference. The cure says whether there was such a call.
+   * Tells the processor or a dependency what to do with the next calls for a marker. The cure says whether there was
+   * such a call.
    */
   readonly instruct?: (
     reference: string,
@@ -25,7 +29,7 @@ export interface Controls {
     call?: string,
   ) => Promise<() => Promise<Injection>>;
   readonly database?: DatabaseControls;
-  /** For a SQLite file of the lab, if the target has no `database`. */
+  /** For a SQLite file of the environment, if the target has no `database`. */
   readonly sqlite?: SqliteControls;
   /** The store in which a target keeps its keys, where that is not PostgreSQL. */
   readonly store?: StoreControls;
@@ -37,16 +41,16 @@ export interface StoreControls {
   /** Removes every key that has an expiry. Missing for stores that evict nothing. */
   evict?(): Promise<Injection>;
   /**
-   * Starts a replica, which knows nothing of what is written from now on. The cure kills the primary, and the replica takes
-   * over its address. Missing for stores that the lab cannot replicate.
+   * Starts a replica, which knows nothing of what is written from now on. The cure kills the primary, and the replica
+   * takes over its address. Missing for stores that the environment cannot replicate.
    */
   fallBehind?(): Promise<Cure>;
 }
 
-/** Undoes what was done. */
+/** Undoes an injected fault. */
 export type Cure = () => Promise<void>;
 
-/** Whether a fault struck. `place` says what it struck, such as "an insert into orders". */
+/** Whether a fault fired. `place` says what it hit, such as "an insert into orders". */
 export interface Injection {
   readonly hasStruck: boolean;
   readonly place?: string;
@@ -58,13 +62,13 @@ export type Variables = Readonly<Record<string, string>>;
 export interface SkewedClock {
   /** The variables that move the clock of a replica. */
   readonly env: Variables;
-  /** Compares the time in the replica's answers. Null: they have none. */
+  /** Compares the time in the replica's responses. Null: they have none. */
   isWrong(replica: number): Promise<boolean | null>;
 }
 
 export interface DatabaseControls {
   endSessions(): Promise<void>;
-  /** Only a server that the lab started can crash. The cure resolves when it has recovered. */
+  /** Only a server that the environment started can crash. The cure resolves when it has recovered. */
   crash?(): Promise<Cure>;
   /** Prepares `failOnce`. Until the cure, every write and commit in the database checks whether it must fail. */
   readyToFail(error: DatabaseError, own?: OwnWrites): Promise<Cure>;
@@ -89,7 +93,7 @@ export interface WrittenTables {
   readonly ofJobs: readonly string[];
 }
 
-/** Tells the writes of one request from those of background jobs, which must not absorb its fault. */
+/** Distinguishes the writes of one request from those of background jobs, which must not absorb its fault. */
 export interface OwnWrites extends WrittenTables {
   /** In lower case. A row with one of these texts is the request's, in any table. */
   readonly names: readonly string[];
@@ -105,6 +109,8 @@ export interface FaultyLink {
   add(toxic: Toxic): Promise<Cure>;
   /** Closes all connections of the link and refuses new ones. */
   cut(): Promise<Cure>;
-  /** Whether any connection ever went through the link. A fault on a link that the target does not use strikes nothing. */
+  /**
+   * Whether any connection ever went through the link. A fault on a link that the target does not use has no effect.
+   */
   hasCarried(): boolean;
 }

@@ -1,5 +1,6 @@
 /**
- * One line of `history.ndjson`. Verdicts rest on events alone, so everything that the judge needs is one, even the books.
+ * One line of `history.ndjson`. Verdicts depend only on events, so everything that the judge needs is an event, even
+ * the ground truth.
  */
 
 import type { Contract, ResponsePattern, Statuses } from "../target/contract.ts";
@@ -33,7 +34,7 @@ export interface RunFacts {
   readonly callerHeaders: Readonly<Record<string, readonly string[]>>;
   readonly endpoints: Readonly<Record<string, EndpointFacts>>;
   readonly contract: Contract;
-  /** Which books the target has. `downstream`: it uses the lab's processor. */
+  /** Which sources of ground truth the target has. `downstream`: it uses the environment's processor. */
   readonly books: {
     readonly effects: boolean;
     readonly records: boolean;
@@ -48,7 +49,7 @@ export interface RunFacts {
   readonly isReceiver?: true;
   /** Harms that the publisher documents. Left out if there are none. */
   readonly limits?: readonly Limit[];
-  /** How long a key may stay in progress where no lease is documented. Left out if the target file does not say it. */
+  /** How long a key may stay in progress if no lease is documented. Left out if the target file does not say it. */
   readonly patienceMs?: number;
   /** The states of a key record that mean completed. */
   readonly completedStates: readonly string[];
@@ -57,13 +58,13 @@ export interface RunFacts {
 export interface EndpointFacts {
   readonly success: readonly number[];
   readonly invalidStatus: Statuses;
-  /** Answers that refuse the request although their status is one of `success`. */
+  /** Responses that refuse the request although their status is one of `success`. */
   readonly refused?: readonly ResponsePattern[];
-  /** Left out if the operation is done when it is answered. */
+  /** Left out if the operation is done when its response is sent. */
   readonly pending?: Pending;
-  /** Columns of the effects that share only their name with a value of the answer. */
+  /** Columns of the effects that share only their name with a value of the response. */
   readonly foreignColumns?: readonly string[];
-  /** Columns of the effects, and where an answer has the same value. Null: under the same name, at the top. */
+  /** Columns of the effects, and where a response has the same value. Null: under the same name, at the top. */
   readonly answer: Readonly<Record<string, string>> | null;
   /** What one plain request adds to the totals. Left out if nothing, or if this is unknown. */
   readonly totals?: PlainTotals;
@@ -88,7 +89,7 @@ export interface PlainTotals {
   readonly columns: Readonly<Record<string, string>>;
 }
 
-/** Something that really happened, as the target's own books show it. */
+/** Something that really happened, as the target's ground truth shows it. */
 export interface Effect {
   readonly operation: string;
   readonly columns: Readonly<Record<string, string>>;
@@ -120,26 +121,26 @@ export interface RaceReceipt {
   readonly replicas: readonly number[];
 }
 
-/** What one reading of the books showed. */
+/** What one reading of the ground truth showed. */
 export interface GroundTruthReader {
-  /** Null: the target has no such books. */
+  /** Null: the target has no such source. */
   readonly effects: readonly Effect[] | null;
   readonly records: readonly KeyRecord[] | null;
   /** What each operation adds up to, in columns. Left out if the target file names no totals. */
   readonly totals?: readonly Effect[];
-  /** What the lab's processor did during this run. Left out if the target does not use it. */
+  /** What the environment's processor did during this run. Left out if the target does not use it. */
   readonly account?: Account;
   /** Two readings in a row were equal, and no request was in flight. */
   readonly quiet: boolean;
-  /** Why the books could not be read, or null. */
+  /** Why the ground truth could not be read, or null. */
   readonly failure: string | null;
 }
 
 export type Ending = "done" | "interrupted" | "target-lost" | "failed";
 
 /**
- * A copy of the target, with a database of its own. No fault disturbs the `calm` one. Processes are killed and connections cut
- * on the others.
+ * An environment: one running instance of the target with its own database. `calm` is the fault-free one. In the
+ * others, processes are killed and connections are cut.
  */
 export type StageName = "calm" | `faulty-${number}`;
 
@@ -155,14 +156,14 @@ export type Event =
       readonly exercises: readonly string[];
       /** Only for `fuzz`. */
       readonly batch?: Batch;
-      /** Default: calm. */
+      /** Default: `calm`. */
       readonly stage?: StageName;
     }
   | {
       readonly type: "scenario";
       readonly at: Micros;
       readonly id: string;
-      /** `repeated`: the scenario begins again, because a fault never struck. Earlier attempts still count. */
+      /** `repeated`: the scenario begins again, because a fault never fired. Earlier attempts still count. */
       readonly state: "finished" | "repeated";
     }
   | {
@@ -172,7 +173,7 @@ export type Event =
       readonly state: "skipped";
       readonly title: string;
       readonly reason: string;
-      /** The lab lacks something that the scenario needs. Left out if the scenario was skipped on purpose. */
+      /** The environment lacks something that the scenario needs. Left out if the scenario was skipped on purpose. */
       readonly isLacking?: boolean;
       /** It had begun, and the budget ended it. */
       readonly isCutShort?: true;
@@ -199,31 +200,31 @@ export type Event =
       readonly type: "fault";
       readonly at: Micros;
       readonly scenario: string;
-      /** Tells faults of the same kind apart. */
+      /** Distinguishes faults of the same kind. */
       readonly id?: string;
       /** The kind of fault, such as `latency`. It decides what the fault can explain. */
       readonly fault: string;
-      /** What people call it. Default: `fault`. */
+      /** Its name in reports. Default: `fault`. */
       readonly label?: string;
-      /** Nothing was disturbed, for comparison. Such a fault explains nothing. */
+      /** A control for comparison: nothing was injected. Such a fault explains nothing. */
       readonly isControl?: boolean;
       readonly replica: number | null;
-      /** For a fault of the network: the link that it strikes. */
+      /** For a fault of the network: the link that it affects. */
       readonly link?: string;
-      /** Whose operation it strikes, and at which phase. Left out if the fault does not wait for these. */
+      /** The operation at which it fires, and at which phase. Left out if the fault does not wait for these. */
       readonly operation?: string;
       readonly phase?: string;
       /**
-       * `armed`: it waits for its phase. `injected`: it is at work from now on. `missed`: it never struck anything.
-       * `forestalled`: it could not strike, because the target's own reconciler took the operation first.
+       * `armed`: it waits for its phase. `injected`: it is active from now on. `missed`: it never fired. `forestalled`:
+       * it could not fire, because the target's own reconciler took the operation first.
        */
       readonly state: "armed" | "injected" | "healed" | "missed" | "forestalled";
       /** For writes that are refused one after the other: which write this is, from 1, and whether it is the last tried. */
       readonly moment?: number;
       readonly isLastTried?: boolean;
-      /** When the injection began. The fault came to work between then and `at`. Default: `at`. */
+      /** When the injection began. The fault became active between then and `at`. Default: `at`. */
       readonly from?: Micros;
-      /** When healed: what it struck, in words, if it strikes once and can tell. */
+      /** When healed: a description of what it hit, if it fires once and that is known. */
       readonly struck?: string;
       /** When healed: for each replica, at most how many store connections it cut. Left out: none, or not counted. */
       readonly connections?: readonly number[];
@@ -245,7 +246,7 @@ export type Event =
       readonly spans: readonly { readonly from: Micros; readonly until: Micros }[];
     }
   | {
-      /** One step of a request at the store, while an order is played. */
+      /** One step of a request at the store, during an interleaving. */
       readonly type: "statement";
       readonly at: Micros;
       readonly attemptId: string;
@@ -258,16 +259,16 @@ export type Event =
       readonly hasWaited?: true;
     }
   | {
-      /** An order was played to its end. */
+      /** An interleaving was run to its end. */
       readonly type: "order";
       readonly at: Micros;
       readonly scenario: string;
       readonly endpoint: string;
       readonly start: InterleavingStart;
-      /** From 1, among the orders with this endpoint and this start. */
+      /** From 1, among the interleavings with this endpoint and this start. */
       readonly number: number;
       readonly switches: number;
-      /** The choices that make this order. */
+      /** The choices that make this interleaving. */
       readonly sides: readonly Side[];
       /** Every step, for `replay`. Earlier releases have only `sides`. */
       readonly moves?: readonly string[];
@@ -275,18 +276,18 @@ export type Event =
       readonly attempts: readonly string[];
     }
   | {
-      /** How many orders there are, and how many were played. */
+      /** How many interleavings there are, and how many were run. */
       readonly type: "explored";
       readonly at: Micros;
       readonly scenario: string;
       readonly endpoint: string;
       readonly start: InterleavingStart;
       readonly played: number;
-      /** Orders that are known and were not played. */
+      /** Interleavings that are known and were not run. */
       readonly left: number;
-      /** Every order with at most so many switches was played. Null: every order. */
+      /** Every interleaving with at most this many switches was run. Null: every interleaving. */
       readonly switches: number | null;
-      /** Why there was no order to play, or why some of them say less. */
+      /** Why there was no interleaving to run, or why some of them prove less. */
       readonly reason?: string;
       /** What the interleavings do not cover. */
       readonly gaps?: readonly string[];
@@ -298,7 +299,7 @@ export type Event =
       readonly at: Micros;
       /** When the reading began. It ended at `at`. Default: `at`. */
       readonly from?: Micros;
-      /** Null: the last reading of `stage`, which is calm by default. */
+      /** Null: the last reading of `stage`, which is `calm` by default. */
       readonly scenario: string | null;
       readonly stage?: StageName;
       readonly books: GroundTruthReader;
@@ -311,6 +312,8 @@ export type Event =
       readonly message: string | null;
       /** By how much the machine's wall clock was changed during the run, in milliseconds. Left out: unknown. */
       readonly clockSetMs?: number;
-      /** Since when a part of the lab was missing, such as its database. Left out: none was, or this is unknown. */
+      /**
+       * Since when a part of the environment was missing, such as its database. Left out: none was, or this is unknown.
+       */
       readonly lostAt?: Micros;
     };

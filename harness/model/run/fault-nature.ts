@@ -1,5 +1,5 @@
 /**
- * What each fault can explain. The judge excuses an attempt only by what stands here. A new fault does not compile without
+ * What each fault can explain. The judge excuses an attempt only by this table. A new fault does not compile without
  * its entry, and a fault of an unknown name excuses nothing.
  */
 import type { Aftermath, FaultStep, InterleavingFault } from "./fault.ts";
@@ -10,20 +10,20 @@ export type FaultName = FaultStep["fault"] | InterleavingFault | Aftermath;
 
 export interface FaultNature {
   /**
-   * Whom it can reach. `operation`: only the operation at which it is placed. `replica`: what goes through its replica, and
-   * keys that were in use there when it struck, since the replica may hold locks that others wait for. `everybody`: any
-   * request while it is at work.
+   * Which requests it can affect. `operation`: only the operation at which it is placed. `replica`: requests that go
+   * through its replica, and keys that were in use there when it fired, because the replica may hold locks that others
+   * wait for. `everybody`: any request while it is active.
    */
   readonly reach: "operation" | "replica" | "everybody";
-  /** It strikes at one moment. Requests that begin later feel it only through keys that it left behind. */
+  /** It fires at one moment. It affects later requests only through the keys that it left behind. */
   readonly strikesOnce: boolean;
-  /** The client can be left without an answer, although the request was executed. */
+  /** The client can be left without a response, although the request was executed. */
   readonly losesAnswers: boolean;
-  /** The request that holds a key is gone or stands still, so that the key is bound until its lease ends. */
+  /** The request that holds a key is gone or paused, so the key stays claimed until its lease ends. */
   readonly removesHolder: boolean;
   /** Connections to the database end. A pool may hand out a dead one later, which costs that request a server error. */
   readonly cutsConnections: boolean;
-  /** It can hold up a request inside a transaction, so that requests beyond its reach wait for that request's locks. */
+  /** It can pause a request inside a transaction, so that requests beyond its reach wait for that request's locks. */
   readonly keepsLocks: boolean;
 }
 

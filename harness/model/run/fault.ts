@@ -1,20 +1,20 @@
-/** A fault as a plan names it: what strikes, where, and when. */
+/** A fault as a plan names it: what is injected, where, and when. */
 
-/** What the lab's processor does with one call when the lab tells it to. */
+/** What the test processor does with one call when a fault tells it to. */
 export type ProcessorBehaviour =
-  /** Refuses the charge for good. */
+  /** Refuses the charge permanently. */
   | { readonly do: "decline" }
-  /** Answers with a 5xx and charges nothing. */
+  /** Responds with a 5xx and charges nothing. */
   | { readonly do: "fail-before" }
-  /** Charges, then answers with a 5xx. */
+  /** Charges, then responds with a 5xx. */
   | { readonly do: "fail-after" }
-  /** Charges nothing and never answers. */
+  /** Charges nothing and never responds. */
   | { readonly do: "stall-before" }
-  /** Charges and never answers. */
+  /** Charges and never responds. */
   | { readonly do: "stall-after" }
   /** Only for dependencies: closes the connection before or after the effect, or in the middle of the response. */
   | { readonly do: "close-before" | "close-after" | "truncate" }
-  /** Charges and answers this much later. */
+  /** Charges and responds this much later. */
   | { readonly do: "late"; readonly ms: number };
 
 /** The moment at which an operation passes a phase for the n-th time, in any of its attempts and in any process. */
@@ -28,11 +28,13 @@ export interface Placement {
   readonly pass: number;
 }
 
-/** The connections between parts of a lab that faults can touch. `client` leads from the harness to a replica. */
+/**
+ * The connections between parts of an environment that faults can touch. `client` leads from Idemproof to a replica.
+ */
 export const LINKS = ["client", "database", "processor"] as const;
 export type LinkName = (typeof LINKS)[number];
 
-/** What can happen on a link. `undisturbed` is the control: the same way through Toxiproxy, without a fault. */
+/** What can happen on a link. `undisturbed` is the control: the same route through Toxiproxy, without a fault. */
 export const NETWORK_FAULTS = [
   "undisturbed",
   "latency",
@@ -48,7 +50,7 @@ export const NETWORK_FAULTS = [
 ] as const;
 export type NetworkFault = (typeof NETWORK_FAULTS)[number];
 
-/** The client gets no whole answer. */
+/** The client gets no whole response. */
 export const LOSSY_FAULTS: readonly NetworkFault[] = [
   "reset-before-arrival",
   "reset-after-execution",
@@ -91,7 +93,7 @@ export type FaultStep = (
       /** The route of a dependency. Default: the usual call of the operation. */
       readonly call?: string;
     }
-  /** One write or commit of the target fails. `moment` says which of those from now on, from 1. */
+  /** One write or commit of the target fails. `moment` says which one, counted from now on, from 1. */
   | { readonly fault: "write-refused"; readonly moment: number; readonly isLastTried: boolean }
   | { readonly fault: DatabaseFault }
   /** The store of the keys, such as Redis, removes them early, or is killed and started again. */
@@ -101,15 +103,15 @@ export type FaultStep = (
   | { readonly fault: "store-fails-over" }
   | { readonly fault: NetworkFault; readonly link: LinkName }
 ) & {
-  /** The replica that it strikes. Default: the one that passes the phase, or the first. */
+  /** The replica that it affects. Default: the one that passes the phase, or the first. */
   readonly replica?: number;
-  /** Without a placement the fault strikes at once. */
+  /** Without a placement the fault fires at once. */
   readonly at?: Placement;
 };
 
 /**
- * What playing an order can do to a request. `lost-holder`: every connection of the request ended after its claim.
- * `held-statement`: a time limit of the target or the database ran out while a statement was held.
+ * What running an interleaving can do to a request. `lost-holder`: every connection of the request ended after its
+ * claim. `held-statement`: a time limit of the target or the database ran out while a statement was held.
  */
 export type InterleavingFault = "lost-holder" | "held-statement";
 

@@ -15,7 +15,7 @@ export interface ComparedWrite {
   readonly state: "once" | "missing" | "other";
   /** Left out if it agrees with what the client was told and with the main effect. */
   readonly harm?: "lost" | "twice";
-  /** The line of the target file that says that this write is no effect. */
+  /** The line of the target file that says that this write is not an effect. */
   readonly permit: string;
 }
 
@@ -23,7 +23,7 @@ export interface ComparedWrite {
 export interface Footprints {
   /** The history's `effects` come from the change stream, so they have no columns to compare. */
   readonly areEffects: boolean;
-  /** By reference: the writes beside the main effect, of operations that were sent as the samples were. */
+  /** By marker: the writes beside the main effect, of operations that were sent as the samples were. */
   readonly compared: ReadonlyMap<string, readonly ComparedWrite[]>;
 }
 
@@ -37,7 +37,7 @@ export interface WatchedTables {
     readonly role: string;
     readonly seen: string;
   }[];
-  /** Writes that were repeated or missing, and that may be no effects. */
+  /** Writes that were repeated or missing, and that may not be effects. */
   readonly warnings: readonly {
     readonly message: string;
     readonly choices: readonly { readonly when: string; readonly line: string }[];

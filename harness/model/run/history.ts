@@ -1,6 +1,6 @@
 /**
- * A history is what a run recorded, arranged for the judge: attempts with their outcomes, grouped by effective key and by
- * operation, beside the books. `recording/` makes it, and nothing changes it afterwards.
+ * A history is what a run recorded, arranged for the judge: attempts with their outcomes, grouped by effective key and
+ * by operation, together with the ground truth. `recording/` makes it, and nothing changes it afterwards.
  */
 
 import type { Contract } from "../target/contract.ts";
@@ -42,33 +42,33 @@ export interface KeyGroup extends AttemptGroup {
   readonly query: string;
 }
 
-/** All attempts by which a client wanted one thing. */
+/** All attempts of one operation. */
 export interface OperationRecord extends AttemptGroup {
   readonly operation: string;
   readonly reference: string;
 }
 
-/** The time during which a fault was at work. */
+/** The time during which a fault was active. */
 export interface FaultWindow {
   readonly id: string;
   readonly fault: string;
-  /** Null: the fault does not strike a single replica. */
+  /** Null: the fault does not target a single replica. */
   readonly replica: number | null;
-  /** For a fault of the network: the link that it struck. */
+  /** For a fault of the network: the link that it affected. */
   readonly link: string | null;
-  /** For a fault that was placed: whose operation it struck, and at which phase. */
+  /** For a fault that was placed: the operation at which it fired, and at which phase. */
   readonly operation: string | null;
   readonly phase: string | null;
-  /** Before this time the fault was not at work. */
+  /** Before this time the fault was not active. */
   readonly from: Micros;
-  /** From this time on it certainly was. */
+  /** From this time on the fault was certainly active. */
   readonly struckAt: Micros;
   readonly until: Micros;
-  /** What it struck, in words, if it strikes once and can tell. */
+  /** A description of what it hit, if it fires once and that is known. */
   readonly struck?: string;
   /** For each replica, at most how many store connections it cut. Left out: none, or not counted. */
   readonly connections?: readonly number[];
-  /** Locks that others waited for while it held up a request. Left out if the stores reported none. */
+  /** Locks that others waited for while it paused a request. Left out if the stores reported none. */
   readonly blocks?: readonly Block[];
   /** Of writes that are refused one after the other, this is the last that is tried. The operation may make more. */
   readonly isLastTried?: boolean;
@@ -84,7 +84,7 @@ export interface Downstream {
   readonly isUncertain?: boolean;
 }
 
-/** A reading of the books during a scenario. */
+/** A reading of the ground truth during a scenario. */
 export interface Observation {
   /** When the reading began. It shows everything that was completed before. */
   readonly from: Micros;
@@ -93,12 +93,15 @@ export interface Observation {
   readonly records: readonly KeyRecord[] | null;
 }
 
-/** What the last reading of the books showed, or why it is unknown. `absent`: the target has no such books. */
+/**
+ * What the last reading of the ground truth showed, or why it is unknown. `absent`: the target file names no such
+ * source.
+ */
 export type GroundTruth<Value> =
   | { readonly known: true; readonly value: Value }
   | { readonly known: false; readonly absent: boolean; readonly reason: string };
 
-/** One order of the statements of two requests, as it was played. */
+/** One interleaving of the statements of two requests, as it was run. */
 export type RunInterleaving = Omit<Extract<Event, { type: "order" }>, "type" | "at" | "scenario"> & {
   /** In the order in which the store got them. */
   readonly steps: readonly InterleavingStep[];
@@ -106,7 +109,7 @@ export type RunInterleaving = Omit<Extract<Event, { type: "order" }>, "type" | "
 
 export type InterleavingStep = Omit<Extract<Event, { type: "statement" }>, "type">;
 
-/** How many orders of one pair of requests there are, and how many were played. */
+/** How many interleavings of one pair of requests there are, and how many were run. */
 export type Explored = Omit<Extract<Event, { type: "explored" }>, "type" | "at" | "scenario">;
 
 export interface ScenarioFacts {
@@ -116,18 +119,18 @@ export interface ScenarioFacts {
   readonly exercises: readonly string[];
   /** Only for `fuzz`: its generated sequences. */
   readonly batch?: Batch;
-  /** The copy of the target on which it was played. */
+  /** The environment in which it ran. */
   readonly stage: StageName;
   /** Why it was skipped, or null. */
   readonly skipped: string | null;
-  /** It was skipped because the lab lacks something. */
+  /** It was skipped because the environment lacks something. */
   readonly isLacking: boolean;
   /** It had begun, and the budget ended it. */
   readonly isCutShort?: true;
   readonly finished: boolean;
   /** The number of bursts that never overlapped, however often they were repeated. */
   readonly unraced: number;
-  /** Null: it was not played, or not to its end. */
+  /** Null: it was not run, or not to its end. */
   readonly startedAt: Micros | null;
   readonly finishedAt: Micros | null;
 }
@@ -138,34 +141,34 @@ export interface History {
   readonly contract: Contract;
   readonly scenario: ScenarioFacts;
   readonly attemptCount: number;
-  /** In order of invocation. Answers have only the headers that an invariant may read. */
+  /** In order of invocation. Responses have only the headers that an invariant may read. */
   readonly attempts: readonly Recorded[];
   readonly groups: readonly KeyGroup[];
   readonly operations: readonly OperationRecord[];
   readonly receipts: readonly RaceReceipt[];
-  /** What became of the operations that finish after their answer. */
+  /** What became of the operations that finish after their response. */
   readonly jobs: readonly Job[];
-  /** Orders of statements that were played, and how many there are. */
+  /** The interleavings that were run, and how many there are. */
   readonly orders: readonly RunInterleaving[];
   readonly explored: readonly Explored[];
   readonly faults: readonly FaultWindow[];
-  /** Faults of the other scenarios on the same copy of the target. Their consequences may last for a while. */
+  /** Faults of the other scenarios in the same environment. Their consequences may last for a while. */
   readonly otherFaults: readonly FaultWindow[];
-  /** All scenarios on the same copy of the target, with this one. They share the array. */
+  /** All scenarios in the same environment, including this one. They share the array. */
   readonly environment: readonly History[];
   /** The fresh operations after the last fault. */
   readonly recoveries: readonly RecoveryCheck[];
   /** The times of the run in which the machine lacked CPU, in order. */
   readonly busy: Extract<Event, { type: "busy" }>["spans"];
-  /** Faults that never struck, in words. */
+  /** Faults that never fired, in words. */
   readonly missedFaults: readonly string[];
-  /** Faults that could not strike, because the target's own reconciler came first, in words. */
+  /** Faults that could not fire, because the target's own reconciler came first, in words. */
   readonly forestalledFaults: readonly string[];
-  /** Readings of the books during the scenario, in order. */
+  /** Readings of the ground truth during the scenario, in order. */
   readonly observations: readonly Observation[];
-  /** Effects by reference, from the last reading of the stage. */
+  /** Effects by marker, from the last reading of the environment. */
   readonly effects: GroundTruth<ReadonlyMap<string, readonly Effect[]>>;
-  /** What each operation adds up to, by reference, from the same reading. */
+  /** What each operation adds up to, by marker, from the same reading. */
   readonly totals: GroundTruth<ReadonlyMap<string, Effect>>;
   /** Set by `withFootprints`, where a change stream showed what the operations wrote. */
   readonly footprints?: Footprints;
@@ -173,7 +176,7 @@ export interface History {
   readonly records: GroundTruth<ReadonlyMap<string, readonly string[]>>;
   /** Keys whose record is unfinished and has no expiry, from the same reading. */
   readonly endlessKeys: ReadonlySet<string>;
-  /** What the processor did, by reference, from the same reading. */
+  /** What the processor did, by marker, from the same reading. */
   readonly downstream: GroundTruth<ReadonlyMap<string, Downstream>>;
   /** The calls of this environment to dependencies. Null: none were recorded. */
   readonly outbound: Outbound | null;
@@ -201,7 +204,7 @@ export interface RunHistory {
   readonly endingMessage: string | null;
   /** By how much the machine's wall clock was changed during the run. */
   readonly clockSetMs: number;
-  /** Since when a part of the lab was missing. Null: none was, or this is unknown. */
+  /** Since when a part of the environment was missing. Null: none was, or this is unknown. */
   readonly lostAt: Micros | null;
   /** What could not be read and may have been evidence. */
   readonly damage: readonly string[];

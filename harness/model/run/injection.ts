@@ -5,7 +5,7 @@ import type { FaultStep } from "./fault.ts";
 
 export interface Fault<Step extends FaultStep = FaultStep> {
   readonly id: Step["fault"];
-  /** Does what the fault needs and cannot do while an operation is at work. */
+  /** Preparation that cannot be done while an operation is in flight. */
   prepare?(step: Step, surroundings: Surroundings): Promise<Cure>;
   inject(step: Step, surroundings: Surroundings): Promise<Injected>;
 }
@@ -23,10 +23,7 @@ export interface Injected {
   /** For the process that passes the phase. Default: it continues. */
   readonly directive?: Directive;
   readonly heal: () => Promise<Injection>;
-  /**
-   * The disturbance is over, though healing changes the target once more. What is left must not affect a correct
-   * target.
-   */
+  /** The fault is over, though healing changes the target once more. What is left must not affect a correct target. */
   readonly isOver?: true;
 }
 
@@ -37,7 +34,7 @@ export type Directive =
   | { readonly do: "throw" }
   | { readonly do: "hang" };
 
-/** For a fault that strikes as soon as it is there. */
+/** For a fault that fires as soon as it is injected. */
 export function healedBy(cure: Cure = async () => undefined): Injected["heal"] {
   return async () => {
     await cure();

@@ -10,7 +10,7 @@ export type Side = 0 | 1;
 export const INTERLEAVING_STARTS = ["fresh", "finished", "orphaned"] as const;
 export type InterleavingStart = (typeof INTERLEAVING_STARTS)[number];
 
-/** The floor: every interleaving of two equal requests on a fresh key with at most so many switches. */
+/** The floor: every interleaving of two equal requests on a fresh key with at most this many switches. */
 export const FLOOR_SWITCHES = 1;
 /** Without `--budget`, the floor of all operations together may take this long. */
 export const FLOOR_MS_MAX = 180_000;
@@ -23,9 +23,9 @@ export interface InterleavingLimits {
   readonly counts?: Readonly<Record<InterleavingStart, number>>;
   /** No further interleaving begins after this time. */
   readonly ms: number;
-  /** Nor after this moment, on the clock of `performance.now()`. */
+  /** No further interleaving begins after this moment, on the clock of `performance.now()`. */
   readonly endsAt?: number;
-  /** The floor is run for each operation. Only these two limit it. Default: there is no floor. */
+  /** The floor is run for each operation. Only `floorMs` and `floorEndsAt` limit it. Default: there is no floor. */
   readonly floorMs?: number;
   readonly floorEndsAt?: number;
   /** As `explore` does: every operation gets all its interleavings, and a pass needs the floor. */

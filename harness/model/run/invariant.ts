@@ -1,6 +1,6 @@
 /**
- * An invariant is one sentence that every history must satisfy, and the pure function that checks it. The
- * rules by which verdicts combine are here too, since they are what keeps a pass from being vacuous.
+ * An invariant is one sentence that every history must satisfy, and the pure function that checks it. The rules by
+ * which verdicts combine are here too, because they prevent a pass that checked nothing.
  */
 
 import type { LEVELS } from "../target/contract.ts";
@@ -56,7 +56,7 @@ export interface Invariant<Evidence = History> {
   readonly level: Level;
   /** The sentence, as the requirement that a failure prints. */
   readonly statement: string;
-  /** No clock, no chance, no I/O: the same history always gets the same verdict. */
+  /** No clock, no randomness, no I/O: the same history always gets the same verdict. */
   check(history: Evidence): Verdict;
 }
 
@@ -66,11 +66,11 @@ export interface Violation {
   readonly expected: string;
   readonly actual: string;
   readonly key: string | null;
-  /** Ids of the attempts that witness it: the fewest that prove it. */
+  /** Ids of the attempts that prove it, as few as possible. */
   readonly attempts: readonly string[];
-  /** What the client suffers. Left out for a broken promise that harms nobody by itself. */
+  /** What the client suffers. Left out for a broken promise that causes no harm by itself. */
   readonly harm?: Harm;
-  /** The line of the target file that permits this behaviour, if it is what the API means. */
+  /** The line of the target file that permits this behaviour, if it is intended. */
   readonly permit?: string;
   /** The route of a dependency that it is about. */
   readonly call?: Route;
@@ -86,7 +86,9 @@ export type Verdict =
       readonly violations: readonly [Violation, ...Violation[]];
     }
   | { readonly result: "inconclusive"; readonly reason: string }
-  /** `excused`: by the user's own statement (no books named, the contract is silent) there is nothing to check. */
+  /**
+   * `excused`: the user's own configuration leaves nothing to check (no ground truth, or no promise in the contract).
+   */
   | { readonly result: "skip"; readonly reason: string; readonly excused: boolean };
 
 export type Result = Verdict["result"];
@@ -97,24 +99,24 @@ export function combine(results: readonly Result[]): Result {
   return "skip";
 }
 
-/** The verdict on `checked` samples. Nothing looked at is a skip, with `nothing` as its reason. */
+/** The verdict on `checked` samples. Zero samples give a skip, with `nothing` as its reason. */
 export function verdictOf(checked: number, violations: readonly Violation[], nothing: string): Verdict {
   const [first, ...others] = violations;
   if (first) return { result: "fail", checked, violations: [first, ...others] };
   return checked > 0 ? { result: "pass", checked } : { result: "skip", reason: nothing, excused: false };
 }
 
-/** The contract is silent on this: observed by no one, failed by no one. */
+/** A skip, because the contract does not document this promise. */
 export function undocumented(promise: string): Verdict {
   return { result: "skip", reason: `the contract leaves ${promise} undocumented`, excused: true };
 }
 
-/** By the contract there is none. */
+/** A skip, because the contract defines no such thing. */
 export function unnamed(thing: string): Verdict {
   return { result: "skip", reason: `the contract names no ${thing}`, excused: true };
 }
 
-/** There are no books to compare with: excused when the target has none, inconclusive when they were not read. */
+/** The result without ground truth: excused if the target file names none, inconclusive if it was not read. */
 export function withoutGroundTruth(truth: Extract<GroundTruth<unknown>, { known: false }>): Verdict {
   return truth.absent
     ? { result: "skip", reason: truth.reason, excused: true }

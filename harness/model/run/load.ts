@@ -6,7 +6,7 @@ export const loadLimitsSchema = z.strictObject({
   inFlightMax: z.int().optional(),
   /** Scenarios use this share of their usual keys and repetitions. Default: 1. */
   share: z.number().optional(),
-  /** So many different operations at once get their responses in time. Default: as many as a scenario has. */
+  /** Up to this many simultaneous operations get their responses in time. Default: as many as a scenario has. */
   crowdMax: z.int().optional(),
 });
 
@@ -30,7 +30,7 @@ export const TIMEOUT_MS = 10_000;
 /** A very long `--timeout` must not make every other wait as long. */
 const STRETCH_MAX = 6;
 
-/** A wait that suits a fast target, made longer in step with the timeout. */
+/** A wait that suits a fast target, made longer in proportion to the timeout. */
 export function stretchedMs(ms: number, timeoutMs: number): number {
   return ms * Math.min(Math.max(1, timeoutMs / TIMEOUT_MS), STRETCH_MAX);
 }

@@ -18,7 +18,7 @@ export interface Block {
   readonly holder: string;
   /** The replicas of the waiting sessions. Null stands for a session whose replica is unknown. */
   readonly waiters: readonly (number | null)[];
-  /** The holder had the lock at least from then until then. */
+  /** The holder had the lock at least during this period. */
   readonly from: Micros;
   readonly until: Micros;
 }

@@ -41,7 +41,7 @@ export interface OutboundCall extends Route {
   readonly amount?: string;
   /** The state of the object lets it take effect only once, as with a capture. */
   readonly isGuarded?: true;
-  /** The id of an earlier effect that it takes back. */
+  /** The id of an earlier effect that it reverses. */
   readonly undoes?: string;
   /** Left out if the call could not be tied to an operation. */
   readonly tie?: { readonly reference: string; readonly endpoint: string; readonly by: TiedBy };
@@ -126,8 +126,8 @@ export function hostLine(host: string): string {
 }
 
 /**
- * The calls of one operation, without effects that it took back itself, such as a charge that it refunded after an error.
- * `isUsual`: a fault-free operation makes this call too, so it is no compensation.
+ * The calls of one operation, without effects that it reversed itself, such as a charge that it refunded after an
+ * error. `isUsual`: a fault-free operation makes this call too, so it is not a compensation.
  */
 export function standingCalls(
   calls: readonly OutboundCall[],

@@ -1,4 +1,6 @@
-/** When a replica counts as recovered after the faults of a scenario. The player and the judge follow the same rules. */
+/**
+ * When a replica counts as recovered after the faults of a scenario. The runner and the judge follow the same rules.
+ */
 import type { Micros, Outcome } from "../target/operation.ts";
 import { RECOVERY_MS } from "./tolerances.ts";
 

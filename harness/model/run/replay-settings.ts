@@ -1,7 +1,7 @@
 /**
- * A recipe holds what a run must be given again so that the seed leads to the same plans: its target, its size,
- * and its timeout. The run records it, and `idemproof replay` reads it from the report. It holds no secrets of
- * callers. The user gives those again.
+ * The replay settings hold what a run must be given again so that the seed leads to the same plans: its target, its
+ * size, and its timeout. The run records them, and `idemproof replay` reads them from the report. They hold no secrets
+ * of callers. The user gives those again.
  */
 
 import { createHash } from "node:crypto";
@@ -13,7 +13,7 @@ import { loadLimitsSchema, speedSchema } from "./load.ts";
 const source = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("file"),
-    /** As given, so relative to the folder of the run. null: the reference that comes with the package. */
+    /** As given, so relative to the folder of the run. Null: the reference service that comes with the package. */
     path: z.string().nullable(),
   }),
   z.strictObject({

@@ -1,6 +1,6 @@
 /**
- * The rules of a patient client: how long it waits before it asks again, how long it waits for a key, and which
- * answers end its waiting. The player follows them, and the judge holds the target to them.
+ * The retry policy of a client: how long it waits before a retry, how long it waits for a key, and which responses end
+ * the wait. The runner follows these rules, and the judge checks the target against them.
  */
 
 import { type Contract, matchesAny, matchesPromise } from "../target/contract.ts";
@@ -57,7 +57,7 @@ export function wasItsOwnTurn(
   return hasOutlivedLease(contract, tried) && isResponse && !isFinal(contract, outcome);
 }
 
-/** Does the answer end the waiting? */
+/** Does the response end the waiting? */
 export function isFinal(contract: Contract, outcome: Outcome): boolean {
   const isResponse = outcome.kind === "responded" && outcome.status < 500;
   return isResponse && !isToldToWait(contract, outcome) && !isThrottled(outcome);
@@ -66,7 +66,7 @@ export function isFinal(contract: Contract, outcome: Outcome): boolean {
 /** A client sent too much (RFC 6585 section 4), or the service limits its load (RFC 9110 section 15.6.4). */
 const THROTTLING: readonly number[] = [429, 503];
 
-/** With `Retry-After` these say "wait". That is no answer to the request. */
+/** With `Retry-After` these say "wait". That is not a final response. */
 export function isThrottled(outcome: Outcome): boolean {
   return (
     outcome.kind === "responded" && THROTTLING.includes(outcome.status) && outcome.headers["retry-after"] !== undefined
@@ -74,8 +74,8 @@ export function isThrottled(outcome: Outcome): boolean {
 }
 
 /**
- * Does the key still stand for the operation that began then? When its retention is over, a retry is rightly executed as
- * a new operation, and proves nothing.
+ * Does the key still belong to the operation that began at that time? When its retention is over, a retry is rightly
+ * executed as a new operation, and proves nothing.
  */
 export function isRetryInTime({ retentionMs }: Contract, begunAt: Micros, now: Micros): boolean {
   return retentionMs === "undocumented" || now < begunAt + (retentionMs - LOOK_UP_MS) * 1000;
@@ -93,7 +93,7 @@ export function isToldToWait(contract: Contract, outcome: Outcome): boolean {
 
 /**
  * Did the attempt take at least as long as a lease? Then it may have had the key and lost it. Others may have finished
- * its operation, for example a background process of the target that no attempt shows, and it gets their answer.
+ * its operation, for example a background process of the target that no attempt shows, and it gets their response.
  */
 export function hasOutlivedLease(
   { leaseMs }: Contract,

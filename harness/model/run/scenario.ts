@@ -1,6 +1,6 @@
 /**
  * A scenario is a named situation. It turns a seed into a plan: a list of steps that are data. The same seed gives the
- * same plan, so that a failing scenario can be played again.
+ * same plan, so that a failing scenario can be run again.
  */
 
 import type { Random } from "../../core/random.ts";
@@ -16,7 +16,7 @@ import type { LoadLimits } from "./load.ts";
 import type { CallSite } from "./outbound.ts";
 import type { Batch } from "./sequence.ts";
 
-/** The only scenario of a bench. The bench plays it itself; `--only` does not know it. */
+/** The only scenario of a bench. The bench runs it itself; `--only` does not know it. */
 export const BENCH_SCENARIO = "bench";
 /** The only scenario in each history of a load. */
 export const LOAD_SCENARIO = "load";
@@ -29,19 +29,17 @@ export interface Scenario {
   readonly requirement: string;
   /** If none of these invariants found anything to check, the scenario is inconclusive. */
   readonly exercises: readonly InvariantId[];
-  /** It needs little of the machine and disturbs no other scenario, so it is played at the same time as others. */
+  /** It needs little of the machine and affects no other scenario, so it runs at the same time as others. */
   readonly isBackground?: boolean;
-  /**
-   * Other scenarios would feel its faults, so it is played on a faulty copy of the target, which plays one at a time.
-   */
+  /** Its faults would affect other scenarios, so it runs in a faulty environment, which runs one scenario at a time. */
   readonly faulty?: boolean;
   /** A quick run of all scenarios leaves it out, unless it is part of the core. */
   readonly isLong?: boolean;
   /** For long scenarios: is it part of the core that every quick run of this target includes? Default: no. */
   readonly isCore?: (context: PlanContext) => boolean;
-  /** Some of its faults strike a link. Only for scenarios that are `faulty`. */
+  /** Some of its faults act on a link. Only for scenarios that are `faulty`. */
   readonly usesLinks?: boolean;
-  /** It holds statements at the gate before the store. Only for scenarios that are `faulty`. */
+  /** It holds statements at the store proxy. Only for scenarios that are `faulty`. */
   readonly usesGate?: boolean;
   /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
   readonly needs?: readonly Need[];
@@ -59,8 +57,8 @@ export interface Need {
 }
 
 /**
- * `skip`: why this target cannot be put into the situation. Or `lacking`: what the lab would need for it,
- * which makes the scenario inconclusive.
+ * `skip`: why this target cannot be put into the situation. Or `lacking`: what the environment would need for it, which
+ * makes the scenario inconclusive.
  */
 export type NoPlan = { readonly skip: string } | { readonly lacking: string };
 
@@ -71,9 +69,9 @@ export interface PlanContext extends LoadLimits {
   readonly random: Random;
   /** A quick run of all scenarios, which injects only the faults of the core. */
   readonly isCoreOnly: boolean;
-  /** The target accepts a second request with a reference that it already has. Some targets keep references unique. */
+  /** The target accepts a second request with a marker that it already has. Some targets keep markers unique. */
   readonly repeatsReference: boolean;
-  /** A duplicate of a request in flight was seen not to be told to wait. */
+  /** The target was seen to hold a duplicate of a request in flight, instead of telling it to wait. */
   readonly holdsDuplicates?: boolean;
   /** How often a race is repeated. */
   readonly rounds: number;
@@ -81,36 +79,38 @@ export interface PlanContext extends LoadLimits {
   readonly samples: number;
   /** Sizes of bursts, ascending. */
   readonly bursts: readonly [number, ...number[]];
-  /** Gates that can release a burst at this target, the simplest one first. */
+  /** Barriers that can release a burst at this target, the simplest one first. */
   readonly gates: readonly [StoreProxy, ...StoreProxy[]];
   readonly replicas: number;
-  /** The harness can freeze the target's processes and let them go on. */
+  /** Idemproof can freeze the target's processes and resume them. */
   readonly canPause: boolean;
   readonly canKill: boolean;
   /** A replica can be started again with a wrong clock. */
   readonly canSkewClock: boolean;
   /** The target file describes another version of the target. */
   readonly canRedeploy: boolean;
-  /** The target uses the lab's database. */
+  /** The target uses the environment's database. */
   readonly hasDatabase: boolean;
   /** Instead of that, a SQLite file can refuse writes. */
   readonly hasSqlite?: boolean;
   readonly canCrashDatabase: boolean;
-  /** The target keeps its keys in a store that the lab started, such as Redis or MySQL. */
+  /** The target keeps its keys in a store that the environment started, such as Redis or MySQL. */
   readonly canRestartStore: boolean;
   /** That store removes keys when its memory is full. */
   readonly canEvict: boolean;
   /** That store can have a replica, which takes over. */
   readonly canFailOver: boolean;
-  /** The target uses the lab's processor. */
+  /** The target uses the environment's processor. */
   readonly hasProcessor: boolean;
-  /** Whether faults can strike each link. */
+  /** Whether faults can be injected on each link. */
   readonly links: Readonly<Record<LinkName, LinkState>>;
-  /** Phases come from what the target sends to its stores, so one that is missing is one that the target does not have. */
+  /**
+   * Phases come from what the target sends to its stores, so a missing phase means that the target does not have it.
+   */
   readonly seesStatements: boolean;
   /** A write that cannot be matched to its request, in words. It may hide a phase. */
   readonly unrecognisedWrite?: string | undefined;
-  /** How many orders of statements to play, or why none can be played. */
+  /** How many interleavings to run, or why none can be run. */
   readonly orders: InterleavingLimits | { readonly skip: string };
   readonly callers: readonly [string, ...string[]];
   /** How many further credentials each caller has. Callers without any are left out. */
@@ -120,8 +120,8 @@ export interface PlanContext extends LoadLimits {
 }
 
 /**
- * `absent`: the target has no such link. `lacking`: what the lab would need to disturb it, in words. `skip`: why it cannot
- * be disturbed.
+ * `absent`: the target has no such link. `lacking`: what the environment would need to inject faults on it, in words.
+ * `skip`: why no fault can be injected on it.
  */
 export type LinkState = "there" | "absent" | { readonly lacking: string } | { readonly skip: string };
 
@@ -141,7 +141,7 @@ export interface Endpoint {
   readonly hasInvalid: boolean;
   /** Its body has a list whose last item can be made invalid. */
   readonly hasList?: boolean;
-  /** How its messages come, if it is a delivery and no request of a client. */
+  /** How its messages come, if it is a delivery and not a client's request. */
   readonly delivery: "webhook" | "queue" | null;
   /** Only for a delivery: the other endpoints that may get its events. */
   readonly subscribers?: readonly Subscriber[];
@@ -153,7 +153,7 @@ export interface Endpoint {
   readonly canFail: boolean;
   /** Its requests are signed. */
   readonly isSigned: boolean;
-  /** The target file names a request with a large answer. */
+  /** The target file names a request with a large response. */
   readonly hasLarge: boolean;
   /** Phases at which faults can be placed, in order. */
   readonly phases: readonly string[];
@@ -199,48 +199,49 @@ export type Step =
        */
       readonly mayMiss?: true;
       /**
-       * Other attempts should hold the keys of this burst. If every attempt gets a final answer, none did, and the
-       * whole scenario is played once more.
+       * Other attempts should hold the keys of this burst. If every attempt gets a final response, none did, and the
+       * whole scenario is run once more.
        */
       readonly meetsHolders?: true;
     }
-  /** Starts all attempts at once and goes on. `join` waits for them. `final`: the clients retry, as in `persist`. */
+  /** Starts all attempts at once and continues. `join` waits for them. `final`: the clients retry, as in `persist`. */
   | { readonly do: "start"; readonly attempts: readonly AttemptPlan[]; readonly until?: "final" }
   | { readonly do: "join" }
   /** Runs the lanes at the same time, and waits for all. `join` and `until-struck` see every lane. */
   | { readonly do: "together"; readonly lanes: readonly (readonly Step[])[] }
-  /** Plays the orders of the statements of two requests, those with the fewest switches first. */
+  /** Runs the interleavings of the statements of two requests, those with the fewest switches first. */
   | { readonly do: "orders"; readonly cases: readonly OrderCase[]; readonly limits: InterleavingLimits }
-  /** Clients that retry until they have a final answer and obey Retry-After, all at the same time. */
+  /** Clients that retry until they have a final response and obey Retry-After, all at the same time. */
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   | During
   /**
-   * Plays strikes of one kind, one after another, until one finds nothing to strike. The first one has to strike. The
-   * target decides how many strikes that takes, so later steps leave out the rest with `only`. `begun`: operations that
-   * were attempted. `unanswered`: those of them without a final answer. `inTime`: these steps are also played between two
-   * strikes when the first operations would soon outlive their retention, after which a retry proves nothing.
+   * Injects faults of one kind, one after another, until one does not fire. The first one must fire. The target decides
+   * how many faults that takes, so later steps leave out the rest with `only`. `begun`: operations that were attempted.
+   * `unanswered`: those of them without a final response. `inTime`: these steps also run between two faults when the
+   * first operations would soon outlive their retention, after which a retry proves nothing.
    */
   | { readonly do: "while-struck"; readonly strikes: readonly During[]; readonly inTime?: readonly Step[] }
   /** `sinceFault`: the time counts from the last injection, so that the steps since then are a part of it. */
   | { readonly do: "wait"; readonly ms: number; readonly sinceFault?: true }
-  /**
-   * Waits until every fault around this step has struck. A fault that never strikes ends the wait after a time limit.
-   */
+  /** Waits until every fault around this step has fired. A fault that never fires ends the wait after a time limit. */
   | { readonly do: "until-struck" }
-  /** Reads the books now. */
+  /** Reads the ground truth now. */
   | { readonly do: "observe" };
 
-/** Two requests whose statements are played in every order. */
+/** Two requests whose statements run in every interleaving. */
 export interface OrderCase {
   readonly start: InterleavingStart;
-  /** Sent to the first and to the second replica. Their names are those of the first order; each order gets new ones. */
+  /**
+   * Sent to the first and to the second replica. Their names are those of the first interleaving; each interleaving
+   * gets new ones.
+   */
   readonly pair: readonly [AttemptPlan, AttemptPlan];
   /** Both requests are equal, so it does not matter which of them begins. */
   readonly isSymmetric: boolean;
 }
 
 /**
- * An attempt as planned. The plan chooses the names, and the player makes them unique to the run. In `key`,
+ * An attempt as planned. The plan chooses the names, and the runner makes them unique to the run. In `key`,
  * `${uuid:NAME}` becomes the UUID of that name, and `${unique}` a text that is unique to the run.
  */
 export interface AttemptPlan {
@@ -250,7 +251,7 @@ export interface AttemptPlan {
   readonly caller: string;
   /** Default: a UUID made from the operation's name. Null: the request has no key. */
   readonly key?: string | null;
-  /** The operation whose reference is sent. Default: its own. */
+  /** The operation whose marker is sent. Default: its own. */
   readonly reference?: string;
   /** The operation whose `setup` it acts on, with the same marker. Default: its own. */
   readonly resourceOf?: string;
@@ -263,20 +264,20 @@ export interface AttemptPlan {
   readonly condition?: Condition;
   /** Why the target has to refuse the key. */
   readonly malformed?: "empty" | "too-long" | "charset";
-  /** The client also sends these of `contract.internalHeaders`, as they stand there. */
+  /** The client also sends these of `contract.internalHeaders`, with the values given there. */
   readonly forged?: readonly string[];
   /** The client uses this one of its further credentials, counted from 0. */
   readonly credential?: number;
-  /** If the operation finishes after its answer, the client first waits until its job has ended. */
+  /** If the operation finishes after its response, the client first waits until its job has ended. */
   readonly afterJob?: boolean;
-  /** The signature is so old, or the message by its `timestamp`. Default: it is new. */
+  /** The age of the signature, or of the message by its `timestamp`. Default: it is new. */
   readonly signedMsAgo?: number;
-  /** The request for a large answer. */
+  /** The request for a large response. */
   readonly large?: boolean;
   /** The client hangs up this many milliseconds after its request was released. */
   readonly abortAfterMs?: number;
-  /** `abortAfterMs` counts from the strike of the fault that is placed at this operation. */
+  /** `abortAfterMs` counts from the moment when the fault at this operation fires. */
   readonly patientUntilStruck?: boolean;
-  /** The request goes through the link on which faults of the client's network strike. */
+  /** The request goes through the link on which faults of the client's network are injected. */
   readonly throughLink?: boolean;
 }

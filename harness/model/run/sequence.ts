@@ -45,7 +45,7 @@ export type SequenceFault = z.output<typeof fault>;
 
 /** Sequences that run at the same time, each with its own keys. A batch is one scenario of the history. */
 export interface Batch {
-  /** `confirm`: a sequence that has failed runs again. `replay`: the batch is no part of a search. */
+  /** `confirm`: a sequence that has failed runs again. `replay`: the batch is not part of a search. */
   readonly purpose: "search" | "shrink" | "confirm" | "replay";
   readonly sequences: readonly Sequence[];
   /** Steps that the search cannot generate for this target, in words. Only its first batch has them. */
@@ -63,7 +63,7 @@ export function faultOf(one: SequenceStep): SequenceFault | undefined {
 
 const SHARED: readonly string[] = ["kill", "restart", "kill-after", "lose-response", "refuse-write"];
 
-/** Would other sequences feel this step? */
+/** Would this step affect other sequences? */
 export function isShared(one: SequenceStep): boolean {
   return SHARED.includes(faultOf(one)?.kind ?? one.do);
 }

@@ -22,7 +22,9 @@ export const RECOVERY_MS = 15_000;
 export const RECOVERED_STREAK = 12;
 /** Each failure makes the required streak longer, up to this length. */
 export const RECOVERED_STREAK_MAX = 60;
-/** This many failures after the time to recover prove a defect. Fewer may be connections from the bottom of a pool. */
+/**
+ * This many failures after the time to recover prove a defect. Fewer may be cut connections that a pool rarely uses.
+ */
 export const LATE_FAILURES_MIN = 4;
 /** A pool may keep a cut connection for this long. Ten minutes is a long idle timeout for a pool. */
 export const DEAD_CONNECTION_MS = 600_000;

@@ -32,7 +32,7 @@ export type Trait =
   | "request"
   /** They refer to another row of the operation. */
   | "link"
-  /** They hold a number that is no id, time, or size. */
+  /** They hold a number that is not an id, time, or size. */
   | "quantity"
   /** They were committed after the response. */
   | "late";
