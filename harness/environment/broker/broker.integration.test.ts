@@ -159,7 +159,7 @@ describe("a RabbitMQ of this machine", { tags: "rabbitmq" }, () => {
   });
 });
 
-test("a target that names RabbitMQ is skipped in plain words without any", async () => {
+test("a target that names RabbitMQ is skipped with a clear reason if none is installed", async () => {
   const place = await writeTargetFolder(join(folder, "absent"), {
     start: { command: misbehaving("none"), env: { PORT: "${port}", AMQP: "${amqp}" } },
   });

@@ -1,6 +1,6 @@
 /**
- * The broker as the harness uses it: it publishes messages, and sees each delivery of them to a replica. A message that the
- * broker delivers again is the same message, with the same id and body.
+ * The broker as Idemproof uses it: it publishes messages, and sees each delivery of them to a replica. A message that
+ * the broker delivers again is the same message, with the same id and body.
  */
 import { type Exchange, type ExchangeOptions, exchangeOf } from "../../burst/exchange.ts";
 import { Settlement } from "../../burst/settlement.ts";
@@ -27,7 +27,7 @@ export class Broker implements AsyncDisposable {
     this.#publisher = publisher;
   }
 
-  /** Each replica has a way of its own to the broker. */
+  /** Each replica has its own listener in front of the broker. */
   static async open(url: string, replicas: number): Promise<Broker> {
     const broker = new Broker(url, await Publisher.open(url));
     const place = new URL(url);
@@ -53,7 +53,7 @@ export class Broker implements AsyncDisposable {
   }
 
   /**
-   * Publishes the message when it is released. Its outcome is what a replica finally makes of it; until then the broker
+   * Publishes the message when it is released. Its outcome is how a replica finally handles it; until then the broker
    * delivers it again. `onSeen` is called for every delivery, also for those after the outcome. Without a `replica`,
    * the broker chooses one.
    */
@@ -90,7 +90,7 @@ export class Broker implements AsyncDisposable {
     await Promise.all(this.#listeners.map((listener) => listener[Symbol.asyncDispose]()));
   }
 
-  /** A message may wait behind others. It is late when no consumer has finished any message for so long. */
+  /** A message may wait behind others. It is late when no consumer has finished any message for this long. */
   #startTimeout(settlement: Settlement, timeoutMs: number): void {
     const from = performance.now();
     let timer: NodeJS.Timeout | undefined;
@@ -115,7 +115,7 @@ export class Broker implements AsyncDisposable {
   }
 }
 
-/** The id may stand in the body, and copies of one message may be sent with different bodies. */
+/** The id may be in the body, and copies of one message may be sent with different bodies. */
 function nameOf(messageId: string, body: string): string {
   return `${messageId}\n${body}`;
 }

@@ -1,4 +1,4 @@
-/** Follows the messages that a broker delivers on one connection, until the consumer says what became of them. */
+/** Follows the messages that a broker delivers on one connection, until the consumer acknowledges or rejects them. */
 import { FRAME, type Frame, methodFrame } from "./frames.ts";
 import { acknowledgementOf, contentHeaderOf, type Envelope, type Method, methodOf } from "./methods.ts";
 
@@ -6,11 +6,13 @@ export interface Delivery extends Envelope {
   /** The `messageId` property, or "". */
   readonly messageId: string;
   readonly body: string;
-  /** The consumer need not learn of it. */
+  /** The message can be withheld from the consumer. */
   readonly canBeKept: boolean;
 }
 
-/** `returned`: back to the queue, by the consumer's wish. `lost`: back to the queue, because the consumer was gone. */
+/**
+ * `returned`: back to the queue, at the consumer's request. `lost`: back to the queue, because the consumer was gone.
+ */
 export type Ending = "acknowledged" | "rejected" | "returned" | "lost";
 
 /**

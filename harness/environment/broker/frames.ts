@@ -1,10 +1,10 @@
 /** Splits a stream of AMQP 0-9-1 into frames (section 4.2 of the protocol). */
 
-/** Type, channel, and size stand before the payload. */
+/** Type, channel, and size come before the payload. */
 const HEAD_BYTES = 7;
 const END_BYTES = 1;
 const END = 0xce;
-/** A client begins with the name and the version of the protocol, which is no frame. */
+/** A client begins with the name and the version of the protocol, which is not a frame. */
 const GREETING = Buffer.from("AMQP");
 const GREETING_BYTES = 8;
 
@@ -50,7 +50,7 @@ export function methodFrame(channel: number, payload: Buffer): Buffer {
 }
 
 function frameOf(bytes: Buffer): Frame {
-  // The first letter of the greeting is no type of a frame.
+  // The first letter of the greeting is not a frame type.
   return {
     type: bytes.readUInt8(0),
     channel: bytes.readUInt16BE(1),

@@ -1,4 +1,4 @@
-/** A way to the broker on which the lab sees what is delivered to one replica, and what becomes of it. */
+/** A proxy in front of the broker. It sees what is delivered to one replica, and how the replica handles it. */
 import { once } from "node:events";
 import { type AddressInfo, createConnection, createServer, type Server, type Socket } from "node:net";
 import type { Address } from "../../probes/address.ts";

@@ -1,4 +1,4 @@
-/** The AMQP 0-9-1 methods that deliver a message or say what became of it. All others mean nothing here. */
+/** The AMQP 0-9-1 methods that deliver a message or acknowledge or reject it. All others are ignored. */
 
 /** What the broker says about a message that it delivers. */
 export interface Envelope {
@@ -20,7 +20,7 @@ export type Method =
   | { readonly name: "close-connection" }
   | { readonly name: "close-channel" };
 
-/** `isAutomatic`: the broker takes the message for acknowledged as soon as it has sent it. */
+/** `isAutomatic`: the broker treats the message as acknowledged as soon as it has sent it. */
 export function methodOf(payload: Buffer): Method | null {
   const reader = new Reader(payload);
   switch (`${reader.short()}.${reader.short()}`) {

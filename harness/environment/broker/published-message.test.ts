@@ -43,7 +43,7 @@ test("each acknowledgement finishes one copy, whichever it is", async () => {
   ]);
 });
 
-test("a message for another replica is published anew, and one for any replica is delivered", () => {
+test("a message for another replica is published again, and one for any replica is delivered", () => {
   let count = 0;
   const atReplicaOne = (replica: number | null) => offer(new PublishedMessage(published(replica, () => count++)), 1);
   expect(atReplicaOne(0)).toBe("remove");

@@ -1,6 +1,6 @@
 /**
- * One message that was published, perhaps several times. Its copies are equal, so nothing tells which of them a replica gets.
- * What counts is how many are still to be acknowledged or rejected.
+ * One message that was published, perhaps several times. Its copies are equal, so it is unknown which of them a replica
+ * gets. What counts is how many are still to be acknowledged or rejected.
  */
 import type { Settlement } from "../../burst/settlement.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -15,22 +15,23 @@ export interface SeenDelivery {
 export type OnSeen = (delivery: SeenDelivery) => (outcome: Outcome) => void;
 
 /**
- * The broker chooses the replica. A message for another one is removed and published anew, because a return to the queue
- * would count against the queue's delivery limit. This happens at most so often, since that replica may not be there.
+ * The broker chooses the replica. A message for another one is removed and published again, because a return to the
+ * queue would count against the queue's delivery limit. This happens at most this often, since that replica may not be
+ * there.
  */
 const REPUBLISHED_MAX = 5;
 
 export class Copy {
   readonly settlement: Settlement;
   readonly onSeen: OnSeen;
-  /** The replica that is to get it first. Null: any. */
+  /** The replica that should get it first. Null: any. */
   readonly replica: number | null;
   readonly publish: () => void;
   republished = 0;
   deliveries = 0;
   /** The replica that has it now, or null while it is in the queue. */
   heldBy: number | null = null;
-  /** The sender no longer waits for it. Without this, a message that always fails would come for ever. */
+  /** The sender no longer waits for it. Without this, a message that always fails would come back forever. */
   isWithdrawn = false;
 
   constructor(settlement: Settlement, onSeen: OnSeen, replica: number | null, publish: () => void) {
@@ -99,7 +100,7 @@ export class PublishedMessage {
       fresh.find((copy) => copy.replica === replica) ??
       fresh[0] ??
       returned ??
-      // The broker can deliver it again before the lab sees that its consumer is gone.
+      // The broker can deliver it again before the environment sees that its consumer is gone.
       this.#open.find(({ heldBy }) => heldBy !== replica) ??
       this.#last
     );
@@ -118,7 +119,7 @@ export class PublishedMessage {
   }
 }
 
-/** What the end of a delivery means, in the words of HTTP: so the judge needs no other rules for messages. */
+/** Maps the end of a delivery to an HTTP outcome, so that the judge needs no separate rules for messages. */
 const OUTCOMES: Readonly<Record<Ending, Outcome>> = {
   acknowledged: answer(200, "acknowledged"),
   rejected: answer(422, "rejected"),

@@ -13,7 +13,7 @@ export interface Published {
 export class Publisher implements AsyncDisposable {
   readonly #connection: ChannelModel;
   readonly #channel: ConfirmChannel;
-  /** Bodies that the broker sent back, because it has no such queue. It confirms them all the same, a moment later. */
+  /** Bodies that the broker sent back, because it has no such queue. It confirms them anyway, a moment later. */
   readonly #returned: string[] = [];
   /** Why nothing can be published any more, or null. */
   #lost: string | null = null;
@@ -31,7 +31,8 @@ export class Publisher implements AsyncDisposable {
   }
 
   static async open(url: string): Promise<Publisher> {
-    // Otherwise TCP holds a message back until the one before it is confirmed, and a burst falls apart.
+    // Otherwise TCP holds a message back until the one before it is confirmed, and the messages of a burst no longer
+    // arrive together.
     const connection = await connect(url, { noDelay: true });
     return new Publisher(connection, await connection.createConfirmChannel());
   }

@@ -31,7 +31,7 @@ export interface RabbitmqOptions extends ServerOptions {
 }
 
 export interface RunningRabbitmq extends RunningServer {
-  /** It was there before, so the lab cannot give it virtual hosts. */
+  /** The broker was already running, so the environment cannot give it virtual hosts. */
   readonly isGiven: boolean;
 }
 
@@ -67,7 +67,7 @@ const DEBIAN = "/usr/lib/rabbitmq/lib";
 
 async function findProgram(): Promise<string | null> {
   const folders = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
-  // Debian puts the command where the PATH of ordinary users does not lead.
+  // Debian puts the command in a folder that is not on the PATH of ordinary users.
   const places = folders.flatMap((folder) => [folder, join(dirname(folder), "sbin")]);
   const found = places.map((folder) => join(folder, "rabbitmq-server")).find((file) => existsSync(file));
   if (found === undefined) return null;

@@ -1,6 +1,6 @@
 /**
- * One RabbitMQ for all copies of a target in a run, since its start takes seconds. Each copy has a virtual host of its own
- * there, so none takes the messages of another.
+ * One RabbitMQ for all environments of a run, since its start takes seconds. Each environment has a virtual host of its
+ * own there, so none takes the messages of another.
  */
 import type { StageName } from "../../model/run/event.ts";
 import type { Reaper } from "../process/reaper.ts";
@@ -12,7 +12,7 @@ const STAGES: readonly StageName[] = ["calm", "faulty-1", "faulty-2", "faulty-3"
 export class SharedRabbitmq {
   #started: Promise<RunningRabbitmq> | null = null;
 
-  /** The first caller's keeper ends the broker. The copies of a run end together. */
+  /** The first caller's reaper ends the broker. The environments of a run end together. */
   async start(reaper: Reaper, logs: string, stage: StageName, options: ServerOptions): Promise<RunningServer> {
     this.#started ??= startRabbitmq(reaper, logs, { ...options, virtualHosts: STAGES });
     const { url, ended, isGiven } = await this.#started;

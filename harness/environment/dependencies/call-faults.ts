@@ -16,7 +16,7 @@ const LOOK_EVERY_MS = 20;
 
 interface Instruction {
   readonly reference: string;
-  /** Default: the call that its endpoint's faults usually strike. */
+  /** Default: the call that its endpoint's faults usually target. */
   readonly site: string | undefined;
   readonly left: ProcessorBehaviour[];
   place?: string;
@@ -25,7 +25,7 @@ interface Instruction {
 interface Armed extends Placed {
   readonly strike: Injection;
   passes: number;
-  /** Ends what hangs. */
+  /** Ends the calls that hang. */
   readonly healed: Promise<void>;
 }
 
@@ -80,13 +80,13 @@ export class CallFaults {
     return instruction.left.shift();
   }
 
-  /** Resolves when the call, or its response, may go on. `fail`: the target gets a server error. */
+  /** Resolves when the call, or its response, may continue. `fail`: the target gets a server error. */
   async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
     if (this.isLearning && position === "before") await sleep(AWAITED_MS);
     const armed = this.#dueAt(call, position);
     if (armed === undefined) return "go";
     call.isFired = true;
-    // The player reports a fault that could not be injected.
+    // The runner reports a fault that could not be injected.
     const directive = await armed
       .strike(call.replica, `${position} ${siteOf(call)}`)
       .catch((): Directive => ({ do: "go" }));

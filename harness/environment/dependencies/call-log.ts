@@ -49,7 +49,7 @@ export class CallLog {
     return call;
   }
 
-  /** A request waits for this call. A background job or a call after the response is no step of an interleaving. */
+  /** A request waits for this call. A background job or a call after the response is not a step of an interleaving. */
   isOfRequest(call: SeenCall): boolean {
     return !this.#isLate(siteOf(call)) && call.flights.some(({ owner }) => owner === call.guess?.owner);
   }

@@ -5,7 +5,7 @@ import type { Payload } from "../../model/target/operation.ts";
 export interface CallPlan {
   /** The routes at which faults can be placed, in the order of the operation. */
   readonly sites: readonly CallSite[];
-  /** The one that the scenarios of the processor strike. Left out if the operation calls `${processor}`. */
+  /** The one that the scenarios of the processor target. Left out if the operation calls `${processor}`. */
   readonly usual?: string;
   /** The phases around that call which the operation does not have as failpoints. */
   readonly phases: readonly string[];

@@ -24,7 +24,7 @@ export class Dependencies implements Disposable {
   readonly plans = new CallPlans();
   readonly faults = new CallFaults(this.plans);
   readonly log: CallLog;
-  /** One for each replica. They make its calls steps of an interleaving. */
+  /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
   gates: readonly StoreProxy[] = [];
   readonly #standIns: readonly StandIn[];
   readonly #servers: Server[] = [];
@@ -58,7 +58,7 @@ export class Dependencies implements Disposable {
     );
   }
 
-  /** What `${dependency.NAME}` and `${proxy}` stand for. Null: in any process that is no replica. */
+  /** What `${dependency.NAME}` and `${proxy}` stand for. Null: in any process that is not a replica. */
   namesOf(replica: number | null): Names {
     return this.#names.get(replica) ?? {};
   }

@@ -7,7 +7,7 @@ import { type Incoming, jsonReply, type Reply, wholeBody } from "../processor/pr
 
 /** Longer than the target's own clients wait. */
 const RESPONSE_MS = 30_000;
-/** These describe one connection (RFC 9110 section 7.6.1), or are set anew. */
+/** These describe one connection (RFC 9110 section 7.6.1), or are set again. */
 const NOT_PASSED_ON = /^(host|connection|keep-alive|proxy-.*|te|transfer-encoding|upgrade|expect|content-length)$/;
 
 /** A server that cannot be reached gives a 502. */

@@ -1,4 +1,4 @@
-/** A call as a step of an interleaving: it waits at the gate of its replica until the scheduler releases it. */
+/** A call as a step of an interleaving: it waits at the store proxy of its replica until the scheduler releases it. */
 
 import type { HeldSession, SessionEvents, Step, StepResult } from "../../store-proxy/held-session.ts";
 import type { Statement } from "../../store-proxy/statement.ts";
@@ -17,7 +17,7 @@ export function asStep(gate: StoreProxy, parts: Parts): Promise<Reaction> {
   return new Promise((resolve) => {
     gate.admit((events) => {
       const session = new HeldCall(parts, events, resolve);
-      // The gate must know the session before it hears of its step.
+      // The store proxy must know the session before it is told about its step.
       queueMicrotask(() => session.held && events.onHeld(session.held));
       return session;
     });

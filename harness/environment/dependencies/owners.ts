@@ -3,9 +3,9 @@ import type { Attempt } from "../../model/target/operation.ts";
 import { namesOfKey } from "../key-names.ts";
 import { namesInText } from "./names.ts";
 
-/** After its client has left, a handler may go on for this long after its last call. */
+/** After its client has left, a handler may continue for this long after its last call. */
 const LINGER_MS = 700;
-/** A retry, a reconciler, or a replica that wakes up may take this long to go on with an unfinished operation. */
+/** A retry, a reconciler, or a replica that wakes up may take this long to continue an unfinished operation. */
 const UNFINISHED_MS = 10_000;
 
 /** An operation, or its `setup`. */
@@ -13,7 +13,7 @@ export interface Owner {
   readonly reference: string;
   readonly endpoint: string;
   readonly key: string | null;
-  /** Equal for requests that the target may take for one operation. */
+  /** Equal for requests that the target may treat as one operation. */
   readonly scope: string;
   readonly isSetup: boolean;
   readonly beganAt: number;
@@ -33,7 +33,7 @@ export interface Flight {
 }
 
 export interface Landing {
-  /** `abandoned`: no response came, so the handler may still be at work. */
+  /** `abandoned`: no response came, so the handler may still be running. */
   readonly kind: "final" | "wait" | "error" | "abandoned";
   /** The response, or the values of a `setup`. */
   readonly text: string;

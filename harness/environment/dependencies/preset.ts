@@ -8,7 +8,7 @@ export interface Executed {
   readonly result: "executed" | "declined" | "refused" | "failed";
   readonly id?: string;
   readonly amount?: string;
-  /** The id of an earlier effect that this one takes back. */
+  /** The id of an earlier effect that this one reverses. */
   readonly undoes?: string;
 }
 

@@ -1,11 +1,11 @@
-/** Ties all calls of an environment anew, with what later calls and responses have shown. */
+/** Ties all calls of an environment again, with what later calls and responses have shown. */
 import { siteOf } from "../../model/run/outbound.ts";
 import type { CallLog } from "./call-log.ts";
 import type { Owner } from "./owners.ts";
 import type { SeenCall, Tie } from "./seen-call.ts";
 import { Ties } from "./ties.ts";
 
-/** An id in more calls than this is taken to be shared, such as that of a customer. */
+/** An id in more calls than this is assumed to be shared, such as that of a customer. */
 const CALLS_OF_ONE_ID_MAX = 12;
 
 export interface SettledCall {

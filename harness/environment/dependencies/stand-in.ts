@@ -1,4 +1,4 @@
-/** Stands in for one dependency: finds the route of a call, keeps its key, records it, and carries out its fault. */
+/** Replaces one dependency: finds the route of a call, keeps its key, records it, and injects its fault. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { bodyFields } from "../../model/client/request-fields.ts";

@@ -75,7 +75,7 @@ export class Ties {
     });
   }
 
-  /** An operation that ended without any interruption calls no more, so another one has used its key. */
+  /** An operation that ended without any interruption makes no more calls, so another one has used its key. */
   #byProviderKey(call: SeenCall, isLate: boolean, flying: readonly string[]): Tie | null {
     const first = this.firstUseOf(call);
     if (first === undefined) return null;

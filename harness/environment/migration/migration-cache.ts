@@ -18,7 +18,7 @@ export function archiveOf(target: string, madeFrom: readonly unknown[]): string 
 /** False: the archive is missing or damaged. The migration then runs, and replaces it. */
 export async function isUnpacked(reaper: Reaper, archive: string, folder: string, log: string): Promise<boolean> {
   if (!existsSync(archive)) return false;
-  // Marks it as used. A read-only cache still serves.
+  // Marks it as used. A read-only cache still works.
   await utimes(archive, new Date(), new Date()).catch(() => undefined);
   return tar(reaper, ["-xzf", archive], folder, log).then(
     () => true,

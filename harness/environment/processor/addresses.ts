@@ -19,7 +19,7 @@ export interface Addresses extends Disposable {
   cutConnections(): void;
 }
 
-/** `api` gets every request without a fixed answer. `port` is for the first address; 0 takes a free one. */
+/** `api` gets every request without a fixed response. `port` is for the first address; 0 takes a free one. */
 export async function listen(api: Api, file: ClientFile, reaper: Reaper, port = 0): Promise<Addresses> {
   const names: Record<string, string> = {};
   // Loading its library takes a noticeable time, and most clients need no TLS.

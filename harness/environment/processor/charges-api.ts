@@ -1,6 +1,7 @@
 /**
- * The API of the processor for targets. It keeps its own books, honours idempotency keys unless it is started without them,
- * and answers a status query by the caller's key. It misbehaves for single references when the lab tells it to.
+ * The API of the processor for targets. It keeps its own ledger, honours idempotency keys unless it is started without
+ * them, and responds to a status query by the caller's key. It misbehaves for single markers when the environment tells
+ * it to.
  *
  *   POST /charges               { amount, currency, reference }, header idempotency-key
  *   GET  /charges?key=…         the status query: 200 with the charge, 404, or 409 while a call is in flight
@@ -26,7 +27,7 @@ interface Instructed {
 
 type Response = readonly [status: number, body: object];
 
-/** A stalled call gets no answer. */
+/** A stalled call gets no response. */
 type Reaction = Response | "none";
 
 export function chargesApi({ honoursKeys }: ProcessorOptions): Api {

@@ -27,7 +27,7 @@ const SCOPES = ["caller", "endpoint", "query"] as const;
 export class ContractApi {
   readonly client: DescribedClient;
   readonly #keys: KeyStore<Reply>;
-  /** Successes by their id, their key, and their reference. */
+  /** Successes by their id, their key, and their marker. */
   readonly #made = new Map<string, Reply>();
   readonly #calls: Call[] = [];
   readonly #charges: Charge[] = [];
@@ -79,7 +79,7 @@ export class ContractApi {
     return { reaction: this.conflictReply(request), kind: "conflict", hasEffect: false };
   }
 
-  /** Answers without any effect. */
+  /** Responds without any effect. */
   refuse(request: KeyedRequest, kind: ResponseKind, code: ErrorCode, pattern: ResponsePattern): Answered {
     this.#note(request, code === "key_reused" ? "mismatch" : kind === "refusal" ? "declined" : "failed");
     return { reaction: errorReply(this.client.file, code, pattern, request.key), kind, hasEffect: false };
@@ -91,7 +91,7 @@ export class ContractApi {
     return retryAfter === "required" ? withHeader(reply, "retry-after", "1") : reply;
   }
 
-  /** Answers a request that is no operation. A read finds a success by its id, its key, or its reference. */
+  /** Responds to a request that is not an operation. A read finds a success by its id, its key, or its marker. */
   read({ incoming: { method, path, query }, key }: KeyedRequest): Reply {
     const last = new URLSearchParams(`name=${path.split("/").at(-1)}`);
     const names = [...last.values(), ...new URLSearchParams(query).values(), key ?? ""];
@@ -104,7 +104,7 @@ export class ContractApi {
   /** Null: the preset does not have what the request reads. */
   async readOfPreset(request: KeyedRequest): Promise<Reply | null> {
     const found = await this.#ofPreset(request)?.execute(() => undefined);
-    // Without an SDK, a client may look a success up by its key or its reference.
+    // Without an SDK, a client may look a success up by its key or its marker.
     const isSdk = /^Stripe\//.test(request.incoming.headers["user-agent"] ?? "");
     return found !== undefined && (isSdk || found.id !== undefined) ? found.reply : null;
   }
@@ -130,7 +130,7 @@ export class ContractApi {
       status: "succeeded",
     });
     this.#note(request, "charged", id);
-    // Without a reference, any long value may be the number of the order.
+    // Without a marker, any long value may be the number of the order.
     const values = reference ? [] : [...fields.keys()].map((pointer) => fieldText(fields, pointer) ?? "");
     for (const name of [id, key, reference, ...values.filter(({ length }) => length >= NAME_CHARACTERS_MIN)])
       if (name) this.#made.set(name, reply);
@@ -165,7 +165,9 @@ function keyRefusal(contract: Contract, key: string | null): readonly [ErrorCode
   return missing === null ? null : ["key_missing", missing];
 }
 
-/** The name of the key in the book, and what a retry must repeat. Where the contract is silent, keys are separate. */
+/**
+ * The name of the key in the key store, and what a retry must repeat. Where the contract is silent, keys are separate.
+ */
 function scoped({ scope, fingerprint }: Contract, { key, digests }: KeyedRequest): { name: string; compared: string } {
   const treated = (how: string): readonly string[] =>
     SCOPES.filter((part) => (firstOf(scope[part]) ?? "separate") === how).map((part) => digests[part]);

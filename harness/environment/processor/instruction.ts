@@ -1,6 +1,6 @@
 /**
- * Tells the processor what to do with the next calls for one reference. The lab sends it directly, so that no request
- * of the target, and no fingerprint, depends on it.
+ * Tells the processor what to do with the next calls for one marker. The environment sends it directly, so that no
+ * request of the target, and no fingerprint, depends on it.
  */
 import { z } from "zod";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";

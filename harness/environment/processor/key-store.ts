@@ -5,7 +5,7 @@ export interface KeyUse<Result> {
   readonly request: string;
   /** Null while the first request is in flight. */
   readonly result: Result | null;
-  /** Resolves when the first request has a result, or has given the key back. */
+  /** Resolves when the first request has a result, or has released the key. */
   readonly settled: Promise<void>;
 }
 

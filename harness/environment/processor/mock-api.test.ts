@@ -49,14 +49,14 @@ test.each([
   ["lost", 1],
   ["truncated", 1],
   ["reset", 0],
-] as const)("%s gives no whole answer, and %d effects", async (mishap, effects) => {
+] as const)("%s gives no whole response, and %d effects", async (mishap, effects) => {
   using mock = await served("strict", { mishaps: [mishap] });
   await expect(mock.post("k").then((answer) => answer.text())).rejects.toThrow();
   expect(await mock.effects()).toBe(effects);
   expect([(await mock.post("k")).status, await mock.effects()]).toEqual([201, 1]);
 });
 
-test("a test can order faults, and begin anew", async () => {
+test("a test can request faults, and reset the mock", async () => {
   using mock = await served("strict");
   expect((await mock.post(null, '["fire"]', "/lab/faults")).status).toBe(400);
   await mock.post(null, "[429]", "/lab/faults");

@@ -2,7 +2,7 @@
  * The processor as a mock for people's own tests.
  *
  *   GET  /lab/account   { calls, charges }
- *   POST /lab/faults    a list of mishaps for the next operations, such as ["lost", 503]
+ *   POST /lab/faults    a list of faults for the next operations, such as ["lost", 503]
  *   POST /lab/reset     forgets all keys, charges, and faults
  */
 
@@ -15,7 +15,7 @@ import { isOperation, keyedRequest } from "./keyed-request.ts";
 import { type Api, jsonReply } from "./processor-server.ts";
 import { withResponseFault } from "./response-faults.ts";
 
-/** The mock keeps every call in memory. To forget one in silence would execute a retry. */
+/** The mock keeps every call in memory. If it silently forgot one, it would execute a retry again. */
 const CALLS_MAX = 500_000;
 
 export interface MockOptions {

@@ -1,4 +1,4 @@
-/** The HTTP server of the lab's processor. It reads whole requests, and answers or fails as its API says. */
+/** The HTTP server of the environment's processor. It reads whole requests, and responds or fails as its API says. */
 
 import {
   createServer,
@@ -24,7 +24,7 @@ export interface Incoming {
   readonly query: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
-  /** Aborted when the caller no longer waits for the answer. */
+  /** Aborted when the caller no longer waits for the response. */
   readonly left: AbortSignal;
 }
 
@@ -36,10 +36,10 @@ export interface Reply {
   readonly isTruncated?: true;
 }
 
-/** `none` leaves the connection open without an answer. */
+/** `none` leaves the connection open without a response. */
 export type Reaction = Reply | "none" | "close" | "reset";
 
-/** What it throws becomes an answer 400. */
+/** An error that it throws becomes a 400 response. */
 export type Api = (request: Incoming) => Promise<Reaction>;
 
 export function processorServer(api: Api, tls?: TlsOptions): Server {

@@ -1,4 +1,4 @@
-/** Starts the lab's processor, tells it how to treat single operations, and reads its books. */
+/** Starts the environment's processor, tells it how to treat single operations, and reads its ledger. */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
@@ -15,7 +15,7 @@ import type { ProcessorOptions } from "./charges-api.ts";
 import type { CarriedOut, Instruction } from "./instruction.ts";
 
 const READY_MS = 10_000;
-/** Limit for one question. The processor runs on this machine. */
+/** Limit for one request. The processor runs on this machine. */
 const ASK_MS = 5_000;
 
 const PROCESS = fileURLToPath(new URL("./processor-process.js", import.meta.url));
@@ -80,7 +80,7 @@ export class Processor {
     return new Processor(`http://127.0.0.1:${port}`, started);
   }
 
-  /** Says how to treat the next calls for a reference. The cure says whether there was such a call. */
+  /** Says how to treat the next calls for a marker. The cure says whether there was such a call. */
   async instruct(reference: string, behaviours: readonly ProcessorBehaviour[]): Promise<() => Promise<Injection>> {
     await this.#tell({ reference, behaviours: [...behaviours] });
     return async () => ({ hasStruck: (await this.#tell({ reference, behaviours: [] })).carriedOut > 0 });
@@ -106,8 +106,8 @@ async function ask(url: string, path: string, init: RequestInit = {}): Promise<u
   const response = await asked.catch((error: unknown) => {
     // `fetch` only says that it failed. Its cause has the reason.
     const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
-    throw new Error(`the processor does not answer ${path} (${messageOf(reason)})`, { cause: error });
+    throw new Error(`the processor does not respond to ${path} (${messageOf(reason)})`, { cause: error });
   });
-  if (!response.ok) throw new Error(`the processor answered ${response.status} to ${path}`);
+  if (!response.ok) throw new Error(`the processor responded ${response.status} to ${path}`);
   return response.json();
 }

@@ -1,4 +1,4 @@
-/** How the answers of the processor look to a client: as its file says, or in a form that most libraries read. */
+/** How the responses of the processor look to a client: as its file says, or in a form that most libraries read. */
 import { STATUS_CODES } from "node:http";
 import { parseJson, stepsOf } from "../../core/json.ts";
 import { filledIn } from "../../core/placeholder.ts";
@@ -40,7 +40,7 @@ export function successReply({ answers, success }: ClientFile, request: KeyedReq
   return { ...reply, headers: { location: `${incoming.path.replace(/\/$/, "")}/${id}`, ...reply.headers } };
 }
 
-/** `pattern`: the status, and the value by which the contract tells this answer from others. */
+/** `pattern`: the status, and the value by which the contract distinguishes this response from others. */
 export function errorReply(
   { answers }: ClientFile,
   code: ErrorCode,
@@ -53,7 +53,7 @@ export function errorReply(
   return replyOf({ ...answers.error, ...own }, pattern.status, body, { code, message, key: key ?? "" });
 }
 
-/** The fixed answer that `paths` of the client file has for a request, or null. */
+/** The fixed response that `paths` of the client file has for a request, or null. */
 export function scriptedReply({ paths }: ClientFile, { method, path }: Incoming, names: Names): Reply | null {
   for (const [route, answer] of Object.entries(paths)) {
     const pattern = route.replace(/[.+?^${}()|[\]\\]/g, "\\$&").replaceAll("*", ".*");

@@ -1,4 +1,4 @@
-/** Carries out a mishap on one request of a client. */
+/** Injects a fault into one request of a client. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ResponseFault } from "../../model/client/response-fault.ts";
 import type { Answered, ContractApi } from "./contract-api.ts";

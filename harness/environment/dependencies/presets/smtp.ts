@@ -1,4 +1,6 @@
-/** A mail server. Each message is an effect, since SMTP has no idempotency keys. `smtp-door.ts` speaks the protocol. */
+/**
+ * A mail server. Each message is an effect, since SMTP has no idempotency keys. `smtp-listener.ts` speaks the protocol.
+ */
 import { jsonReply } from "../../processor/processor-server.ts";
 import { NO_PRESET, newId, type Preset } from "../preset.ts";
 

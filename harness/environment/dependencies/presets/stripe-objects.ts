@@ -7,7 +7,7 @@ export type StripeObject = Record<string, unknown>;
 
 export interface Made {
   readonly object: StripeObject;
-  /** The id of the payment that it takes back in full. */
+  /** The id of the payment that it refunds in full. */
   readonly undoes?: string;
 }
 
@@ -56,7 +56,7 @@ export class StripeObjects {
     throw new StripeError(404, "resource_missing", `No such ${kind}: '${id}'`);
   }
 
-  /** Seed data may name objects that this stand-in never made. They begin to exist with these fields. */
+  /** Seed data may name objects that this stand-in never made. They are created with these fields. */
   adopt(kind: Kind, id: string, fields: StripeObject = {}): StripeObject {
     return this.#byId.has(id) ? this.get(kind, id) : this.create(kind, {}, fields, id);
   }

@@ -92,7 +92,7 @@ export class StripePayments {
     return this.#objects.get("charge", this.#chargeIdOf(paid));
   }
 
-  /** An intent from seed data is taken to be in the first of these states. */
+  /** An intent from seed data is assumed to be in the first of these states. */
   #intentIn(id: string, states: readonly string[], verb: string): StripeObject {
     const intent = this.#objects.adopt("payment_intent", id, { ...UNKNOWN_MONEY, status: states[0] });
     if (states.includes(String(intent["status"]))) return intent;
