@@ -159,7 +159,7 @@ test("without a baseline, first use is compared with replay, and the report says
 });
 
 test("a target whose slow request is not slow is reported before the load", async () => {
-  await expect(benchWith({ ignoresSlow: true })).rejects.toThrow(/with what `slow` adds to it was answered after/);
+  await expect(benchWith({ ignoresSlow: true })).rejects.toThrow(/with the additions of `slow` got its response after/);
 });
 
 test("a bench whose target ends during the load is inconclusive, and keeps what was measured", async () => {

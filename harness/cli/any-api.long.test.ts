@@ -110,5 +110,5 @@ test.concurrent("a wrong `follow` ends the run before its first scenario", async
 });
 
 test.concurrent("a report says so if every login gives the same token", async () => {
-  expect((await run(["constant-token"], "other-credential")).output).toContain("gave no other token");
+  expect((await run(["constant-token"], "other-credential")).output).toContain("returned the same token");
 });

@@ -211,6 +211,8 @@ describe.concurrent("a lab that loses a server does not accuse the target", () =
     await reaper[Symbol.asyncDispose]();
     expect(await run.ended).toEqual({ code: 3, signal: null });
     const { host } = new URL(url);
-    expect(await run.history()).toContain(`"ending":"failed","message":"PostgreSQL at ${host} takes no connection`);
+    expect(await run.history()).toContain(
+      `"ending":"failed","message":"PostgreSQL at ${host} no longer accepts connections`,
+    );
   });
 });

@@ -150,27 +150,27 @@ describe.concurrent("a lab", () => {
     [
       "that never answers",
       { command: misbehaving("silent", "start"), readyMs: 3_000 },
-      /got no answer within 2000 ms, expected a 2xx/,
+      /got no response within 2000 ms, expected a 2xx/,
     ],
     [
       "that does not speak HTTP",
       { command: misbehaving("garbage", "start"), readyMs: 4_000 },
-      /got something that is not an HTTP answer \(Parse Error.*\), expected a 2xx/,
+      /got something that is not an HTTP response \(Parse Error.*\), expected a 2xx/,
     ],
     [
       "that closes every connection",
       { command: misbehaving("closes", "start"), readyMs: 4_000 },
-      /got a connection that was closed before the answer/,
+      /got a connection that was closed before the response/,
     ],
     [
       "that answers without end",
       { command: misbehaving("huge", "start"), readyMs: 4_000 },
-      /got an answer too large to be read to its end/,
+      /got a response too large to read completely/,
     ],
     [
       "that sends headers without end",
       { command: misbehaving("endless-headers", "start"), readyMs: 4_000 },
-      /got (something that is not an HTTP answer \(Parse Error: Header overflow\)|no answer within 2000 ms)/,
+      /got (something that is not an HTTP response \(Parse Error: Header overflow\)|no response within 2000 ms)/,
     ],
     ["in a folder that does not exist", { directory: "nowhere" }, /^start\.directory: found no folder .*nowhere$/],
     [

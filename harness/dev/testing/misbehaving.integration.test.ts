@@ -80,7 +80,7 @@ async function runHere(
 }
 
 describe.concurrent("a target that", () => {
-  const lost = "the target was lost in mid-run: the target no longer answers";
+  const lost = "the target was lost in mid-run: the target no longer responds";
 
   // The longest test comes first, because it mostly waits.
   test("stops answering during a run ends the run well within a minute, with the default timeout", async () => {
@@ -96,21 +96,21 @@ describe.concurrent("a target that", () => {
   });
 
   test.each<[string, string]>([
-    ["exits", "got a connection that was closed before the answer, expected 201; replica 0 ended with exit code 3"],
-    ["silent", "got no answer within 1500 ms, expected 201; what the target wrote is in the folder logs"],
+    ["exits", "got a connection that was closed before the response, expected 201; replica 0 ended with exit code 3"],
+    ["silent", "got no response within 1500 ms, expected 201; the target's output is in the folder logs"],
     ["fails", 'got 500 with {"error":"out of order"}, expected 201; check request, success and callers'],
     ["not-found", 'got 404 with {"error":"unknown"}, expected 201'],
-    ["closes", "got a connection that was closed before the answer, expected 201"],
-    ["resets", "got a connection that was reset before the answer, expected 201"],
-    ["garbage", "got something that is not an HTTP answer (Parse Error"],
-    ["endless-headers", "expected 201; what the target wrote is in the folder logs"],
-    ["endless-body", "got no answer within 1500 ms, expected 201"],
-    ["huge", "got an answer too large to be read to its end, expected 201"],
-    ["half-an-answer", "got an answer that broke off, expected 201"],
-    ["refuses", "expected 201; what the target wrote is in the folder logs"],
+    ["closes", "got a connection that was closed before the response, expected 201"],
+    ["resets", "got a connection that was reset before the response, expected 201"],
+    ["garbage", "got something that is not an HTTP response (Parse Error"],
+    ["endless-headers", "expected 201; the target's output is in the folder logs"],
+    ["endless-body", "got no response within 1500 ms, expected 201"],
+    ["huge", "got a response too large to read completely, expected 201"],
+    ["half-an-answer", "got a response that was cut off, expected 201"],
+    ["refuses", "expected 201; the target's output is in the folder logs"],
     [
       "loses",
-      "create was acknowledged, and within 3000 ms the books show no effect whose `operation` is its reference",
+      "create was acknowledged, and within 3000 ms the ground truth shows no effect whose `operation` is its marker",
     ],
   ])("%s at its first order is not ready, and the message says why", async (behaviour, words) => {
     const error = await runHere(behaviour, 0, []);
@@ -135,7 +135,7 @@ describe.concurrent("a target that", () => {
     test("in another place than its file says is not ready", async () => {
       expect(await runHere("none", 0, [], { records: { ...records, rows: "/none" } })).toMatchObject({
         code: "not-ready",
-        message: expect.stringContaining("the books show no record of its key"),
+        message: expect.stringContaining("the ground truth shows no record of its key"),
       });
     });
   });
