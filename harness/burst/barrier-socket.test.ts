@@ -14,15 +14,15 @@ const requests: Record<string, HttpRequest> = {
   "an empty body": post(""),
   "no body": { method: "DELETE", path: "/orders/1?force=1", headers: { "idempotency-key": "k" }, body: "" },
 };
-const storeProxies: readonly StoreProxy[] = ["last-body-byte", "last-header-byte", "none"];
+const barriers: readonly StoreProxy[] = ["last-body-byte", "last-header-byte", "none"];
 
-for (const gate of storeProxies) {
+for (const gate of barriers) {
   test.each(Object.entries(requests))(
     `${gate}: of %s only the bytes behind the barrier are missing`,
     async (_, request) => {
       await using server = await RawServer.start(wholeResponse);
       const exchange = openExchange(server.url, request, { gate, timeoutMs: 5_000 });
-      await exchange.atGate;
+      await exchange.atBarrier;
       for (let times = 0; times < WAKE_BYTES; times += 1) exchange.wake();
       const expected = await settledReceipt(server);
       exchange.release();
@@ -44,7 +44,7 @@ test("each wake sends one more byte, and the release sends the rest", async () =
   ] as const) {
     await using server = await RawServer.start(wholeResponse);
     const exchange = openExchange(server.url, post('{"amount":1999}'), { gate: "last-body-byte", timeoutMs: 5_000 });
-    await exchange.atGate;
+    await exchange.atBarrier;
     for (let times = 0; times < wakes; times += 1) exchange.wake();
     expect(await settledReceipt(server)).toSatisfy((all: string) => all.endsWith(`\r\n\r\n${arrived}`));
     exchange.release();
@@ -70,7 +70,7 @@ test("a large response is complete although the connection closes after it", asy
   const options = { gate: "none", timeoutMs: 5_000, bytesMax: 4_000_000 } as const;
   const exchanges = Array.from({ length: 8 }, () => openExchange(server.url, post("{}"), options));
   for (const exchange of exchanges) {
-    await exchange.atGate;
+    await exchange.atBarrier;
     exchange.release();
   }
   for (const { outcome } of exchanges) {
@@ -98,8 +98,8 @@ async function settledReceipt(server: RawServer): Promise<string> {
 }
 
 /** Where each barrier must hold the request back. */
-function heldFrom(request: string, gate: StoreProxy): number {
-  if (gate === "none") return 0;
-  if (gate === "last-header-byte") return request.indexOf("\r\n\r\n") + 3;
+function heldFrom(request: string, barrier: StoreProxy): number {
+  if (barrier === "none") return 0;
+  if (barrier === "last-header-byte") return request.indexOf("\r\n\r\n") + 3;
   return request.length - 1;
 }

@@ -38,15 +38,15 @@ export class BarrierSocket extends Duplex {
   }
 
   /** Sends the request up to its barrier, except the bytes for `wake`. Resolves when the kernel has taken them. */
-  sendUpTo(gate: StoreProxy): Promise<void> {
+  sendUpTo(barrier: StoreProxy): Promise<void> {
     const request = Buffer.concat(this.#written);
     this.#written = [];
     this.#isAtBarrier = true;
     // After an early release the barrier is open, and the whole request goes out.
-    const gateAt = this.#isOpen ? request.length : positionOf(gate, request);
-    const until = this.#isOpen ? gateAt : wakeBytesFrom(request, gateAt);
+    const barrierAt = this.#isOpen ? request.length : positionOf(barrier, request);
+    const until = this.#isOpen ? barrierAt : wakeBytesFrom(request, barrierAt);
     this.#rest = request.subarray(until);
-    this.#wakeBytes = gateAt - until;
+    this.#wakeBytes = barrierAt - until;
     if (until === 0) return Promise.resolve();
     return new Promise((resolve, reject) => {
       this.#connection.write(request.subarray(0, until), (error) => (error ? reject(error) : resolve()));
@@ -93,8 +93,8 @@ export class BarrierSocket extends Duplex {
 const END_OF_HEADERS = "\r\n\r\n";
 
 /** The offset of the first byte that the barrier holds back. */
-function positionOf(gate: StoreProxy, request: Buffer): number {
-  switch (gate) {
+function positionOf(barrier: StoreProxy, request: Buffer): number {
+  switch (barrier) {
     case "last-header-byte":
       return Math.max(0, bodyFrom(request) - 1);
     case "none":
@@ -105,9 +105,9 @@ function positionOf(gate: StoreProxy, request: Buffer): number {
 }
 
 /** A barrier in the body holds back no byte of the headers, because a target may respond to the headers alone. */
-function wakeBytesFrom(request: Buffer, gateAt: number): number {
+function wakeBytesFrom(request: Buffer, barrierAt: number): number {
   const body = bodyFrom(request);
-  return Math.max(0, gateAt - WAKE_BYTES, body <= gateAt ? body : 0);
+  return Math.max(0, barrierAt - WAKE_BYTES, body <= barrierAt ? body : 0);
 }
 
 function bodyFrom(request: Buffer): number {

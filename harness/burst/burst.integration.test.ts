@@ -9,7 +9,7 @@ import { type BurstOptions, type BurstRequest, burst, type Completion } from "./
 const CREATED = "HTTP/1.1 201 Created\r\ncontent-length: 2\r\n\r\n{}";
 /** A busy machine responds in this time. */
 const TIMEOUT_MS = 1_500;
-const STORE_PROXIES: readonly StoreProxy[] = ["last-body-byte", "last-header-byte", "none"];
+const BARRIERS: readonly StoreProxy[] = ["last-body-byte", "last-header-byte", "none"];
 
 /** What the server does with a request to each path. */
 const behaviours: Record<string, (connection: RawConnection) => unknown> = {
@@ -22,27 +22,24 @@ const behaviours: Record<string, (connection: RawConnection) => unknown> = {
   "/stalls": () => undefined,
 };
 
-test.each(STORE_PROXIES)(
-  "%s: every request completes once, in its place, and no connection stays open",
-  async (gate) => {
-    await using server = await RawServer.start(behave);
-    const timers = countOf("Timeout");
-    const paths = Array.from({ length: 56 }, (_, index) => Object.keys(behaviours)[index % 7] ?? "");
-    const completed = new Map<number, number>();
-    const completions = await fire(
-      paths.map((path) => requestTo(path)),
-      { gate, urls: [server.url] },
-      (index) => completed.set(index, (completed.get(index) ?? 0) + 1),
-    );
-    expect([...completed.values()]).toEqual(paths.map(() => 1));
-    expect(completions.map(({ outcome }, index) => [paths[index], summary(outcome)])).toEqual(
-      paths.map((path) => [path, expected[path]]),
-    );
-    for (const { releasedAt, completedAt } of completions) expect(completedAt).toBeGreaterThanOrEqual(releasedAt);
-    await untilNothingIsOpen(server);
-    expect(countOf("Timeout")).toBeLessThanOrEqual(timers);
-  },
-);
+test.each(BARRIERS)("%s: every request completes once, in its place, and no connection stays open", async (gate) => {
+  await using server = await RawServer.start(behave);
+  const timers = countOf("Timeout");
+  const paths = Array.from({ length: 56 }, (_, index) => Object.keys(behaviours)[index % 7] ?? "");
+  const completed = new Map<number, number>();
+  const completions = await fire(
+    paths.map((path) => requestTo(path)),
+    { gate, urls: [server.url] },
+    (index) => completed.set(index, (completed.get(index) ?? 0) + 1),
+  );
+  expect([...completed.values()]).toEqual(paths.map(() => 1));
+  expect(completions.map(({ outcome }, index) => [paths[index], summary(outcome)])).toEqual(
+    paths.map((path) => [path, expected[path]]),
+  );
+  for (const { releasedAt, completedAt } of completions) expect(completedAt).toBeGreaterThanOrEqual(releasedAt);
+  await untilNothingIsOpen(server);
+  expect(countOf("Timeout")).toBeLessThanOrEqual(timers);
+});
 
 const expected: Record<string, string> = {
   "/answers": "201",

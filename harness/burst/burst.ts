@@ -117,7 +117,7 @@ function open(sent: BurstRequest, options: BurstOptions, connections: Http2Conne
 
 async function untilAllWait(exchanges: readonly Exchange[], connections: Http2Connections): Promise<void> {
   const limit = new AbortController();
-  const waiting = Promise.all([...exchanges.map(({ atGate }) => atGate), connections.settle()]);
+  const waiting = Promise.all([...exchanges.map(({ atBarrier }) => atBarrier), connections.settle()]);
   const late = sleep(BARRIER_MS, undefined, { signal: limit.signal }).catch(() => undefined);
   await Promise.race([waiting, late]).finally(() => limit.abort());
 }

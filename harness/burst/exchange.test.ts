@@ -51,7 +51,7 @@ test.each<[string, (socket: Socket) => unknown]>([
 test("the limit counts from the release", async () => {
   await using server = await RawServer.start(({ socket, received }) => isWhole(received()) && socket.write(CREATED));
   const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: SHORT_MS });
-  await exchange.atGate;
+  await exchange.atBarrier;
   await sleep(2 * SHORT_MS);
   exchange.release();
   expect(await exchange.outcome).toMatchObject(created);
@@ -87,7 +87,7 @@ test("a request that cannot be written is refused before anything is sent", asyn
   await using server = await RawServer.start();
   const request = { ...REQUEST, headers: { "idempotency-key": "a\r\nb" } };
   const exchange = openExchange(server.url, request, { gate: "none", timeoutMs: LONG_MS });
-  await exchange.atGate;
+  await exchange.atBarrier;
   exchange.release();
   expect(await exchange.outcome).toMatchObject({
     kind: "refused",
@@ -104,7 +104,7 @@ test("a response before the release is the outcome, and the release then starts 
   const timers = countOf("Timeout");
   const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
   expect(await exchange.outcome).toMatchObject({ kind: "responded", status: 401 });
-  await exchange.atGate;
+  await exchange.atBarrier;
   exchange.release();
   await untilNothingIsOpen(server);
   expect(countOf("Timeout")).toBeLessThanOrEqual(timers);
@@ -118,7 +118,7 @@ test("a request does not ask for a close, which would reset the connection of a 
     else socket.write(CREATED);
   });
   const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
-  await exchange.atGate;
+  await exchange.atBarrier;
   exchange.release();
   expect(await exchange.outcome).toMatchObject(created);
   await untilNothingIsOpen(server);
@@ -144,7 +144,7 @@ test.each<[string, (exchange: Exchange) => unknown]>([
   await using server = await RawServer.start(() => undefined);
   const timers = countOf("Timeout");
   const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
-  await exchange.atGate;
+  await exchange.atBarrier;
   hangUp(exchange);
   expect(await exchange.outcome).toEqual(indeterminate("aborted"));
   exchange.abort();
@@ -157,7 +157,7 @@ test("the client hangs up before there is a connection", async () => {
   await using server = await RawServer.start();
   const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
   exchange.abort();
-  await exchange.atGate;
+  await exchange.atBarrier;
   expect(await exchange.outcome).toEqual(indeterminate("aborted"));
   await untilNothingIsOpen(server);
 });
@@ -200,7 +200,7 @@ test.each(["localhost", "127.0.0.1"])(
 
 async function fired(url: URL, timeoutMs: number): Promise<Outcome> {
   const exchange = openExchange(url, REQUEST, { gate: "last-body-byte", timeoutMs });
-  await exchange.atGate;
+  await exchange.atBarrier;
   exchange.release();
   return exchange.outcome;
 }
@@ -231,7 +231,7 @@ async function firedByTrustingProcess(url: URL): Promise<unknown> {
     const outcomes = [];
     for (const gate of ["last-body-byte", "last-header-byte", "none"]) {
       const exchange = openExchange(new URL(${JSON.stringify(url.href)}), ${JSON.stringify(REQUEST)}, { gate, timeoutMs: 5_000 });
-      await exchange.atGate;
+      await exchange.atBarrier;
       exchange.release();
       outcomes.push(await exchange.outcome);
     }

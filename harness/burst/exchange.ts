@@ -14,7 +14,7 @@ import { Settlement } from "./settlement.ts";
 
 export interface Exchange {
   /** Settles when the request waits at its barrier, or already has its outcome. Never rejects. */
-  readonly atGate: Promise<void>;
+  readonly atBarrier: Promise<void>;
   /** Sends the rest of the request and starts the timeout. */
   release(): void;
   /** Sends one more byte, to keep the target awake. The bytes behind the barrier are still held. */
@@ -46,7 +46,7 @@ export function openExchange(base: URL, request: HttpRequest, options: ExchangeO
   if ("error" in sent) settlement.settle({ kind: "refused", reason: sent.error.message });
   else receive(sent.client, opening, settlement, options.bytesMax);
   return exchangeOf(settlement, options, {
-    atGate:
+    atBarrier:
       "error" in sent ? Promise.resolve() : untilAtBarrier(sent.client, opening, socket, options.gate, settlement),
     wake: () => socket.wake(),
     sendRest: () => socket.release(),
@@ -57,7 +57,7 @@ export function openExchange(base: URL, request: HttpRequest, options: ExchangeO
 export function exchangeOf(
   settlement: Settlement,
   { timeoutMs }: Pick<ExchangeOptions, "timeoutMs">,
-  own: Pick<Exchange, "atGate" | "wake" | "sendRest">,
+  own: Pick<Exchange, "atBarrier" | "wake" | "sendRest">,
 ): Exchange {
   const startTimeout = () => settlement.startTimeout(timeoutMs);
   return {
@@ -160,11 +160,11 @@ async function untilAtBarrier(
   client: ClientRequest,
   opening: Opening,
   socket: BarrierSocket,
-  gate: StoreProxy,
+  barrier: StoreProxy,
   settlement: Settlement,
 ): Promise<void> {
   const written = new Promise<void>((resolve) => client.once("finish", resolve));
-  const atBarrier = Promise.all([opening.done, written]).then(() => socket.sendUpTo(gate));
+  const atBarrier = Promise.all([opening.done, written]).then(() => socket.sendUpTo(barrier));
   // An error here is also the outcome.
   await Promise.race([atBarrier, settlement.outcome]).catch(() => undefined);
 }

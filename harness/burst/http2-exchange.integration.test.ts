@@ -23,7 +23,7 @@ afterAll(() => certificate[Symbol.dispose]());
 const indeterminate = (reason: string) => ({ kind: "indeterminate", reason });
 
 /** What a server that writes single frames does with a request, and the expected outcome. */
-const answers: readonly [name: string, reply: (socket: Socket, stream: number) => unknown, outcome: object][] = [
+const responses: readonly [name: string, reply: (socket: Socket, stream: number) => unknown, outcome: object][] = [
   [
     "a whole response",
     (socket, id) => send(socket, frames.answer(id), frames.body(id, "all", { isLast: true })),
@@ -81,7 +81,7 @@ const answers: readonly [name: string, reply: (socket: Socket, stream: number) =
   ],
 ];
 
-test.each(answers)("%s", async (_, reply, expected) => {
+test.each(responses)("%s", async (_, reply, expected) => {
   await using server = await startRawHttp2(reply);
   expect(await fired(server.url, LONG_MS)).toMatchObject(expected);
   await untilNothingIsOpen(server);

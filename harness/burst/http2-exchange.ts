@@ -99,7 +99,7 @@ export class Http2Connection implements Disposable {
     else this.#receive(opened.stream, settlement, options.bytesMax);
     if (body.length > 1) stream?.write(body.subarray(0, -1));
     return exchangeOf(settlement, options, {
-      atGate: Promise.resolve(),
+      atBarrier: Promise.resolve(),
       // One segment releases all requests, so the target needs no waking.
       wake: () => undefined,
       sendRest: () => void stream?.end(body.subarray(-1)),

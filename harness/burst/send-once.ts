@@ -22,7 +22,7 @@ export async function sendOnce(base: URL, request: HttpRequest, options: SendOpt
 export async function outcomeOf(exchange: Exchange, signal: AbortSignal): Promise<Outcome> {
   signal.addEventListener("abort", exchange.abort, { once: true });
   try {
-    await exchange.atGate;
+    await exchange.atBarrier;
     exchange.release();
     const outcome = await exchange.outcome;
     signal.throwIfAborted();

@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 
-const STORE_PROXIES: readonly StoreProxy[] = ["none", "last-body-byte", "last-header-byte", "http2"];
+const BARRIERS: readonly StoreProxy[] = ["none", "last-body-byte", "last-header-byte", "http2"];
 
 function burstAt(gate: StoreProxy, timeoutMs: number, signal: AbortSignal) {
   const request = { method: "POST", path: "/", headers: {}, body: "{}" };
@@ -24,19 +24,19 @@ function burstAt(gate: StoreProxy, timeoutMs: number, signal: AbortSignal) {
   return burst(requests, options, () => undefined);
 }
 
-test.concurrent.each(STORE_PROXIES)("a burst at a server that sends nothing ends with timeouts: %s", async (gate) => {
-  const completions = await burstAt(gate, 300, new AbortController().signal);
+test.concurrent.each(BARRIERS)("a burst at a server that sends nothing ends with timeouts: %s", async (barrier) => {
+  const completions = await burstAt(barrier, 300, new AbortController().signal);
   expect(completions.map(({ outcome }) => outcome)).toEqual([
     { kind: "indeterminate", reason: "timeout" },
     { kind: "indeterminate", reason: "timeout" },
   ]);
 });
 
-test.concurrent.each(STORE_PROXIES)("a burst ends when the run must stop: %s", async (gate) => {
+test.concurrent.each(BARRIERS)("a burst ends when the run must stop: %s", async (barrier) => {
   const stop = new AbortController();
   const began = performance.now();
   setTimeout(() => stop.abort(), 200);
-  const completions = await burstAt(gate, 60_000, stop.signal);
+  const completions = await burstAt(barrier, 60_000, stop.signal);
   expect(performance.now() - began).toBeLessThan(4_000);
   expect(completions.map(({ outcome }) => outcome)).toEqual([
     { kind: "indeterminate", reason: "aborted" },

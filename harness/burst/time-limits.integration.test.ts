@@ -6,13 +6,13 @@ import type { StoreProxy } from "../model/run/event.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import { burst } from "./burst.ts";
 
-const STORE_PROXIES: readonly StoreProxy[] = ["last-body-byte", "http2"];
+const BARRIERS: readonly StoreProxy[] = ["last-body-byte", "http2"];
 
-test.concurrent.each(STORE_PROXIES)(
+test.concurrent.each(BARRIERS)(
   "%s: a target that never starts its TLS handshake is refused in time",
-  async (gate) => {
+  async (barrier) => {
     await using server = await RawServer.start();
-    const outcome = await fired(new URL(`https://127.0.0.1:${server.port}`), gate);
+    const outcome = await fired(new URL(`https://127.0.0.1:${server.port}`), barrier);
     expect(outcome).toEqual({ kind: "refused", reason: "no connection within 5000 ms" });
   },
 );

@@ -109,12 +109,12 @@ describe.concurrent("ground truth in SQL", () => {
   });
 
   test("key records are read beside effects, and only those of this run are kept", async () => {
-    const books = await probe({
+    const groundTruth = await probe({
       effects: sql("select reference as operation from ledger"),
       records: { ...sql("select * from keys"), completed: [] },
     } as never).read();
-    expect(books.records).toEqual([{ key: "our-key", state: "completed" }]);
-    expect(books.effects).toHaveLength(2);
+    expect(groundTruth.records).toEqual([{ key: "our-key", state: "completed" }]);
+    expect(groundTruth.effects).toHaveLength(2);
   });
 
   test("a record that never expires is marked, and a key of which only a part is stored is found", async () => {
@@ -133,9 +133,9 @@ describe.concurrent("ground truth in SQL", () => {
 
   test("totals are read in several columns, as text and with nulls", async () => {
     const totals = sql("select reference as operation, sum(amount) as amount, count(*) as n from ledger group by 1");
-    const books = await probe({ totals }).read();
-    expect(books.effects).toBeNull();
-    expect([...(books.totals ?? [])].sort((one, other) => (one.operation < other.operation ? -1 : 1))).toEqual([
+    const groundTruth = await probe({ totals }).read();
+    expect(groundTruth.effects).toBeNull();
+    expect([...(groundTruth.totals ?? [])].sort((one, other) => (one.operation < other.operation ? -1 : 1))).toEqual([
       { operation: "ours-1", columns: { amount: "19.90", n: "1" } },
       { operation: "ours-2", columns: { amount: "", n: "1" } },
     ]);
@@ -152,11 +152,11 @@ describe.concurrent("ground truth in SQL", () => {
   });
 
   test("the last reading waits for acknowledged effects, and not for others", async () => {
-    const books = probe({ effects: sql("select reference as operation from late") });
-    expect((await books.readAtTheEnd(5_000)).effects).toHaveLength(1);
-    books.expect("ours-late");
+    const groundTruth = probe({ effects: sql("select reference as operation from late") });
+    expect((await groundTruth.readAtTheEnd(5_000)).effects).toHaveLength(1);
+    groundTruth.expect("ours-late");
     setTimeout(() => void query("insert into late values ('ours-late')"), 700);
-    expect(await books.readAtTheEnd(5_000)).toMatchObject({
+    expect(await groundTruth.readAtTheEnd(5_000)).toMatchObject({
       effects: [{ operation: "ours-early" }, { operation: "ours-late" }],
       quiet: true,
     });
@@ -166,9 +166,9 @@ describe.concurrent("ground truth in SQL", () => {
     await query("create table later as select 'ours-1' as reference");
     const later = () => probe({ effects: sql("select reference as operation from later") });
     /** The number of effects that a last reading finds while one more is written. */
-    const foundBy = async (books: GroundTruthProbe) => {
+    const foundBy = async (groundTruth: GroundTruthProbe) => {
       const written = sleep(WRITTEN_LATE_MS).then(() => query("insert into later values ('ours-1')"));
-      const { effects } = await books.readAtTheEnd(5_000);
+      const { effects } = await groundTruth.readAtTheEnd(5_000);
       await written;
       return effects?.length;
     };
@@ -179,11 +179,11 @@ describe.concurrent("ground truth in SQL", () => {
   });
 
   test("ground truth that has lost an effect is incomplete", async () => {
-    const books = probe({ effects: sql("select reference as operation from ledger") });
-    books.remember("ours-1");
-    expect((await books.readAtTheEnd(5_000)).failure).toBeNull();
-    books.remember("ours-0");
-    expect(await books.readAtTheEnd(5_000)).toMatchObject({
+    const groundTruth = probe({ effects: sql("select reference as operation from ledger") });
+    groundTruth.remember("ours-1");
+    expect((await groundTruth.readAtTheEnd(5_000)).failure).toBeNull();
+    groundTruth.remember("ours-0");
+    expect(await groundTruth.readAtTheEnd(5_000)).toMatchObject({
       effects: null,
       failure: expect.stringContaining("such as one page"),
     });
@@ -260,8 +260,8 @@ describe.concurrent("ground truth in SQL", () => {
 
   test("the wait for ground truth that cannot be read ends early", async () => {
     const began = performance.now();
-    const books = await probe({ effects: sql("select * from nowhere") }).readWhenQuiet(60_000);
-    expect(books).toMatchObject({ quiet: false, effects: null, failure: expect.stringContaining("nowhere") });
+    const groundTruth = await probe({ effects: sql("select * from nowhere") }).readWhenQuiet(60_000);
+    expect(groundTruth).toMatchObject({ quiet: false, effects: null, failure: expect.stringContaining("nowhere") });
     expect(performance.now() - began).toBeLessThan(15_000);
   });
 

@@ -21,18 +21,20 @@ export interface HttpGroundTruth {
 
 export async function readHttp(
   urls: readonly URL[],
-  books: HttpGroundTruth,
+  groundTruth: HttpGroundTruth,
   signal: AbortSignal,
   timeoutMs: number,
 ): Promise<Reading> {
-  const [method = "GET", path = "/"] = books.http.split(" ");
-  const request = { method, path, headers: { ...books.headers }, body: "" };
-  const answer = await firstResponse(urls, request, signal, timeoutMs);
-  if (answer.status !== 200) {
-    throw new Error(`${books.http} responded ${answer.status} with ${excerpt(answer.body.text)}, expected 200`);
+  const [method = "GET", path = "/"] = groundTruth.http.split(" ");
+  const request = { method, path, headers: { ...groundTruth.headers }, body: "" };
+  const response = await firstResponse(urls, request, signal, timeoutMs);
+  if (response.status !== 200) {
+    throw new Error(
+      `${groundTruth.http} responded ${response.status} with ${excerpt(response.body.text)}, expected 200`,
+    );
   }
-  const rows = rowsIn(answer, books);
-  const names = Object.entries(books.columns);
+  const rows = rowsIn(response, groundTruth);
+  const names = Object.entries(groundTruth.columns);
   return {
     columns: names.map(([column]) => column),
     rows: rows.map((row) => Object.fromEntries(names.map(([column, pointer]) => [column, valueAt(row, pointer)]))),
@@ -56,13 +58,15 @@ async function firstResponse(
   throw new Error(`${request.method} ${request.path} got ${[...new Set(losses)].join(", and ") || "no URL"}`);
 }
 
-function rowsIn(answer: Responded, books: HttpGroundTruth): readonly unknown[] {
-  const document = parseJson(answer.body.text);
+function rowsIn(response: Responded, groundTruth: HttpGroundTruth): readonly unknown[] {
+  const document = parseJson(response.body.text);
   if (document === undefined) {
-    throw new Error(`${books.http} responded with ${excerpt(answer.body.text) || "an empty body"}, expected JSON`);
+    throw new Error(
+      `${groundTruth.http} responded with ${excerpt(response.body.text) || "an empty body"}, expected JSON`,
+    );
   }
-  const rows = valueAt(document, books.rows);
+  const rows = valueAt(document, groundTruth.rows);
   if (Array.isArray(rows)) return rows;
-  const place = books.rows === "" ? "the top of its response" : books.rows;
-  throw new Error(`${books.http}: found no list at ${place}, expected the rows there`);
+  const place = groundTruth.rows === "" ? "the top of its response" : groundTruth.rows;
+  throw new Error(`${groundTruth.http}: found no list at ${place}, expected the rows there`);
 }

@@ -25,7 +25,7 @@ export interface BuiltAttempt {
   /** Null: the client does not hang up. */
   readonly abortAfterMs: number | null;
   /** The time until the client hangs up counts from the moment when the fault at its operation fires. */
-  readonly isPatientUntilFired: boolean;
+  readonly waitsUntilFired: boolean;
   /** It is published to a queue. */
   readonly isMessage: boolean;
   /** It is sent through the link on which faults of the client's network are injected. */
@@ -151,7 +151,7 @@ export class AttemptBuilder {
       attempt,
       request,
       abortAfterMs: plan.abortAfterMs ?? null,
-      isPatientUntilFired: plan.patientUntilStruck ?? false,
+      waitsUntilFired: plan.patientUntilStruck ?? false,
       isMessage,
       isThroughLink: plan.throughLink ?? false,
       token: this.#stage.sessions.tokenFor(plan.caller, plan.credential),

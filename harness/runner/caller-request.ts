@@ -83,10 +83,10 @@ function isTemporary(outcome: Outcome): boolean {
 }
 
 /** Its failure shows only the names in the response: any value may be the token. */
-export function responseValue(answer: string, field: string, place: string): string | number {
-  const value = fieldIn(answer, field);
+export function responseValue(response: string, field: string, place: string): string | number {
+  const value = fieldIn(response, field);
   if (typeof value === "string" || typeof value === "number") return value;
-  const document = parseJson(answer);
+  const document = parseJson(response);
   const advice =
     typeof document === "object" && document !== null
       ? `the response has ${excerpt(Object.keys(document).map(pointerTo).join(", ")) || "no fields"}`

@@ -51,9 +51,9 @@ export class CallerSessions {
     if (callers.every(([, { login, setup }]) => login === undefined && setup === undefined)) return;
     // The statements of a login belong to no operation. Those of `setup` may be the key layer's, which store proxies
     // must hold.
-    for (const gate of running?.gates ?? []) gate.learnBackground();
+    for (const proxy of running?.gates ?? []) proxy.learnBackground();
     for (const [caller, { login }] of callers) if (login !== undefined) await this.#logIn(caller, login);
-    for (const gate of running?.gates ?? []) gate.stopLearning();
+    for (const proxy of running?.gates ?? []) proxy.stopLearning();
     for (const [caller, { setup = {} }] of callers) {
       this.#values.set(caller, await this.setUp(caller, setup, { place: `callers.${caller}.setup` }));
     }

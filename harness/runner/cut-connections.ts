@@ -12,8 +12,8 @@ const COUNT_EVERY_MS = 10;
 export function countConnections({ urls, gates, databases }: RunningTarget, only: number | null): () => number[] {
   const openAt = (replica: number): number => {
     if (only !== null && replica !== only) return 0;
-    const gate = gates[replica];
-    return gate?.storeCount === Object.keys(databases).length ? [...gate.sessions].length : UNCOUNTED_CONNECTIONS;
+    const proxy = gates[replica];
+    return proxy?.storeCount === Object.keys(databases).length ? [...proxy.sessions].length : UNCOUNTED_CONNECTIONS;
   };
   let peaks = urls.map((_, replica) => openAt(replica));
   const timer = setInterval(() => {

@@ -13,12 +13,12 @@ export interface End {
 }
 
 /** If the environment failed, no result counts. Also, a target may exit after its last response. */
-export async function endingOf(stages: Stages, played: End): Promise<End> {
+export async function endingOf(stages: Stages, finished: End): Promise<End> {
   const losses = await Promise.all(stages.map(({ running }) => lossOf(running)));
   const lost = losses.find((loss) => loss !== null) ?? null;
   if (lost !== null) return { ending: "failed", message: lost };
   const ended = stages.map(({ running }) => running.ended()).find((one) => one !== null) ?? null;
-  return played.ending === "done" && ended !== null ? { ending: "target-lost", message: ended } : played;
+  return finished.ending === "done" && ended !== null ? { ending: "target-lost", message: ended } : finished;
 }
 
 const LOOK_EVERY_MS = 50;

@@ -29,7 +29,7 @@ interface Parts {
   readonly placedFaults: PlacedFaults;
   readonly sender: Sender;
   /** Runs the steps under a fault. */
-  play(steps: readonly Step[]): Promise<void>;
+  run(steps: readonly Step[]): Promise<void>;
   /** Called when a required fault did not fire. */
   onMiss(): void;
 }
@@ -75,7 +75,7 @@ export class FaultRunner {
       for (const inject of strikes) {
         if (!(await this.during(inject, { isPrepared: true, mayMiss: inject !== first }))) return;
         if (now() - since < turnMicros) continue;
-        await this.#parts.play(inTime);
+        await this.#parts.run(inTime);
         since = now();
       }
     } finally {
@@ -83,14 +83,14 @@ export class FaultRunner {
     }
   }
 
-  async play(step: Extract<Step, { do: "during" }>): Promise<void> {
+  async run(step: Extract<Step, { do: "during" }>): Promise<void> {
     const { meanwhile = [], mayMiss = false } = step;
     let onFired = (): void => undefined;
     const fired = new Promise<void>((resolve) => {
       onFired = resolve;
     });
     const own = this.during(step, { mayMiss, onFired });
-    await settleAll([own, Promise.race([own, fired]).then(() => this.#parts.play(meanwhile))]);
+    await settleAll([own, Promise.race([own, fired]).then(() => this.#parts.run(meanwhile))]);
   }
 
   /** Resolves to whether the fault fired. */
@@ -106,7 +106,7 @@ export class FaultRunner {
     if (fault.at !== undefined) this.#parts.builder.place(fault.at);
     let hasFired = false;
     try {
-      await this.#parts.play(steps);
+      await this.#parts.run(steps);
     } finally {
       hasFired = await placedFault.heal(this.#parts.sender.throughLink.slice(before));
       this.#parts.placedFaults.end(placedFault);

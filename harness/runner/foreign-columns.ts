@@ -9,23 +9,23 @@ import type { Effect } from "../model/run/event.ts";
 import type { Attempt } from "../model/target/operation.ts";
 
 /** Names that often hold different ids in the database and in responses. */
-const NUMBERS_THINGS = /(^|_)(id|uuid|guid|no|number|seq|version|revision)$/i;
+const ID_NAMES = /(^|_)(id|uuid|guid|no|number|seq|version|revision)$/i;
 
-export function foreignColumns({ columns }: Effect, answer: string): readonly string[] {
-  const shown = parseJson(answer);
+export function foreignColumns({ columns }: Effect, response: string): readonly string[] {
+  const shown = parseJson(response);
   if (typeof shown !== "object" || shown === null) return [];
   return Object.entries(columns).flatMap(([column, value]) => {
     const other = (shown as Readonly<Record<string, unknown>>)[column];
     const isComparable = typeof other === "string" || typeof other === "number";
-    return isComparable && NUMBERS_THINGS.test(column) && String(other) !== value ? [column] : [];
+    return isComparable && ID_NAMES.test(column) && String(other) !== value ? [column] : [];
   });
 }
 
 /** A note about such columns, with the line of the target file that declares them. */
 export function foreignColumnNote(endpoint: string, foreign: readonly string[], { columns }: Effect): string {
   const own = Object.keys(columns).filter((column) => !foreign.includes(column));
-  const answer = own.length === 0 ? "{}" : `{ ${own.map((column) => `${column}: /${column}`).join(", ")} }`;
-  return `the ${foreign.join(" and ")} in \`effects\` differs from the value in the response to ${endpoint}, so they are not compared. To make this explicit, set \`operations.${endpoint}.answer: ${answer}\``;
+  const response = own.length === 0 ? "{}" : `{ ${own.map((column) => `${column}: /${column}`).join(", ")} }`;
+  return `the ${foreign.join(" and ")} in \`effects\` differs from the value in the response to ${endpoint}, so they are not compared. To make this explicit, set \`operations.${endpoint}.answer: ${response}\``;
 }
 
 /**
@@ -33,5 +33,5 @@ export function foreignColumnNote(endpoint: string, foreign: readonly string[], 
  * compared.
  */
 export function columnsOfJob({ columns }: Effect, { request }: Attempt): readonly string[] {
-  return Object.keys(columns).filter((column) => NUMBERS_THINGS.test(column) || !request.body.includes(column));
+  return Object.keys(columns).filter((column) => ID_NAMES.test(column) || !request.body.includes(column));
 }

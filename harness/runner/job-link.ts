@@ -25,8 +25,8 @@ export interface JobLink {
   readonly path: string | null;
 }
 
-export function linkIn({ running, sessions }: Stage, pending: Pending, attempt: Attempt, answer: Responded): JobLink {
-  const job = jobNamedIn(pending, answer);
+export function linkIn({ running, sessions }: Stage, pending: Pending, attempt: Attempt, response: Responded): JobLink {
+  const job = jobNamedIn(pending, response);
   if (!job) return { attempt, pending, path: null };
   const base = urlOf(running.urls, attempt.replica);
   const link =

@@ -12,11 +12,11 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true }));
 
-async function formAt(answer: (key: string) => string) {
+async function formAt(response: (key: string) => string) {
   const keys: string[] = [];
   await using server = await serving((key, respond) => {
     keys.push(key);
-    respond({ status: answer(key) });
+    respond({ status: response(key) });
   });
   await using stage = await stageAt(server.url, null, join(directory, `${Math.random()}`));
   const form = await keyFormOf({ ...stage, target: { ...stage.target, contract: ietf07 } });

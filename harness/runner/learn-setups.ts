@@ -36,8 +36,8 @@ function apply(stage: Stage, rules: RowRules): void {
   stage.setupRows.rules = rules;
   stage.setups.onFinished(async (finished) => {
     if (!finished.some(({ endpoint }) => leavesRows(endpoint))) return;
-    const books = await allRowsOf(stage).read();
-    for (const source of ROW_SOURCES) stage.setupRows.noteBefore(source, books[source] ?? [], finished);
+    const groundTruth = await allRowsOf(stage).read();
+    for (const source of ROW_SOURCES) stage.setupRows.noteBefore(source, groundTruth[source] ?? [], finished);
   });
 }
 
@@ -98,7 +98,9 @@ function ruleOf(
   before: GroundTruthReader,
   after: GroundTruthReader,
 ): RowRule | undefined {
-  const [old, now] = [before, after].map((books) => grouped(books[source] ?? [], ({ operation }) => operation));
+  const [old, now] = [before, after].map((groundTruth) =>
+    grouped(groundTruth[source] ?? [], ({ operation }) => operation),
+  );
   for (const [step, value] of names) {
     const rows = old?.get(String(value)) ?? [];
     if (hasChanged(source, rows, now?.get(String(value)) ?? [])) return { step, before: rows };
@@ -112,12 +114,12 @@ function hasChanged(source: RowSource, before: readonly Effect[], after: readonl
 
 async function readUntil(
   probe: GroundTruthProbe,
-  isShown: (books: GroundTruthReader) => boolean,
+  isShown: (groundTruth: GroundTruthReader) => boolean,
 ): Promise<GroundTruthReader> {
   const end = performance.now() + EFFECT_WITHIN_MS;
-  let books = await probe.read();
-  while (!isShown(books) && performance.now() < end) books = await probe.readWhenQuiet(QUIET_WITHIN_MS);
-  return books;
+  let groundTruth = await probe.read();
+  while (!isShown(groundTruth) && performance.now() < end) groundTruth = await probe.readWhenQuiet(QUIET_WITHIN_MS);
+  return groundTruth;
 }
 
 function noEffect(target: string, endpoint: string, names: Names, before: GroundTruthReader): Failure {

@@ -20,11 +20,11 @@ export async function loseHolder({ gate, keyNames, send }: Request, signal: Abor
   gate.close(keyNames);
   let hasResponse = false;
   let loss: Loss = "unseen";
-  const answered = send().finally(() => {
+  const responded = send().finally(() => {
     hasResponse = true;
   });
   // Its failure is thrown below, when the store proxy is open again.
-  answered.catch(() => undefined);
+  responded.catch(() => undefined);
   const claiming = new Set<HeldSession>();
   const follow = async (step: Step): Promise<void> => {
     const { session, statement } = step;
@@ -46,7 +46,7 @@ export async function loseHolder({ gate, keyNames, send }: Request, signal: Abor
     }
   }
   gate.reopen();
-  await answered;
+  await responded;
   return loss;
 }
 

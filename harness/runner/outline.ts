@@ -18,14 +18,14 @@ export function outlineOf(target: Target, scenarios: readonly Scenario[], size: 
   const running = expectedParts(target.file);
   const requests = new Map(Object.keys(target.file.operations).map((name) => [name, 0]));
   const faults = new Map<string, number>();
-  const played: string[] = [];
+  const finished: string[] = [];
   const skipped: { id: string; reason: string }[] = [];
   for (const scenario of scenarios) {
     const plan = planOf(scenario, planContextOf(target, running, sizeFor(scenarios, size), scenario));
     if ("skip" in plan) skipped.push({ id: scenario.id, reason: plan.skip });
     else if ("lacking" in plan) skipped.push({ id: scenario.id, reason: plan.lacking });
     else {
-      played.push(scenario.id);
+      finished.push(scenario.id);
       for (const { endpoint } of attemptsIn(plan)) add(requests, endpoint);
       for (const { fault } of faultsIn(plan)) add(faults, fault);
     }
@@ -34,7 +34,7 @@ export function outlineOf(target: Target, scenarios: readonly Scenario[], size: 
     target: target.file.name,
     requests: Object.fromEntries(requests),
     faults: Object.fromEntries(faults),
-    scenarios: played,
+    scenarios: finished,
     skipped,
   };
 }

@@ -93,7 +93,7 @@ export class PlacedFault {
   }
 
   /** Settles when the fault has fired, or has had its chance to fire. */
-  async struck(): Promise<void> {
+  async untilFired(): Promise<void> {
     // The client may have given up while its request was still on the way to the phase.
     const timer = new AbortController();
     const tooLong = sleep(stretchedMs(INJECTION_MS, this.#options.stage.timeoutMs), undefined, {
@@ -114,7 +114,7 @@ export class PlacedFault {
   }
 
   async #heal(outcomes: readonly Outcome[]): Promise<boolean> {
-    if (!this.#options.mayMiss || this.hasStruck) await this.struck();
+    if (!this.#options.mayMiss || this.hasStruck) await this.untilFired();
     this.#disarm();
     try {
       if (this.#injected !== null) return await this.#cure(await this.#injected, outcomes);
@@ -134,12 +134,12 @@ export class PlacedFault {
   async #cure({ heal, isOver }: Injected, outcomes: readonly Outcome[]): Promise<boolean> {
     // If the fault is already over, healing it changes the target again. That is recorded as another injection.
     if (isOver) this.#record("injected");
-    const strike = await heal();
-    const struck = strike.place ?? this.#place;
+    const injection = await heal();
+    const struck = injection.place ?? this.#place;
     const connections = this.#endWatch() ?? this.#cutByProxy();
     if (connections) this.#options.onCut(connections);
     this.#record("healed", { ...(struck !== undefined && { struck }), ...(connections && { connections }) });
-    const hasFired = strike.hasStruck && this.#isFelt(outcomes);
+    const hasFired = injection.hasStruck && this.#isFelt(outcomes);
     if (!hasFired && !this.#options.mayMiss) this.#record("missed");
     return hasFired;
   }

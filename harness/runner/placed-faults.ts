@@ -67,8 +67,8 @@ export class PlacedFaults {
   }
 
   /** Settles when the faults at this operation have fired, or have had their chance. Default: all faults. */
-  async struck(operation?: string): Promise<void> {
+  async untilFired(operation?: string): Promise<void> {
     const awaited = operation === undefined ? this.#begun : this.placedAt(operation);
-    await Promise.all(awaited.map((placedFault) => placedFault.struck()));
+    await Promise.all(awaited.map((placedFault) => placedFault.untilFired()));
   }
 }

@@ -19,12 +19,12 @@ export async function plainTotals(
   const { name, totals } = stage.target.file;
   if (totals === undefined) return {};
   await untilKnown(stage, attempts);
-  const books = await stage.books.readWhenQuiet(EFFECT_WITHIN_MS);
-  if (books.failure !== null)
-    throw new Failure("not-ready", `${name}: the ground truth cannot be read: ${books.failure}`);
+  const groundTruth = await stage.books.readWhenQuiet(EFFECT_WITHIN_MS);
+  if (groundTruth.failure !== null)
+    throw new Failure("not-ready", `${name}: the ground truth cannot be read: ${groundTruth.failure}`);
   const found = new Map<string, PlainTotals>();
   for (const attempt of attempts) {
-    const columns = columnsOf(books, attempt);
+    const columns = columnsOf(groundTruth, attempt);
     if (columns === null) continue;
     const known = found.get(attempt.endpoint);
     found.set(attempt.endpoint, {
@@ -43,8 +43,8 @@ export async function plainTotals(
 async function untilKnown(stage: Stage, attempts: readonly Attempt[]): Promise<void> {
   const end = performance.now() + EFFECT_WITHIN_MS;
   while (performance.now() < end) {
-    const books = await stage.books.read();
-    if (attempts.some((attempt) => columnsOf(books, attempt) !== null)) return;
+    const groundTruth = await stage.books.read();
+    if (attempts.some((attempt) => columnsOf(groundTruth, attempt) !== null)) return;
     await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
   }
 }

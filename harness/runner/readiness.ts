@@ -278,8 +278,8 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
 async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
   const { name, effects } = stage.target.file;
   if (effects === undefined) return null;
-  const isThere = (books: GroundTruthReader): boolean =>
-    books.effects?.some(({ operation }) => operation === reference) ?? false;
+  const isThere = (groundTruth: GroundTruthReader): boolean =>
+    groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
   const first = await stage.books.read();
   const last = isThere(first) ? first : await readUntil(stage, isThere, EFFECT_WITHIN_MS);
   if (isThere(last)) {
@@ -302,10 +302,10 @@ async function checkEffect(stage: Stage, endpoint: string, reference: string): P
 async function checkRecord(stage: Stage, endpoint: string, key: string | null): Promise<readonly string[]> {
   const { name, records } = stage.target.file;
   if (records === undefined || key === null) return [];
-  const statesIn = (books: GroundTruthReader): readonly string[] =>
-    books.records?.flatMap((record) => (record.key === key ? [record.state] : [])) ?? [];
-  const isFinished = (books: GroundTruthReader): boolean =>
-    statesIn(books).some((state) => records.completed.includes(state));
+  const statesIn = (groundTruth: GroundTruthReader): readonly string[] =>
+    groundTruth.records?.flatMap((record) => (record.key === key ? [record.state] : [])) ?? [];
+  const isFinished = (groundTruth: GroundTruthReader): boolean =>
+    statesIn(groundTruth).some((state) => records.completed.includes(state));
   const last = await readUntil(stage, isFinished, RECORD_WITHIN_MS);
   if (isFinished(last)) return [];
   const states = statesIn(last);
@@ -330,13 +330,13 @@ async function checkRecord(stage: Stage, endpoint: string, key: string | null): 
 /** Reads the ground truth until it has the expected rows or the time is over. Returns the last reading. */
 async function readUntil(
   stage: Stage,
-  isThere: (books: GroundTruthReader) => boolean,
+  isThere: (groundTruth: GroundTruthReader) => boolean,
   withinMs: number,
 ): Promise<GroundTruthReader> {
   const end = performance.now() + withinMs;
   for (;;) {
-    const books = await stage.books.read();
-    if (isThere(books) || performance.now() > end) return books;
+    const groundTruth = await stage.books.read();
+    if (isThere(groundTruth) || performance.now() > end) return groundTruth;
     await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
   }
 }

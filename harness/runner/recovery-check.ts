@@ -28,7 +28,7 @@ interface Parts {
   readonly builder: AttemptBuilder;
   readonly sender: Sender;
   readonly operations: RecoveryOperations;
-  play(steps: readonly Step[]): Promise<void>;
+  run(steps: readonly Step[]): Promise<void>;
 }
 
 interface Sent extends Probe {
@@ -128,9 +128,9 @@ function hasFailed(sent: Sent): boolean {
 }
 
 /** A failed request may have left its key claimed. */
-async function retry({ play }: Parts, failed: readonly Sent[]): Promise<void> {
+async function retry({ run }: Parts, failed: readonly Sent[]): Promise<void> {
   for (let from = 0; from < failed.length; from += WAVE) {
     const attempts = failed.slice(from, from + WAVE).map(({ plan }) => plan);
-    await play([{ do: "persist", attempts, only: "unanswered" }]);
+    await run([{ do: "persist", attempts, only: "unanswered" }]);
   }
 }

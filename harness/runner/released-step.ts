@@ -66,7 +66,7 @@ export class ReleasedStep {
     // The database ends a deadlock by itself.
     if (behind.includes(pid) || this.result !== null) return false;
     for (const blocker of await this.#options.blockersOf(pid, database)) {
-      if (sessionsOf(this.#storeProxies, database, [blocker]).some(({ session }) => session.standsStill)) return true;
+      if (sessionsOf(this.#storeProxies, database, [blocker]).some(({ session }) => session.isPaused)) return true;
       if (await this.#isBlocked(blocker, database, [...behind, pid])) return true;
     }
     return false;

@@ -37,12 +37,12 @@ export interface RetryingClient {
 /** Resolves when the client has a final response or gives up. */
 export async function askUntilFinal(client: RetryingClient): Promise<void> {
   const { contract, slowMs, now, signal, send } = client;
-  const patientMs =
+  const retryMs =
     contract.leaseMs === "undocumented"
       ? (client.patienceMs ?? PATIENCE_MS)
       : resolvesWithinMs(contract.leaseMs, slowMs);
   // The judge counts from the first response, so the last attempt must begin after the whole time.
-  const patienceMicros = (Math.min(patientMs, client.limitMs ?? Infinity) + RETRY_MS) * 1000;
+  const retryMicros = (Math.min(retryMs, client.limitMs ?? Infinity) + RETRY_MS) * 1000;
   let giveUpAt = Infinity;
   let ownTurns = 0;
   while (!signal.aborted) {
@@ -50,7 +50,7 @@ export async function askUntilFinal(client: RetryingClient): Promise<void> {
     const isLast = invokedAt > giveUpAt;
     const tried = await send();
     if (tried === null || signal.aborted || (isFinal(contract, tried.outcome) && !tried.lacksToken)) return;
-    if (giveUpAt === Infinity) giveUpAt = now() + patienceMicros;
+    if (giveUpAt === Infinity) giveUpAt = now() + retryMicros;
     if (wasItsOwnTurn(contract, { ...tried, invokedAt }) && ownTurns < OWN_TURNS_MAX) {
       ownTurns += 1;
       giveUpAt = Infinity;

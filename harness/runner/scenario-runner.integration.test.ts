@@ -161,8 +161,8 @@ test("a scenario whose burst on a used key never overlapped runs once more too, 
   let requests = 0;
   await using target = await serving((_, respond) => {
     requests += 1;
-    const [arrived, answered] = requests < 4 ? [requests * 10, requests * 10 + 1] : [100, 200];
-    respond({ arrived: `${arrived}`, answered: `${answered}` });
+    const [arrived, responded] = requests < 4 ? [requests * 10, requests * 10 + 1] : [100, 200];
+    respond({ arrived: `${arrived}`, answered: `${responded}` });
   });
   const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
   const path = join(directory, "history.ndjson");

@@ -66,7 +66,7 @@ class Runner {
   readonly #sender: Sender;
   #hasMissed = false;
   /** How often the plan was run to its end. */
-  #plays = 0;
+  #runs = 0;
 
   constructor(stage: Stage, scenario: string) {
     this.#stage = stage;
@@ -81,7 +81,7 @@ class Runner {
       builder: this.#builder,
       placedFaults: this.#placedFaults,
       sender: this.#sender,
-      play: (steps) => this.play(steps),
+      run: (steps) => this.run(steps),
       onMiss: () => {
         this.#hasMissed = true;
       },
@@ -101,16 +101,16 @@ class Runner {
     this.#stage.running.supervision?.follow(this.#watch);
     try {
       await this.#faults.prepare(steps);
-      await this.play(steps);
+      await this.run(steps);
       await this.join();
       await this.#faults.checkRecovery();
     } finally {
       await this.join();
-      this.#plays += 1;
+      this.#runs += 1;
     }
   }
 
-  async play(steps: readonly Step[]): Promise<void> {
+  async run(steps: readonly Step[]): Promise<void> {
     for (const step of steps) {
       this.#stage.signal.throwIfAborted();
       // Under a fault a replica may be unable to start.
@@ -141,17 +141,17 @@ class Runner {
       case "join":
         return this.join();
       case "together":
-        await settleAll(step.lanes.map((lane) => this.play(lane)));
+        await settleAll(step.lanes.map((lane) => this.run(lane)));
         return;
       case "orders":
-        return this.#orders(step);
+        return this.#interleavings(step);
       case "burst":
         return this.#burst(step);
       case "persist":
         await Promise.all(this.#chosen(step).map((plan) => this.#persist(plan)));
         return;
       case "during":
-        return this.#faults.play(step);
+        return this.#faults.run(step);
       case "while-struck":
         return this.#faults.whileFired(step);
       case "wait": {
@@ -159,7 +159,7 @@ class Runner {
         return sleep(ms, undefined, { signal: this.#stage.signal });
       }
       case "until-struck":
-        return this.#placedFaults.struck();
+        return this.#placedFaults.untilFired();
       case "observe":
         return this.#observe();
     }
@@ -178,7 +178,7 @@ class Runner {
     if (keys.length > 0) await running.statements?.slow.untilHeld(keys, Promise.allSettled(works));
   }
 
-  #orders(step: Extract<Step, { do: "orders" }>): Promise<void> {
+  #interleavings(step: Extract<Step, { do: "orders" }>): Promise<void> {
     return runInterleavings(step, {
       stage: this.#stage,
       scenario: this.#scenario,
@@ -208,7 +208,7 @@ class Runner {
   }
 
   #hasResponse({ operation }: AttemptPlan): boolean {
-    return this.#sender.answered.has(this.#builder.namesOf(operation).operation);
+    return this.#sender.responded.has(this.#builder.namesOf(operation).operation);
   }
 
   /** A burst proves something only if its requests overlapped. If they did not, it runs again under fresh names. */
@@ -263,7 +263,7 @@ class Runner {
   #persist(plan: AttemptPlan): Promise<void> {
     const { target, running, now, signal, background } = this.#stage;
     const { contract, file } = target;
-    const plays = this.#plays;
+    const runs = this.#runs;
     let last: BuiltAttempt | null = null;
     const client: RetryingClient = {
       contract,
@@ -273,7 +273,7 @@ class Runner {
       signal,
       send: async () => {
         // After the scenario the plan's names can belong to its repetition, so the last request is sent again.
-        const isOver = this.#plays !== plays;
+        const isOver = this.#runs !== runs;
         last = isOver && last !== null ? this.#builder.again(last, plan) : this.#builder.build(plan, true);
         const [landed] = await this.#sender.send([last], "none");
         return landed ?? null;

@@ -53,12 +53,12 @@ export class ScheduledRequest implements Disposable {
   readonly #madeMoves: () => number;
 
   /** `madeMoves`: how many moves both requests have made. */
-  constructor(side: Side, gate: StoreProxy, options: RequestOptions, madeMoves: () => number) {
+  constructor(side: Side, proxy: StoreProxy, options: RequestOptions, madeMoves: () => number) {
     this.side = side;
-    this.gate = gate;
+    this.gate = proxy;
     this.#options = options;
     this.#madeMoves = madeMoves;
-    this.#stopListening = gate.onChange(() => this.wake());
+    this.#stopListening = proxy.onChange(() => this.wake());
   }
 
   /** The one that came first is at the front. */

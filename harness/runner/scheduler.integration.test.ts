@@ -77,7 +77,7 @@ function requestOf({ gate, client }: Replica, handler: Handler): Request {
   return { gate, keyNames: [KEY], send: () => handler(client).catch(() => undefined) };
 }
 
-function play(first: Handler, second = sending(), sides?: readonly Side[]) {
+function run(first: Handler, second = sending(), sides?: readonly Side[]) {
   const blockersOf = async (pid: number) =>
     (await beside.query("select pg_blocking_pids($1) as pids", [pid])).rows[0].pids;
   const schedule = sides === undefined ? { moves: [] } : { sides };
@@ -95,31 +95,31 @@ test.each([
   ["in a transaction", sending("begin", CLAIM, "commit")],
 ])("a statement %s that is running when the store proxy opens gets its response", async (_, handler) => {
   one.gate.close();
-  const answered = handler(one.client);
+  const responded = handler(one.client);
   await expect.poll(() => one.gate.held.length, { timeout: 10_000 }).toBe(1);
   void one.gate.held[0]?.session.release();
   one.gate.reopen();
-  await answered;
+  await responded;
   expect((await one.client.query("select key from keys")).rows).toEqual([{ key: KEY }]);
 });
 
 test("a timer's transaction passes, and the commit of a request is still a step", async () => {
   const timer = ["begin", "insert into beats values (1)", "commit"];
   await learn(sending(...timer));
-  const { steps } = await play(sending(...timer, "begin", CLAIM, "commit"));
+  const { steps } = await run(sending(...timer, "begin", CLAIM, "commit"));
   expect(steps.map(({ result }) => result)).toEqual(["INSERT 0 1", "COMMIT"]);
 });
 
 test("what a worker does with a job that it has found is not a step of a request", async () => {
   const look = "select * from beats for update skip locked";
   await learn(sending("begin", look, "commit"));
-  const { steps } = await play(sending("begin", look, "delete from beats", "commit", "select * from keys"));
+  const { steps } = await run(sending("begin", look, "delete from beats", "commit", "select * from keys"));
   expect(steps.map(({ statement }) => statement.text)).toEqual(["select * from keys"]);
 });
 
 test("a statement with the request's key is a step, even if a timer sends the same text", async () => {
   await learn(sending("select * from keys where key = 'health'"));
-  expect((await play(sending(`select * from keys where key = '${KEY}'`))).steps).toHaveLength(1);
+  expect((await run(sending(`select * from keys where key = '${KEY}'`))).steps).toHaveLength(1);
 });
 
 test("a duplicate that polls with the time among its values lets the first request continue", async () => {
@@ -128,13 +128,13 @@ test("a duplicate that polls with the time among its values lets the first reque
     do time += 1;
     while ((await client.query("select $1::int from keys where answer is not null", [time])).rowCount === 0);
   };
-  const played = await play(sending(CLAIM, "update keys set answer = 'done'"), poll, [0, 0, 1]);
-  expect(played.isCutShort).toBe(false);
+  const finished = await run(sending(CLAIM, "update keys set answer = 'done'"), poll, [0, 0, 1]);
+  expect(finished.isCutShort).toBe(false);
 });
 
 test("a loop that writes rows is not a poll", async () => {
   const loop = sending(...[1, 2, 3, 4, 5].map((at) => `insert into beats values (${at})`));
-  const { steps } = await play(loop, loop, [0, 1]);
+  const { steps } = await run(loop, loop, [0, 1]);
   expect(steps.map(({ side }) => side).join("")).toBe(`0${"1".repeat(10)}${"0".repeat(9)}`);
 });
 
@@ -143,26 +143,26 @@ test.each([
   [`begin; ${CLAIM}; commit`, "keys"],
   [`${CLAIM}; select * from beats`, "keys"],
 ])("the other request can be affected by what this publishes: %s", async (sql, table) => {
-  expect((await play(sending(sql))).steps.at(-1)?.publishes).toContain(table);
+  expect((await run(sending(sql))).steps.at(-1)?.publishes).toContain(table);
 });
 
 test("a Sync that follows the response of a write is its commit, and a step", async () => {
   // With a limit of rows, this client sends a Flush first.
   const flushed = { text: CLAIM, rows: 2 };
-  const { steps } = await play((client) => client.query(flushed));
+  const { steps } = await run((client) => client.query(flushed));
   expect(steps.map(({ statement }) => statement.kind)).toEqual(["write", "commit"]);
 });
 
 test("a statement that waits for a lock ends after the commit that frees it", async () => {
   const handler = sending(CLAIM, "select * from beats");
-  const { steps, moves } = await play(handler, handler, [0, 1]);
+  const { steps, moves } = await run(handler, handler, [0, 1]);
   expect(steps[2]).toMatchObject({ side: 1, hasWaited: true });
   expect(moves[2]?.woken).toHaveLength(1);
 });
 
 test("a request that loads a row several times keeps its turn", async () => {
   const loads = sending(...Array.from({ length: 4 }, () => "select * from keys"), CLAIM);
-  expect((await play(loads, loads)).steps.map(({ side }) => side).join("")).toBe("00000011111");
+  expect((await run(loads, loads)).steps.map(({ side }) => side).join("")).toBe("00000011111");
 });
 
 test("a client that stops waiting for a held statement has lost its session", async () => {

@@ -26,7 +26,7 @@ export class Sender {
   /** How attempts ended that went through the client's link, in order. */
   readonly throughLink: Outcome[] = [];
   /** Operations that have their final response. */
-  readonly answered = new Set<string>();
+  readonly responded = new Set<string>();
   /** When each operation was attempted first. */
   readonly begunAt = new Map<string, Micros>();
   /** The endpoints that were used, each with one of its callers. */
@@ -44,10 +44,10 @@ export class Sender {
   }
 
   /** Sends attempts together and records how each of them ended, as it ends. */
-  async send(planned: readonly BuiltAttempt[], gate: StoreProxy): Promise<readonly (Landed & Tried)[]> {
+  async send(planned: readonly BuiltAttempt[], proxy: StoreProxy): Promise<readonly (Landed & Tried)[]> {
     // A fault may hold earlier requests until these have ended, so they cannot wait for a slot.
     const slots = this.#placedFaults.areAtWork ? null : this.#slots;
-    const send = () => this.#sendNow(planned, gate);
+    const send = () => this.#sendNow(planned, proxy);
     const landed = await (slots === null ? send() : slots.use(planned.length, send));
     await this.#liveness.check();
     return landed;
@@ -79,13 +79,13 @@ export class Sender {
     const landings = built.map((one) => expectCalls(this.#stage, one));
     const completions = await renewingBurst(
       sessions,
-      built.map(({ attempt, request, abortAfterMs, isPatientUntilFired, isThroughLink, token }, index) => ({
+      built.map(({ attempt, request, abortAfterMs, waitsUntilFired, isThroughLink, token }, index) => ({
         login: token === null ? null : attempt.caller,
         replica: attempt.replica,
         request,
         abortAfterMs,
         ...messages[index]?.way,
-        ...(isPatientUntilFired ? { abortSince: this.#placedFaults.struck(attempt.operation) } : {}),
+        ...(waitsUntilFired ? { abortSince: this.#placedFaults.untilFired(attempt.operation) } : {}),
         ...(isThroughLink ? { url: linkUrl(running, attempt.replica) } : {}),
       })),
       { gate, timeoutMs, urls: running.urls, http2Urls: running.http2Urls, now, signal },
@@ -139,7 +139,7 @@ export class Sender {
 
   #note(attempt: Attempt, outcome: Outcome, isWithoutToken: boolean): void {
     const { target, books } = this.#stage;
-    if (isFinal(target.contract, outcome) && !isWithoutToken) this.answered.add(attempt.operation);
+    if (isFinal(target.contract, outcome) && !isWithoutToken) this.responded.add(attempt.operation);
     if (isAcknowledged(target, attempt, outcome)) books.expect(attempt.reference);
     jobsOf(this.#stage).note(attempt, outcome);
   }

@@ -38,7 +38,7 @@ export interface HeldSession {
   readonly pid: number | null;
   readonly held: Step | null;
   /** Does it keep its locks until the scheduler releases a step? A timer's session continues by itself. */
-  readonly standsStill: boolean;
+  readonly isPaused: boolean;
   /** Do commands wait behind its step that other requests may have sent? Most clients of Redis share one connection. */
   readonly keepsOthersWaiting: boolean;
   /** It logs in, or waits for the response to something like `begin`. A step is likely to follow. */

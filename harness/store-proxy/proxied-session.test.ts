@@ -7,15 +7,15 @@ import type { StoreProxy } from "./store-proxy.ts";
 
 const LIMITED_TO_ONE_ROW = Buffer.from([0, 0, 0, 0, 1]);
 
-async function heldAfter(gate: StoreProxy, client: Socket, sent: Buffer) {
+async function heldAfter(proxy: StoreProxy, client: Socket, sent: Buffer) {
   client.write(sent);
-  await gate.change(2_000);
-  return gate.held[0];
+  await proxy.change(2_000);
+  return proxy.held[0];
 }
 
 test("a result of which the client wants only some rows says how many came", async () => {
-  const answers = { E: [message("D", Buffer.from([0, 0])), message("s")], S: [READY] } as Record<string, Buffer[]>;
-  await using postgres = await ScriptedPostgres.start(({ type }) => answers[type] ?? []);
+  const responses = { E: [message("D", Buffer.from([0, 0])), message("s")], S: [READY] } as Record<string, Buffer[]>;
+  await using postgres = await ScriptedPostgres.start(({ type }) => responses[type] ?? []);
   const { gate } = postgres;
   const client = await postgres.client();
   gate.close();
@@ -74,8 +74,8 @@ test("a session that the database ends is not taken for one that its client has 
 });
 
 test("a COPY that was released gets its data, which the client sends only when it is asked", async () => {
-  const answers: Record<string, Buffer[]> = { Q: [message("G")], c: [message("C", "COPY 1"), READY] };
-  await using postgres = await ScriptedPostgres.start(({ type }) => answers[type] ?? []);
+  const responses: Record<string, Buffer[]> = { Q: [message("G")], c: [message("C", "COPY 1"), READY] };
+  await using postgres = await ScriptedPostgres.start(({ type }) => responses[type] ?? []);
   const client = await postgres.client();
   postgres.gate.close();
   const step = await heldAfter(postgres.gate, client, message("Q", "copy lines from stdin"));

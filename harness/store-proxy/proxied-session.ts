@@ -62,7 +62,7 @@ export class ProxiedSession implements HeldSession {
     return this.#dialect.isInTransaction;
   }
 
-  get standsStill(): boolean {
+  get isPaused(): boolean {
     return this.#held !== null || (this.#working === null && !this.#isBackground);
   }
 
@@ -112,14 +112,14 @@ export class ProxiedSession implements HeldSession {
 
   cut(byStore = false): void {
     if (this.#isEnded) return;
-    const isUnanswered = this.#held !== null || this.#working !== null;
+    const lacksResponse = this.#held !== null || this.#working !== null;
     this.#isEnded = true;
     this.#waiting.length = 0;
     this.#held = null;
     this.#wire.cut();
     this.#working?.resolve({ result: "the connection ended", hasFailed: true });
     this.#working = null;
-    this.#events.onEnded(this, isUnanswered || (byStore && !this.#dialect.hasSaidGoodbye));
+    this.#events.onEnded(this, lacksResponse || (byStore && !this.#dialect.hasSaidGoodbye));
   }
 
   #clientSent(bytes: Buffer): void {
@@ -213,11 +213,11 @@ export class ProxiedSession implements HeldSession {
   }
 
   /** Resolves with the response, or when the connection ends. */
-  #await(answer: Promise<StepResult>): Promise<StepResult> {
+  #await(response: Promise<StepResult>): Promise<StepResult> {
     return new Promise((resolve) => {
       const working = { resolve, isLeft: false };
       this.#working = working;
-      void answer.then((result) => {
+      void response.then((result) => {
         this.#working = null;
         this.#forgetTransaction();
         if (working.isLeft) this.open();

@@ -44,9 +44,9 @@ export class StatementWatch {
   #stop: readonly (() => void)[] = [];
 
   constructor(storeProxies: readonly StoreProxy[], hooks: WatchHooks) {
-    this.#watch = storeProxies.map((gate, replica) => {
-      const escort = (step: Step): void => void this.#accompany(step, replica);
-      return () => gate.watch(escort, (values) => hooks.ownerOf(values) !== null);
+    this.#watch = storeProxies.map((proxy, replica) => {
+      const watcher = (step: Step): void => void this.#accompany(step, replica);
+      return () => proxy.watch(watcher, (values) => hooks.ownerOf(values) !== null);
     });
     this.#hooks = hooks;
   }

@@ -20,7 +20,7 @@ export class StoreProxy implements AsyncDisposable {
   #splitsBatches = false;
   #isLearning = false;
   readonly #waiters = new Set<() => void>();
-  #escort: ((step: Step) => void) | null = null;
+  #watcher: ((step: Step) => void) | null = null;
   #hasLostSession = false;
 
   /**
@@ -34,7 +34,7 @@ export class StoreProxy implements AsyncDisposable {
         isClosed: () => this.#isClosed,
         splitsBatches: () => this.#splitsBatches,
         onHeld: (step) => {
-          this.#escort?.(step);
+          this.#watcher?.(step);
           this.#change();
         },
         onEnded: (ended, isLost) => {
@@ -48,18 +48,18 @@ export class StoreProxy implements AsyncDisposable {
 
   /** Listens for connections to a store, and resolves to the port on this machine. */
   async addListener(store: ProxiedStore): Promise<number> {
-    const door = createServer({ noDelay: true }, (client) =>
+    const listener = createServer({ noDelay: true }, (client) =>
       this.admit((events) => new ProxiedSession(client, store, events)),
     );
-    this.#listeners.push(door);
-    door.listen(0, "127.0.0.1").unref();
-    await once(door, "listening");
-    return (door.address() as AddressInfo).port;
+    this.#listeners.push(listener);
+    listener.listen(0, "127.0.0.1").unref();
+    await once(listener, "listening");
+    return (listener.address() as AddressInfo).port;
   }
 
-  /** The steps are released by the scheduler of an interleaving, not by an `escort` that only watches them. */
+  /** The steps are released by the scheduler of an interleaving, not by a `watcher`, which only observes them. */
   get isScheduled(): boolean {
-    return this.#isClosed && this.#escort === null;
+    return this.#isClosed && this.#watcher === null;
   }
 
   get storeCount(): number {
@@ -85,7 +85,7 @@ export class StoreProxy implements AsyncDisposable {
     this.#splitsBatches = splitsBatches;
     this.#isOfRequest = (identity) => mentions(identity, keyNames);
     this.#hasLostSession = false;
-    this.#escort = null;
+    this.#watcher = null;
     this.#isClosed = true;
   }
 
@@ -97,16 +97,16 @@ export class StoreProxy implements AsyncDisposable {
   }
 
   /**
-   * Gives every statement from now on to `escort`, which releases it. The returned function ends that. `escort` still
+   * Gives every statement from now on to `watcher`, which releases it. The returned function ends that. `watcher` still
    * gets the statements that are waiting at that time.
    */
-  watch(escort: (step: Step) => void, isOfRequest: (identity: string) => boolean = () => false): () => void {
+  watch(watcher: (step: Step) => void, isOfRequest: (identity: string) => boolean = () => false): () => void {
     this.#isOfRequest = isOfRequest;
-    this.#escort = escort;
+    this.#watcher = watcher;
     this.#isClosed = true;
     return () => {
       // Meanwhile the proxy may have been closed permanently.
-      if (this.#escort === escort) this.#isClosed = false;
+      if (this.#watcher === watcher) this.#isClosed = false;
     };
   }
 
@@ -140,7 +140,7 @@ export class StoreProxy implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const session of this.#sessions) session.cut();
-    await Promise.all(this.#listeners.map((door) => once(door.close(), "close")));
+    await Promise.all(this.#listeners.map((listener) => once(listener.close(), "close")));
   }
 
   #isBackground({ text, writes, waitsInStore }: Statement, identity: string): boolean {

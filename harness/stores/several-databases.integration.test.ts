@@ -54,21 +54,21 @@ test("each PostgreSQL of a target crashes, and is ready after the recovery", asy
 
 test("statements to a second database are held, and that database says what blocks them", async () => {
   const {
-    gates: [gate],
+    gates: [proxy],
     proxied,
     lockWaits,
   } = await environmentWithTwo("postgres");
-  if (gate === undefined) throw new Error("the replica has no store proxy");
-  gate.stopLearning();
+  if (proxy === undefined) throw new Error("the replica has no store proxy");
+  proxy.stopLearning();
   await using waits = await lockWaits(signal);
   await using holder = await PostgresSession.open(proxied);
   await using waiter = await PostgresSession.open(proxied);
   await holder.query("select pg_advisory_lock(1)");
-  gate.close();
+  proxy.close();
   const locked = waiter.query("select pg_advisory_lock(1)");
-  await expect.poll(() => gate.held[0]?.session.database, { timeout: 30_000 }).toBe("postgres.b");
-  gate.reopen();
-  const [holding, waiting] = [...gate.sessions].map(({ pid }) => pid);
+  await expect.poll(() => proxy.held[0]?.session.database, { timeout: 30_000 }).toBe("postgres.b");
+  proxy.reopen();
+  const [holding, waiting] = [...proxy.sessions].map(({ pid }) => pid);
   await expect.poll(() => waits.blockersOf(waiting ?? 0, "postgres.b"), { timeout: 30_000 }).toEqual([holding]);
   await holder.query("select pg_advisory_unlock(1)");
   await locked;

@@ -76,7 +76,7 @@ export class Broker implements AsyncDisposable {
     };
     const startTimeout = (): void => this.#startTimeout(settlement, timeoutMs);
     return {
-      ...exchangeOf(settlement, { timeoutMs }, { atGate: Promise.resolve(), wake: () => undefined, sendRest }),
+      ...exchangeOf(settlement, { timeoutMs }, { atBarrier: Promise.resolve(), wake: () => undefined, sendRest }),
       startTimeout,
       release: () => {
         sendRest();

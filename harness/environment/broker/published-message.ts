@@ -121,12 +121,12 @@ export class PublishedMessage {
 
 /** Maps the end of a delivery to an HTTP outcome, so that the judge needs no separate rules for messages. */
 const OUTCOMES: Readonly<Record<Ending, Outcome>> = {
-  acknowledged: answer(200, "acknowledged"),
-  rejected: answer(422, "rejected"),
-  returned: answer(503, "returned to the queue"),
+  acknowledged: response(200, "acknowledged"),
+  rejected: response(422, "rejected"),
+  returned: response(503, "returned to the queue"),
   lost: { kind: "indeterminate", reason: "closed" },
 };
 
-function answer(status: number, text: string): Outcome {
+function response(status: number, text: string): Outcome {
   return { kind: "responded", status, headers: {}, body: { text, bytes: text.length } };
 }

@@ -54,12 +54,12 @@ export class CallFaults {
   }
 
   /** As `Failpoints.arm`. */
-  arm(placed: Placed, strike: Injection): () => void {
+  arm(placed: Placed, injection: Injection): () => void {
     let heal = (): void => undefined;
     const healed = new Promise<void>((resolve) => {
       heal = resolve;
     });
-    const armed = { ...placed, strike, passes: 0, healed };
+    const armed = { ...placed, strike: injection, passes: 0, healed };
     this.#armed.add(armed);
     return () => {
       this.#armed.delete(armed);

@@ -13,9 +13,9 @@ interface Parts {
   readonly execute: () => Promise<Reaction>;
 }
 
-export function asStep(gate: StoreProxy, parts: Parts): Promise<Reaction> {
+export function asStep(proxy: StoreProxy, parts: Parts): Promise<Reaction> {
   return new Promise((resolve) => {
-    gate.admit((events) => {
+    proxy.admit((events) => {
       const session = new HeldCall(parts, events, resolve);
       // The store proxy must know the session before it is told about its step.
       queueMicrotask(() => session.held && events.onHeld(session.held));
@@ -27,7 +27,7 @@ export function asStep(gate: StoreProxy, parts: Parts): Promise<Reaction> {
 class HeldCall implements HeldSession {
   readonly database: string;
   readonly pid = null;
-  readonly standsStill = true;
+  readonly isPaused = true;
   readonly keepsOthersWaiting = false;
   readonly isInTransaction = false;
   held: Step | null;

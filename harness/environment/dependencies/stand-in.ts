@@ -42,8 +42,8 @@ export class StandIn {
     this.#faults = faults;
   }
 
-  /** `replica` is null for any other process of the target. `gate` is that of the replica. */
-  async respond(request: Incoming, replica: number | null, gate?: StoreProxy): Promise<Reaction> {
+  /** `replica` is null for any other process of the target. `proxy` is the store proxy of the replica. */
+  async respond(request: Incoming, replica: number | null, proxy?: StoreProxy): Promise<Reaction> {
     const { method, path, query, headers } = request;
     const text = unpacked(request.body, headers["content-encoding"]);
     const fields = bodyFields(text, headers["content-type"] ?? "");
@@ -61,8 +61,8 @@ export class StandIn {
       if (handler === null) return this.#refuse(call, "undeclared");
       const payload = digestOf([method, path, query, [...fields].sort()]);
       const execute = () => (handler.noun === null ? this.#read(call, handler) : this.#write(call, handler, payload));
-      const isStep = gate?.isScheduled && this.#log.isOfRequest(call);
-      const reaction = await (isStep ? asStep(gate, { call, left: request.left, execute }) : execute());
+      const isStep = proxy?.isScheduled && this.#log.isOfRequest(call);
+      const reaction = await (isStep ? asStep(proxy, { call, left: request.left, execute }) : execute());
       if (call.result === "executed" && ["PUT", "DELETE"].includes(method))
         this.#noteWrite(call, path + query, payload);
       return reaction;

@@ -41,17 +41,17 @@ test.each([
   ["zalando", [201, 201]],
 ])("under %s, two requests in flight get %j and take effect once", async (contract, statuses) => {
   using mock = await served(contract, { workMs: 400 });
-  const answers = await Promise.all([mock.post("k"), mock.post("k")]);
-  expect([answers.map(({ status }) => status).sort(), await mock.effects()]).toEqual([statuses, 1]);
+  const responses = await Promise.all([mock.post("k"), mock.post("k")]);
+  expect([responses.map(({ status }) => status).sort(), await mock.effects()]).toEqual([statuses, 1]);
 });
 
 test.each([
   ["lost", 1],
   ["truncated", 1],
   ["reset", 0],
-] as const)("%s gives no whole response, and %d effects", async (mishap, effects) => {
-  using mock = await served("strict", { mishaps: [mishap] });
-  await expect(mock.post("k").then((answer) => answer.text())).rejects.toThrow();
+] as const)("%s gives no whole response, and %d effects", async (fault, effects) => {
+  using mock = await served("strict", { mishaps: [fault] });
+  await expect(mock.post("k").then((response) => response.text())).rejects.toThrow();
   expect(await mock.effects()).toBe(effects);
   expect([(await mock.post("k")).status, await mock.effects()]).toEqual([201, 1]);
 });

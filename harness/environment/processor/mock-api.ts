@@ -55,8 +55,8 @@ export function mockApi(client: DescribedClient, { mishaps, workMs, preset }: Mo
     if (isJson && request.text !== "" && parseJson(request.text) === undefined) throw new Error("the body is not JSON");
     const before = uses.get(request.key) ?? 0;
     uses.set(request.key, before + 1);
-    const mishap = next.shift() ?? mishaps[before];
-    return (await (mishap === undefined ? api.execute(request, workMs) : withResponseFault(api, request, mishap)))
+    const fault = next.shift() ?? mishaps[before];
+    return (await (fault === undefined ? api.execute(request, workMs) : withResponseFault(api, request, fault)))
       .reaction;
   };
 }

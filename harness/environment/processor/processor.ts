@@ -91,8 +91,8 @@ export class Processor {
   }
 
   async #tell(instruction: Instruction): Promise<CarriedOut> {
-    const answer = await ask(this.url, "/lab/instructions", { method: "POST", body: JSON.stringify(instruction) });
-    return answer as CarriedOut;
+    const response = await ask(this.url, "/lab/instructions", { method: "POST", body: JSON.stringify(instruction) });
+    return response as CarriedOut;
   }
 }
 

@@ -55,9 +55,9 @@ export function errorReply(
 
 /** The fixed response that `paths` of the client file has for a request, or null. */
 export function scriptedReply({ paths }: ClientFile, { method, path }: Incoming, names: Names): Reply | null {
-  for (const [route, answer] of Object.entries(paths)) {
+  for (const [route, response] of Object.entries(paths)) {
     const pattern = route.replace(/[.+?^${}()|[\]\\]/g, "\\$&").replaceAll("*", ".*");
-    if (new RegExp(`^${pattern}$`).test(`${method} ${path}`)) return replyOf(answer, 200, {}, names);
+    if (new RegExp(`^${pattern}$`).test(`${method} ${path}`)) return replyOf(response, 200, {}, names);
   }
   return null;
 }

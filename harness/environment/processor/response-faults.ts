@@ -16,10 +16,10 @@ const RETRY_AFTER_SECONDS = "2";
 export async function withResponseFault(
   api: ContractApi,
   request: KeyedRequest,
-  mishap: ResponseFault,
+  fault: ResponseFault,
 ): Promise<Treated> {
   const { file } = api.client;
-  switch (mishap) {
+  switch (fault) {
     case "reset":
       return { ...api.refuse(request, "unanswered", "unavailable", { status: 503 }), reaction: "reset" };
     case "outage":
@@ -31,10 +31,10 @@ export async function withResponseFault(
     case "400":
     case "402":
     case "422":
-      return api.refuse(request, "refusal", "refused", { status: Number(mishap) });
+      return api.refuse(request, "refusal", "refused", { status: Number(fault) });
   }
   const executed = await api.execute(request);
-  switch (mishap) {
+  switch (fault) {
     case "lost":
       return { ...executed, kind: "unanswered", reaction: "close" };
     case "truncated":
@@ -45,7 +45,7 @@ export async function withResponseFault(
       return { ...executed, kind: "error", reaction: errorReply(file, "internal", { status: 500 }, request.key) };
     case "502":
     case "504":
-      return { ...executed, kind: "error", reaction: gatewayReply(Number(mishap)) };
+      return { ...executed, kind: "error", reaction: gatewayReply(Number(fault)) };
     case "slow":
       return sleep(file.slowMs, executed, { signal: request.incoming.left }).catch(
         (): Treated => ({ ...executed, kind: "unanswered", reaction: "close" }),
@@ -53,6 +53,6 @@ export async function withResponseFault(
   }
 }
 
-function withWait(answered: Answered): Answered {
-  return { ...answered, reaction: withHeader(answered.reaction, "retry-after", RETRY_AFTER_SECONDS) };
+function withWait(responded: Answered): Answered {
+  return { ...responded, reaction: withHeader(responded.reaction, "retry-after", RETRY_AFTER_SECONDS) };
 }

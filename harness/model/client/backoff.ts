@@ -30,10 +30,10 @@ const BUSY_NOISE_MS = 10;
 const AT_ONCE_MS = 25;
 
 /** For each round and route: the requests that got the fault, and the retry after the last of them. */
-export function chainsOf(rounds: readonly Round[], mishap: ResponseFault): readonly (readonly ClientRequest[])[] {
+export function chainsOf(rounds: readonly Round[], fault: ResponseFault): readonly (readonly ClientRequest[])[] {
   return rounds.flatMap(({ requests }) =>
     [...grouped(requests, ({ route }) => route).values()].flatMap((sent) => {
-      const failed = sent.filter(({ disturbance }) => disturbance === mishap);
+      const failed = sent.filter(({ disturbance }) => disturbance === fault);
       const last = failed.at(-1);
       if (last === undefined) return [];
       const later = sent.slice(sent.indexOf(last) + 1);

@@ -127,10 +127,10 @@ export function identityOf({ id, key, fingerprint }: ClientRequest): string {
 
 /** How many operations a fault-free start makes on each route, at most. */
 export function usualCounts(rounds: readonly Round[]): ReadonlyMap<string, number> {
-  const calm = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
+  const faultFree = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
   const counts = new Map<string, number>();
   // The first start may also finish what an earlier run has left.
-  for (const { requests } of calm.length > 1 ? calm.slice(1) : calm) {
+  for (const { requests } of faultFree.length > 1 ? faultFree.slice(1) : faultFree) {
     for (const [route, sent] of grouped(requests, (request) => request.route)) {
       const different = new Set(sent.map(identityOf));
       counts.set(route, Math.max(different.size, counts.get(route) ?? 0));

@@ -59,10 +59,12 @@ const place = z
 export type Place = z.output<typeof place>;
 
 const content = z.strictObject({ headers: headers.optional(), body: json.optional() });
-const answer = content.extend({ status: status.min(200).optional() }).meta({ title: "a map of status, headers, body" });
+const response = content
+  .extend({ status: status.min(200).optional() })
+  .meta({ title: "a map of status, headers, body" });
 const errorResponse = content.meta({ title: "a map of headers, body" });
 
-export type ScriptedResponse = z.output<typeof answer>;
+export type ScriptedResponse = z.output<typeof response>;
 
 export const clientSchema = z.strictObject({
   name: z.string().min(1).optional().describe("The name in reports. Default: the command"),
@@ -112,15 +114,15 @@ export const clientSchema = z.strictObject({
     .describe("The statuses of a success. The server uses the first one"),
   answers: z
     .strictObject({
-      success: answer.optional().describe("Default: the fields of the request, an `id`, and `status: succeeded`"),
+      success: response.optional().describe("Default: the fields of the request, an `id`, and `status: succeeded`"),
       error: errorResponse.optional().describe("Every response that is not a success"),
       conflict: errorResponse.optional().describe('Replaces `error` for "still in progress"'),
-      refusal: answer.optional().describe("Replaces `error` for a final refusal"),
+      refusal: response.optional().describe("Replaces `error` for a final refusal"),
     })
     .default({})
     .describe("How responses look. Texts can hold `${id}`, `${key}`, `${status}`, `${code}`, and `${message}`"),
   paths: z
-    .record(route, answer)
+    .record(route, response)
     .meta({ title: "a map from routes such as POST /oauth/token to status, headers, body" })
     .default({})
     .describe("Requests with a fixed response. They get no faults and are not judged. `*` in a path matches any text"),

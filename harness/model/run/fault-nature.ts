@@ -18,7 +18,7 @@ export interface FaultNature {
   /** It fires at one moment. It affects later requests only through the keys that it left behind. */
   readonly strikesOnce: boolean;
   /** The client can be left without a response, although the request was executed. */
-  readonly losesAnswers: boolean;
+  readonly losesResponses: boolean;
   /** The request that holds a key is gone or paused, so the key stays claimed until its lease ends. */
   readonly removesHolder: boolean;
   /** Connections to the database end. A pool may hand out a dead one later, which costs that request a server error. */
@@ -30,23 +30,23 @@ export interface FaultNature {
 const OPERATION: FaultNature = {
   reach: "operation",
   strikesOnce: true,
-  losesAnswers: false,
+  losesResponses: false,
   removesHolder: true,
   cutsConnections: false,
   keepsLocks: true,
 };
-const REPLICA: FaultNature = { ...OPERATION, reach: "replica", losesAnswers: true, keepsLocks: false };
+const REPLICA: FaultNature = { ...OPERATION, reach: "replica", losesResponses: true, keepsLocks: false };
 const DATABASE: FaultNature = {
   reach: "everybody",
   strikesOnce: false,
-  losesAnswers: false,
+  losesResponses: false,
   removesHolder: true,
   cutsConnections: false,
   keepsLocks: false,
 };
 /** A link belongs to one replica. Whether database connections end depends on which link it is. */
 const LINK: FaultNature = { ...DATABASE, reach: "replica", keepsLocks: true };
-const LOSSY_LINK: FaultNature = { ...LINK, losesAnswers: true };
+const LOSSY_LINK: FaultNature = { ...LINK, losesResponses: true };
 
 export const FAULT_NATURES: Readonly<Record<FaultName, FaultNature>> = {
   delay: OPERATION,
@@ -97,7 +97,7 @@ export function cutsConnections({
 }: Pick<FaultWindow, "fault" | "link" | "connections">): boolean {
   if (connections !== undefined) return true;
   const nature = natureOf(fault);
-  return nature !== null && (link === null ? nature.cutsConnections : link === "database" && nature.losesAnswers);
+  return nature !== null && (link === null ? nature.cutsConnections : link === "database" && nature.losesResponses);
 }
 
 /** It stops a replica or a request until it is healed. */

@@ -5,7 +5,7 @@ import { stripeV2 } from "../../contracts/stripe-v2.ts";
 import type { Outcome } from "../target/operation.ts";
 import { isToldToWait, retryAfterMs } from "./retry-policy.ts";
 
-function answered(status: number, body = "{}", headers: Readonly<Record<string, string>> = {}): Outcome {
+function responded(status: number, body = "{}", headers: Readonly<Record<string, string>> = {}): Outcome {
   return { kind: "responded", status, headers, body: { text: body, bytes: body.length } };
 }
 
@@ -19,7 +19,7 @@ test.each(["UTC", "America/New_York"])(
       const [, day = "", month = "", year = "", time = ""] = /^\w+, (\d+) (\w+) (\d+) (\S+)/.exec(soon) ?? [];
       const asctime = `${soon.slice(0, 3)} ${month} ${String(Number(day)).padStart(2)} ${time} ${year}`;
       for (const date of [soon, asctime]) {
-        const ms = retryAfterMs(answered(503, "{}", { "retry-after": date }));
+        const ms = retryAfterMs(responded(503, "{}", { "retry-after": date }));
         expect(ms, date).toBeGreaterThan(1_000);
         expect(ms, date).toBeLessThanOrEqual(3_000);
       }
@@ -31,8 +31,8 @@ test.each(["UTC", "America/New_York"])(
 );
 
 test("409 means that the client has to wait, unless the publisher uses it for a replay or a mismatch", () => {
-  expect(isToldToWait(stripeV2, answered(409))).toBe(true);
-  expect(isToldToWait(gocardless, answered(409))).toBe(false);
-  expect(isToldToWait(increase, answered(409, '{"type":"idempotency_key_already_used_error"}'))).toBe(false);
-  expect(isToldToWait(increase, answered(409))).toBe(true);
+  expect(isToldToWait(stripeV2, responded(409))).toBe(true);
+  expect(isToldToWait(gocardless, responded(409))).toBe(false);
+  expect(isToldToWait(increase, responded(409, '{"type":"idempotency_key_already_used_error"}'))).toBe(false);
+  expect(isToldToWait(increase, responded(409))).toBe(true);
 });

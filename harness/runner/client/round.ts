@@ -60,7 +60,7 @@ export class RoundRunner {
     this.#watch = new Watch(plan.limits);
   }
 
-  async play(): Promise<Round & { readonly end: RoundEnd }> {
+  async run(): Promise<Round & { readonly end: RoundEnd }> {
     const { reaper, addresses, now, record } = this.#stage;
     const { scenario } = this.#plan;
     const startedAt = now();
@@ -87,7 +87,7 @@ export class RoundRunner {
     this.#open.add(reaction);
     return reaction.finally(() => {
       this.#open.delete(reaction);
-      this.#watch.answered();
+      this.#watch.responded();
     });
   }
 
@@ -116,8 +116,8 @@ export class RoundRunner {
   async #pass(request: KeyedRequest): Promise<Reaction> {
     const reaction = await this.#plan.counterpart.pass(request);
     const last = this.#requests.at(-1);
-    const isInDoubt = last?.hasEffect && last.answer !== "success" && last.life === this.#life;
-    if (isInDoubt && request.incoming.method === "GET" && typeof reaction !== "string") {
+    const isUncertain = last?.hasEffect && last.answer !== "success" && last.life === this.#life;
+    if (isUncertain && request.incoming.method === "GET" && typeof reaction !== "string") {
       this.#lookUp = reaction.status === 404 ? "not-found" : "found";
     }
     return reaction;

@@ -36,7 +36,7 @@ export interface ClientRunOptions extends Pick<ClientFacts, "name" | "version" |
 }
 
 /** Returns the path of the history. */
-export async function runClientScenarios(play: ClientRunner, options: ClientRunOptions): Promise<string> {
+export async function runClientScenarios(clientRunner: ClientRunner, options: ClientRunOptions): Promise<string> {
   const { client, directory, port } = options;
   let runner: RoundRunner | null = null;
   await using reaper = new Reaper();
@@ -50,7 +50,7 @@ export async function runClientScenarios(play: ClientRunner, options: ClientRunO
     now: () => Math.round((performance.now() - began) * 1000),
     record: (event) => journal.recordText(JSON.stringify(event)),
   };
-  stage.record({ type: "client-run", format: 1, at: 0, run: factsOf(play, options) });
+  stage.record({ type: "client-run", format: 1, at: 0, run: factsOf(clientRunner, options) });
   const reason = await runAll();
   stage.record({ type: "client-run-ended", at: stage.now(), reason });
   return journal.path;
@@ -58,19 +58,19 @@ export async function runClientScenarios(play: ClientRunner, options: ClientRunO
   /** Returns why the run ends early, or null. */
   async function runAll(): Promise<string | null> {
     const rounds: Round[] = [];
-    const scenarios = play.scenarios.filter(({ skipped }) => skipped === undefined);
+    const scenarios = clientRunner.scenarios.filter(({ skipped }) => skipped === undefined);
     for (const [index, { id, title, next }] of scenarios.entries()) {
       options.onScenario(index + 1, scenarios.length, title);
       const before = rounds.length;
       for (let script = next([]); script !== null; script = next(rounds.slice(before))) {
-        const counterpart = play.counterpart(script, rounds);
+        const counterpart = clientRunner.counterpart(script, rounds);
         const number = rounds.length - before + 1;
-        runner = new RoundRunner(stage, { scenario: id, number, counterpart, limits: play.limits(script) });
-        const round = await runner.play();
+        runner = new RoundRunner(stage, { scenario: id, number, counterpart, limits: clientRunner.limits(script) });
+        const round = await runner.run();
         runner = null;
         rounds.push(round);
         if (options.signal.aborted) return "the run was interrupted";
-        const obstacle = id === UNDISTURBED ? await obstacleIn(round, number, play, directory) : null;
+        const obstacle = id === UNDISTURBED ? await obstacleIn(round, number, clientRunner, directory) : null;
         if (obstacle !== null) return obstacle;
         if (round.end.how !== "exited") break;
       }

@@ -21,7 +21,7 @@ export interface Script {
 
 export interface ClientScenario extends ClientScenarioFacts {
   /** The script of the next round, after the rounds of this scenario so far. Null: it is done. */
-  next(played: readonly Round[]): Script | null;
+  next(finished: readonly Round[]): Script | null;
 }
 
 /** A client with long waits would need many minutes for all chains. */
@@ -56,9 +56,9 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
       id: "connection-reset",
       title: "The connection is reset before the operation takes effect",
       requirement: "The client keeps its key, and waits before further attempts.",
-      next: (played) => {
-        const isOpen = played.length === 0 || pauseIn(chainsOf(played, "reset").map(waitsOf)) === "open";
-        return isOpen && played.length < CHAINS_MAX ? { steps: times(3, "reset") } : null;
+      next: (finished) => {
+        const isOpen = finished.length === 0 || pauseIn(chainsOf(finished, "reset").map(waitsOf)) === "open";
+        return isOpen && finished.length < CHAINS_MAX ? { steps: times(3, "reset") } : null;
       },
     },
     {
@@ -126,12 +126,12 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
   ];
 }
 
-function nextOutage(played: readonly Round[]): Script | null {
-  const chains = chainsOf(played, "outage").map(waitsOf);
-  const spentMs = played.reduce((sum, { startedAt, endedAt }) => sum + (endedAt - startedAt) / 1000, 0);
-  const signs = [growthIn, jitterIn].map((signIn) => signIn(chains, wasBusy(played)));
-  const isOpen = played.length === 0 || (signs.includes("open") && !signs.includes("absent"));
-  if (!isOpen || played.length >= CHAINS_MAX || spentMs > CHAINS_MS_MAX) return null;
+function nextOutage(finished: readonly Round[]): Script | null {
+  const chains = chainsOf(finished, "outage").map(waitsOf);
+  const spentMs = finished.reduce((sum, { startedAt, endedAt }) => sum + (endedAt - startedAt) / 1000, 0);
+  const signs = [growthIn, jitterIn].map((signIn) => signIn(chains, wasBusy(finished)));
+  const isOpen = finished.length === 0 || (signs.includes("open") && !signs.includes("absent"));
+  if (!isOpen || finished.length >= CHAINS_MAX || spentMs > CHAINS_MS_MAX) return null;
   const firstMs = (chains[0] ?? []).reduce((sum, ms) => sum + ms, 0);
   return { steps: times(firstMs > CHAIN_MS_MAX ? 3 : 4, "outage") };
 }

@@ -10,7 +10,7 @@ const REQUESTS_MAX = 100_000;
 
 /** Tests that fail run once more without faults. Some cannot run twice on one database. */
 function withControl(step: PlacedFault): ClientScenario["next"] {
-  return (played) => (played[0]?.end?.told === "succeeded" ? null : inTurn([step], [])(played));
+  return (finished) => (finished[0]?.end?.told === "succeeded" ? null : inTurn([step], [])(finished));
 }
 
 const SCENARIOS: readonly ClientScenario[] = [

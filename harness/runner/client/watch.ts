@@ -17,7 +17,7 @@ export class Watch {
   #lastAt = this.#startedAt;
   #longestWaitMs = 0;
   #requests = 0;
-  #unanswered = 0;
+  #pending = 0;
 
   constructor(limits: RoundLimits) {
     this.#limits = limits;
@@ -27,12 +27,12 @@ export class Watch {
   admit(): boolean {
     if (this.#requests > 0) this.#longestWaitMs = Math.max(this.#longestWaitMs, performance.now() - this.#lastAt);
     this.#requests += 1;
-    this.#unanswered += 1;
+    this.#pending += 1;
     return this.#requests <= this.#limits.requests;
   }
 
-  answered(): void {
-    this.#unanswered -= 1;
+  responded(): void {
+    this.#pending -= 1;
     this.#lastAt = performance.now();
   }
 
@@ -43,7 +43,7 @@ export class Watch {
       return { how: "flooded", words: `sent more than ${requests} requests in one start, and was stopped` };
     }
     const allowedMs = Math.max(silenceMs, NEXT_WAIT_FACTOR * this.#longestWaitMs);
-    if (this.#unanswered === 0 && now - this.#lastAt > allowedMs) {
+    if (this.#pending === 0 && now - this.#lastAt > allowedMs) {
       return { how: "hung", words: `hung: for ${seconds(allowedMs)} it sent no request and did not end` };
     }
     return now - this.#startedAt > totalMs ? { how: "endless", words: `did not end within ${seconds(totalMs)}` } : null;

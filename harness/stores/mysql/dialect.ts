@@ -29,7 +29,7 @@ const COMMAND = {
   setOption: 0x1b,
   fetch: 0x1c,
 };
-const UNANSWERED: readonly number[] = [COMMAND.quit, COMMAND.longData, COMMAND.close];
+const WITHOUT_RESPONSE: readonly number[] = [COMMAND.quit, COMMAND.longData, COMMAND.close];
 
 /** Without this flag in the client's login, the server refuses a batch. */
 const MULTI_STATEMENTS = 0x1_0000;
@@ -175,7 +175,7 @@ export class MysqlDialect implements Dialect {
     const plain = { bytes, statements: [], identity: "" };
     if (code === COMMAND.quit) this.hasSaidGoodbye = true;
     if (code === COMMAND.setOption) this.#allowsBatches = payload[1] === 0;
-    if (UNANSWERED.includes(code)) return { ...plain, kind: null };
+    if (WITHOUT_RESPONSE.includes(code)) return { ...plain, kind: null };
     if (code === COMMAND.prepare) return { ...plain, kind: "prepared", prepares: payload.subarray(1).toString() };
     if (code === COMMAND.fetch) return { ...plain, kind: "rows" };
     if (code !== COMMAND.query && code !== COMMAND.execute) return { ...plain, kind: "single" };
@@ -225,9 +225,9 @@ export class MysqlDialect implements Dialect {
     }
     if (kind !== null) {
       const isSplit = this.splitCommit !== null;
-      const answer = new ResponseReader(kind, isSplit, batch?.hasMore);
-      this.#splitResponse = isSplit ? answer : null;
-      this.#expected.push({ answer, isOwn: false, prepares, batch, resolve });
+      const response = new ResponseReader(kind, isSplit, batch?.hasMore);
+      this.#splitResponse = isSplit ? response : null;
+      this.#expected.push({ answer: response, isOwn: false, prepares, batch, resolve });
     }
     this.#wire.toStore(bytes);
   }

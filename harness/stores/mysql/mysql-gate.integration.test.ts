@@ -24,34 +24,34 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-async function untilHeld(gate: StoreProxy) {
-  await expect.poll(() => gate.held.length).toBe(1);
-  const [step] = gate.held;
+async function untilHeld(proxy: StoreProxy) {
+  await expect.poll(() => proxy.held.length).toBe(1);
+  const [step] = proxy.held;
   if (step === undefined) throw new Error("a step was held");
   return step;
 }
 
-async function urlThrough(gate: StoreProxy): Promise<URL> {
+async function urlThrough(proxy: StoreProxy): Promise<URL> {
   const proxied = new URL(url);
-  proxied.host = `127.0.0.1:${await gate.addListener({ name: "mysql", dialect: MysqlDialect, upstream: { host: "127.0.0.1", port: Number(proxied.port) } })}`;
+  proxied.host = `127.0.0.1:${await proxy.addListener({ name: "mysql", dialect: MysqlDialect, upstream: { host: "127.0.0.1", port: Number(proxied.port) } })}`;
   return proxied;
 }
 
 test("the proxy holds a write of MySQL twice: before it is executed, and before it is committed", async () => {
-  await using gate = new StoreProxy();
-  const proxied = await urlThrough(gate);
+  await using proxy = new StoreProxy();
+  const proxied = await urlThrough(proxy);
   await using beside = await MysqlSession.open(url);
   await beside.query("create table `keys` (name varchar(10) primary key)");
   await using session = await MysqlSession.open(proxied.href);
   const count = async () => (await beside.query("select count(*) as n from `keys`")).rows[0]?.["n"];
 
-  gate.close();
+  proxy.close();
   const inserted = session.query("insert into `keys` values ('a')");
-  const insert = await untilHeld(gate);
+  const insert = await untilHeld(proxy);
   expect(insert.statement).toMatchObject({ kind: "write", writes: ["keys"] });
   expect(await insert.session.release()).toEqual({ result: "1 rows affected", hasFailed: false });
   insert.session.deliver();
-  const commit = await untilHeld(gate);
+  const commit = await untilHeld(proxy);
   expect(commit).toMatchObject({ isSplitCommit: true, publishes: ["keys"] });
   expect(await count()).toBe(0);
   await commit.session.release();
@@ -60,43 +60,43 @@ test("the proxy holds a write of MySQL twice: before it is executed, and before 
   await inserted;
 
   const refused = session.query("insert into `keys` values ('b')");
-  await (await untilHeld(gate)).session.refuse();
+  await (await untilHeld(proxy)).session.refuse();
   insert.session.deliver();
   await expect(refused).rejects.toThrow("The table is full");
-  gate.reopen();
+  proxy.reopen();
   expect((await session.query("select name from `keys`")).rows).toEqual([{ name: "a" }]);
 });
 
 test("a session that MySQL ends while a statement is held is not taken for one that its client has closed", async () => {
-  await using gate = new StoreProxy();
-  const proxied = await urlThrough(gate);
-  const isEmpty = () => expect.poll(() => [...gate.sessions].length).toBe(0);
+  await using proxy = new StoreProxy();
+  const proxied = await urlThrough(proxy);
+  const isEmpty = () => expect.poll(() => [...proxy.sessions].length).toBe(0);
   const closed = await MysqlSession.open(proxied.href);
-  gate.close();
+  proxy.close();
   await closed[Symbol.asyncDispose]();
   await isEmpty();
-  expect(gate.hasLostSession).toBe(false);
+  expect(proxy.hasLostSession).toBe(false);
 
-  gate.reopen();
+  proxy.reopen();
   await using beside = await MysqlSession.open(url);
   await beside.query("create table lost (id int)");
   const session = await MysqlSession.open(proxied.href);
   const id = (await session.query("select connection_id() as id")).rows[0]?.["id"];
-  gate.close();
+  proxy.close();
   const lost = expect(session.query("insert into lost values (1)")).rejects.toThrow();
-  await untilHeld(gate);
+  await untilHeld(proxy);
   await beside.query(`kill ${id}`);
   await lost;
   await isEmpty();
-  expect(gate.hasLostSession).toBe(true);
+  expect(proxy.hasLostSession).toBe(true);
 });
 
 test("the proxy commits nothing for a client that has switched autocommit off", async () => {
-  await using gate = new StoreProxy();
-  await using session = await MysqlSession.open((await urlThrough(gate)).href);
+  await using proxy = new StoreProxy();
+  await using session = await MysqlSession.open((await urlThrough(proxy)).href);
   await session.query("create table undone (id int)");
   await session.query("set autocommit = 0");
-  gate.watch((step) => void step.session.release().then(() => step.session.deliver()));
+  proxy.watch((step) => void step.session.release().then(() => step.session.deliver()));
   await session.query("insert into undone values (1)");
   await session.query("rollback");
   expect((await session.query("select id from undone")).rows).toEqual([]);
@@ -130,18 +130,18 @@ test.each(
     "row_count() in a write": ["insert into a values (1), (2)", "insert into b select row_count()", "select * from b"],
   }),
 )("the proxy does not change %s", async (_, statements) => {
-  await using gate = new StoreProxy();
-  const { href } = await urlThrough(gate);
-  gate.watch((step) => void step.session.release().then(() => step.session.deliver()));
+  await using proxy = new StoreProxy();
+  const { href } = await urlThrough(proxy);
+  proxy.watch((step) => void step.session.release().then(() => step.session.deliver()));
   expect(await resultsOf(href, statements)).toEqual(await resultsOf(url, statements));
 });
 
 test("a request whose statements are refused can still unlock its tables", async () => {
-  await using gate = new StoreProxy();
-  await using session = await MysqlSession.open((await urlThrough(gate)).href);
+  await using proxy = new StoreProxy();
+  await using session = await MysqlSession.open((await urlThrough(proxy)).href);
   for (const table of ["locked", "other"]) await session.query(`create table ${table} (id int)`);
   await session.query("lock tables locked write");
-  const stop = gate.watch((step) => void step.session.refuse().then(() => step.session.deliver()));
+  const stop = proxy.watch((step) => void step.session.refuse().then(() => step.session.deliver()));
   await expect(session.query("insert into locked values (1)")).rejects.toThrow("The table is full");
   await session.query("unlock tables");
   stop();
@@ -160,8 +160,8 @@ async function floor(handler: Handler, { isOnce = false, multipleStatements = tr
   await using monitor = await openLockMonitor(url, new AbortController().signal);
   await using one = new StoreProxy();
   await using other = new StoreProxy();
-  const connect = async (gate: StoreProxy) =>
-    createConnection({ uri: (await urlThrough(gate)).href, multipleStatements });
+  const connect = async (proxy: StoreProxy) =>
+    createConnection({ uri: (await urlThrough(proxy)).href, multipleStatements });
   const clients = [await connect(one), await connect(other)] as const;
   for (const client of clients) client.on("error", () => undefined);
   return await floorOf({

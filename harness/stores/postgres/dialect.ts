@@ -250,8 +250,8 @@ export class PostgresDialect implements Dialect {
 
   #ask(messages: readonly Buffer[], expectation: Expectation | PostgresResponse): Promise<StepResult> {
     return new Promise((resolve) => {
-      const answer = expectation instanceof PostgresResponse ? expectation : new PostgresResponse(expectation);
-      this.#awaited = { answer, resolve };
+      const response = expectation instanceof PostgresResponse ? expectation : new PostgresResponse(expectation);
+      this.#awaited = { answer: response, resolve };
       this.#wire.toStore(Buffer.concat(messages));
     });
   }

@@ -35,7 +35,7 @@ const TRANSACTION_KINDS: Partial<Record<TransactionStmtKind, StatementKind>> = {
  * Functions that lock one resource that is not a table. The resource counts as a table, so that they do not conflict
  * with every read.
  */
-const SHARED_THINGS: readonly (readonly [RegExp, string])[] = [
+const SHARED_RESOURCES: readonly (readonly [RegExp, string])[] = [
   [/^(pg_catalog\.)?pg_(try_)?advisory_/, "advisory locks"],
   [/^(pg_catalog\.)?(nextval|setval|currval|lastval)$/, "all sequences"],
 ];
@@ -132,7 +132,7 @@ function note(name: string, node: Named, found: Found): void {
 
 function noteCall({ funcname = [] }: Named, found: Found): void {
   const call = funcname.map((part) => ("String" in part ? part.String.sval?.toLowerCase() : "")).join(".");
-  const thing = SHARED_THINGS.find(([functions]) => functions.test(call))?.[1];
+  const thing = SHARED_RESOURCES.find(([functions]) => functions.test(call))?.[1];
   if (thing === undefined) found.calls.push(call);
   else found.reads.push(thing);
   found.takesLocks ||= thing !== undefined;

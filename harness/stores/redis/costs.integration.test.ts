@@ -37,10 +37,10 @@ describe("the commands of a request", { tags: "redis" }, () => {
       const socket = connect(Number(new URL(url).port), "127.0.0.1", () =>
         socket.write(`${commands.join("\r\n")}\r\n`),
       );
-      let answers = "";
+      let responses = "";
       socket.setEncoding("utf8").on("data", (text: string) => {
-        answers += text;
-        if (answers.split("\r\n").length <= commands.length) return;
+        responses += text;
+        if (responses.split("\r\n").length <= commands.length) return;
         socket.destroy();
         resolve();
       });

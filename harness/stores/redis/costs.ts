@@ -62,16 +62,16 @@ export class RedisCounter implements CommandCounter {
     const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
     this.#socket.write(`*${words.length}\r\n${parts.join("")}`);
     const signal = AbortSignal.timeout(RESPONSE_MS);
-    let answer = "";
+    let response = "";
     for (;;) {
       const [bytes] = (await once(this.#socket, "data", { signal })) as [Buffer];
       // The responses are ASCII, so that each character is one byte.
-      answer += bytes.toString("latin1");
-      const [head, length] = /^[$+-](\d*).*\r\n/.exec(answer) ?? [];
+      response += bytes.toString("latin1");
+      const [head, length] = /^[$+-](\d*).*\r\n/.exec(response) ?? [];
       if (head === undefined) continue;
-      if (answer.startsWith("-")) throw new Error(answer.slice(1).trim());
-      if (answer.startsWith("+")) return answer.slice(1).trim();
-      if (answer.length >= head.length + Number(length) + 2) return answer.slice(head.length);
+      if (response.startsWith("-")) throw new Error(response.slice(1).trim());
+      if (response.startsWith("+")) return response.slice(1).trim();
+      if (response.length >= head.length + Number(length) + 2) return response.slice(head.length);
     }
   }
 
