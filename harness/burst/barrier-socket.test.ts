@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { isWhole, type RawConnection, RawServer, until } from "../dev/testing/raw-server.ts";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import type { HttpRequest } from "../model/target/operation.ts";
 import { WAKE_BYTES } from "./barrier-socket.ts";
 import { openExchange } from "./exchange.ts";
@@ -14,7 +14,7 @@ const requests: Record<string, HttpRequest> = {
   "an empty body": post(""),
   "no body": { method: "DELETE", path: "/orders/1?force=1", headers: { "idempotency-key": "k" }, body: "" },
 };
-const barriers: readonly StoreProxy[] = ["last-body-byte", "last-header-byte", "none"];
+const barriers: readonly Barrier[] = ["last-body-byte", "last-header-byte", "none"];
 
 for (const gate of barriers) {
   test.each(Object.entries(requests))(
@@ -98,7 +98,7 @@ async function settledReceipt(server: RawServer): Promise<string> {
 }
 
 /** Where each barrier must hold the request back. */
-function heldFrom(request: string, barrier: StoreProxy): number {
+function heldFrom(request: string, barrier: Barrier): number {
   if (barrier === "none") return 0;
   if (barrier === "last-header-byte") return request.indexOf("\r\n\r\n") + 3;
   return request.length - 1;

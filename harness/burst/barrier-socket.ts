@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 
 /** The number of bytes before the barrier that are kept to wake the target, one at a time. */
 export const WAKE_BYTES = 6;
@@ -38,7 +38,7 @@ export class BarrierSocket extends Duplex {
   }
 
   /** Sends the request up to its barrier, except the bytes for `wake`. Resolves when the kernel has taken them. */
-  sendUpTo(barrier: StoreProxy): Promise<void> {
+  sendUpTo(barrier: Barrier): Promise<void> {
     const request = Buffer.concat(this.#written);
     this.#written = [];
     this.#isAtBarrier = true;
@@ -93,7 +93,7 @@ export class BarrierSocket extends Duplex {
 const END_OF_HEADERS = "\r\n\r\n";
 
 /** The offset of the first byte that the barrier holds back. */
-function positionOf(barrier: StoreProxy, request: Buffer): number {
+function positionOf(barrier: Barrier, request: Buffer): number {
   switch (barrier) {
     case "last-header-byte":
       return Math.max(0, bodyFrom(request) - 1);

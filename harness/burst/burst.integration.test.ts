@@ -2,14 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { startRawHttp2 } from "../dev/testing/raw-http2-server.ts";
 import { countOf, isWhole, type RawConnection, RawServer, untilNothingIsOpen } from "../dev/testing/raw-server.ts";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import type { HttpRequest } from "../model/target/operation.ts";
 import { type BurstOptions, type BurstRequest, burst, type Completion } from "./burst.ts";
 
 const CREATED = "HTTP/1.1 201 Created\r\ncontent-length: 2\r\n\r\n{}";
 /** A busy machine responds in this time. */
 const TIMEOUT_MS = 1_500;
-const BARRIERS: readonly StoreProxy[] = ["last-body-byte", "last-header-byte", "none"];
+const BARRIERS: readonly Barrier[] = ["last-body-byte", "last-header-byte", "none"];
 
 /** What the server does with a request to each path. */
 const behaviours: Record<string, (connection: RawConnection) => unknown> = {

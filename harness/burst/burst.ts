@@ -3,7 +3,7 @@
  * its barrier, all are released in one tick.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import type { HttpRequest, Micros, Outcome } from "../model/target/operation.ts";
 import { WAKE_BYTES } from "./barrier-socket.ts";
 import { type ClientAbort, ClientAborts } from "./client-aborts.ts";
@@ -39,7 +39,7 @@ export interface BurstRequest extends ClientAbort {
 }
 
 export interface BurstOptions {
-  readonly gate: StoreProxy;
+  readonly gate: Barrier;
   readonly timeoutMs: number;
   readonly urls: readonly URL[];
   readonly http2Urls: readonly URL[];

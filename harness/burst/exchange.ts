@@ -4,7 +4,7 @@
  */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { BarrierSocket } from "./barrier-socket.ts";
 import { CONNECT_MS, connectTo, joinPath } from "./connection.ts";
@@ -29,7 +29,7 @@ export interface Exchange {
 }
 
 export interface ExchangeOptions {
-  readonly gate: StoreProxy;
+  readonly gate: Barrier;
   /** From the release to the end of the response. */
   readonly timeoutMs: number;
   /** Keeps the whole response up to this limit. Default: what the history records. */
@@ -160,7 +160,7 @@ async function untilAtBarrier(
   client: ClientRequest,
   opening: Opening,
   socket: BarrierSocket,
-  barrier: StoreProxy,
+  barrier: Barrier,
   settlement: Settlement,
 ): Promise<void> {
   const written = new Promise<void>((resolve) => client.once("finish", resolve));

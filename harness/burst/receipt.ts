@@ -1,5 +1,5 @@
 /** The race receipt: the proof that the attempts of a burst were in flight together. */
-import type { RaceReceipt, StoreProxy } from "../model/run/event.ts";
+import type { Barrier, RaceReceipt } from "../model/run/event.ts";
 import type { Headers, Micros, Outcome } from "../model/target/operation.ts";
 
 /** One attempt of a burst. Its times are those of Idemproof's clock. */
@@ -34,7 +34,7 @@ interface Span {
 
 export function receiptOf(
   scenario: string,
-  gate: StoreProxy,
+  gate: Barrier,
   flights: readonly Flight[],
   arrival: ArrivalHeaders | undefined,
 ): RaceReceipt {

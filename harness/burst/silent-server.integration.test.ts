@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import { burst } from "./burst.ts";
 
 let server: Server;
@@ -15,9 +15,9 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 
-const BARRIERS: readonly StoreProxy[] = ["none", "last-body-byte", "last-header-byte", "http2"];
+const BARRIERS: readonly Barrier[] = ["none", "last-body-byte", "last-header-byte", "http2"];
 
-function burstAt(gate: StoreProxy, timeoutMs: number, signal: AbortSignal) {
+function burstAt(gate: Barrier, timeoutMs: number, signal: AbortSignal) {
   const request = { method: "POST", path: "/", headers: {}, body: "{}" };
   const requests = [1, 2].map(() => ({ replica: 0, request, abortAfterMs: null }));
   const options = { gate, timeoutMs, urls: [base], http2Urls: [base], now: () => performance.now() * 1000, signal };

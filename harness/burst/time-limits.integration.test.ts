@@ -2,11 +2,11 @@
 import { expect, test } from "vitest";
 import { startRawHttp2 } from "../dev/testing/raw-http2-server.ts";
 import { RawServer } from "../dev/testing/raw-server.ts";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import { burst } from "./burst.ts";
 
-const BARRIERS: readonly StoreProxy[] = ["last-body-byte", "http2"];
+const BARRIERS: readonly Barrier[] = ["last-body-byte", "http2"];
 
 test.concurrent.each(BARRIERS)(
   "%s: a target that never starts its TLS handshake is refused in time",
@@ -28,7 +28,7 @@ test.concurrent("a target that stops reading does not block the burst", async ()
   expect(outcome).toEqual({ kind: "indeterminate", reason: "timeout" });
 });
 
-async function fired(url: URL, gate: StoreProxy, body = "{}"): Promise<Outcome | undefined> {
+async function fired(url: URL, gate: Barrier, body = "{}"): Promise<Outcome | undefined> {
   const request = { method: "POST", path: "/", headers: {}, body };
   const [completion] = await burst(
     [{ replica: 0, request, abortAfterMs: null }],

@@ -1,10 +1,10 @@
 /** Races: which gate releases them, and several keys in one burst. */
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
 
 /** Gates take turns, so that a few rounds use each of them. */
-export function storeProxyOf({ gates }: PlanContext, round: number): StoreProxy {
+export function storeProxyOf({ gates }: PlanContext, round: number): Barrier {
   return gates[round % gates.length] ?? gates[0];
 }
 

@@ -185,9 +185,9 @@ export class GroundTruthProbe {
         byUrl.set(url, [...(byUrl.get(url) ?? []), { name, sql: source.sql }]);
       }
     }
-    const overSql = [...byUrl].map(async ([url, groundTruth]) => {
-      const found = await readTogether(sqlAt(url).query, url, groundTruth, signal, timeoutMs);
-      for (const [index, { name }] of groundTruth.entries()) {
+    const overSql = [...byUrl].map(async ([url, sources]) => {
+      const found = await readTogether(sqlAt(url).query, url, sources, signal, timeoutMs);
+      for (const [index, { name }] of sources.entries()) {
         const reading = found[index];
         const before = readings.get(name)?.rows ?? [];
         if (reading) readings.set(name, { ...reading, rows: [...before, ...reading.rows] });
@@ -213,15 +213,15 @@ export class GroundTruthProbe {
 async function readTogether(
   read: QueryReader,
   url: string,
-  groundTruth: readonly { readonly name: ProbeName; readonly sql: string }[],
+  sources: readonly { readonly name: ProbeName; readonly sql: string }[],
   signal: AbortSignal,
   timeoutMs: number,
 ): Promise<readonly Reading[]> {
-  const queries = groundTruth.map(({ sql }) => sql);
+  const queries = sources.map(({ sql }) => sql);
   try {
     return await read(url, queries, signal, timeoutMs);
   } catch (error) {
-    const failed = groundTruth[error instanceof QueryFailed ? error.index : 0];
+    const failed = sources[error instanceof QueryFailed ? error.index : 0];
     throw new Error(`${failed?.name}: ${messageOf(error)}`, { cause: error });
   }
 }

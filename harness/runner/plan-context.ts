@@ -6,7 +6,7 @@ import { randomOf } from "../core/random.ts";
 import type { CallPlans } from "../environment/dependencies/call-plans.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { StatementFailpoints } from "../environment/statement-failpoints.ts";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import { FLOOR_MS_MAX, type InterleavingLimits } from "../model/run/interleaving.ts";
 import type { LoadLimits } from "../model/run/load.ts";
 import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
@@ -51,7 +51,7 @@ export function planContextOf(
   scenario: Scenario,
 ): PlanContext {
   const { file, contract } = target;
-  const gates: [StoreProxy, ...StoreProxy[]] = ["last-body-byte", "last-header-byte"];
+  const gates: [Barrier, ...Barrier[]] = ["last-body-byte", "last-header-byte"];
   if (running.http2Urls.length > 0) gates.push("http2");
   return {
     random: randomOf(size.seed).fork(scenario.id),

@@ -1,7 +1,7 @@
 /** Sends the attempts of a scenario, records how they end, and notices when the target is gone. */
 
 import { Failure } from "../core/fail.ts";
-import type { StoreProxy } from "../model/run/event.ts";
+import type { Barrier } from "../model/run/event.ts";
 import { isFinal } from "../model/run/retry-policy.ts";
 import type { Attempt, Micros, Outcome } from "../model/target/operation.ts";
 import { redactedOutcome } from "../model/target/secrets.ts";
@@ -44,16 +44,16 @@ export class Sender {
   }
 
   /** Sends attempts together and records how each of them ended, as it ends. */
-  async send(planned: readonly BuiltAttempt[], proxy: StoreProxy): Promise<readonly (Landed & Tried)[]> {
+  async send(planned: readonly BuiltAttempt[], barrier: Barrier): Promise<readonly (Landed & Tried)[]> {
     // A fault may hold earlier requests until these have ended, so they cannot wait for a slot.
     const slots = this.#placedFaults.areAtWork ? null : this.#slots;
-    const send = () => this.#sendNow(planned, proxy);
+    const send = () => this.#sendNow(planned, barrier);
     const landed = await (slots === null ? send() : slots.use(planned.length, send));
     await this.#liveness.check();
     return landed;
   }
 
-  async #sendNow(planned: readonly BuiltAttempt[], gate: StoreProxy): Promise<readonly (Landed & Tried)[]> {
+  async #sendNow(planned: readonly BuiltAttempt[], gate: Barrier): Promise<readonly (Landed & Tried)[]> {
     const waits = planned.some(({ token, isAfterJob }) => token === "new" || isAfterJob);
     const built = waits ? await this.#whenReady(planned) : planned;
     const { journal, running, secrets, now, timeoutMs, signal, target, sessions } = this.#stage;

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { burst } from "../../burst/burst.ts";
 import { type Random, randomOf } from "../../core/random.ts";
-import type { StoreProxy } from "../../model/run/event.ts";
+import type { Barrier } from "../../model/run/event.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { autocannonBurst } from "./autocannon.ts";
 import { BurstTarget } from "./burst-target.ts";
@@ -70,11 +70,11 @@ if (best === undefined) throw new Error("no gate was measured");
 print(`best plain HTTP/1.1 gate: ${best}`);
 print(`ratio: ${(quantile(best, 0.5) / quantile(autocannon.name, 0.5)).toFixed(3)}`);
 
-function ownClient(gate: StoreProxy): Client {
+function ownClient(gate: Barrier): Client {
   return { name: gate, fire: () => fire(gate, target.url("http2")) };
 }
 
-async function fire(gate: StoreProxy, http2Url: URL): Promise<number> {
+async function fire(gate: Barrier, http2Url: URL): Promise<number> {
   const shots = Array.from({ length: DUPLICATES }, () => ({ replica: 0, request: REQUEST, abortAfterMs: null }));
   const landed = await burst(
     shots,

@@ -4,7 +4,7 @@
  */
 import { receiptOf } from "../../burst/receipt.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
-import type { Event, StoreProxy } from "../../model/run/event.ts";
+import type { Barrier, Event } from "../../model/run/event.ts";
 import { isFinal, isRetryInTime, resolvesWithinMs, retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import { RETRY_MS } from "../../model/run/tolerances.ts";
@@ -109,7 +109,7 @@ export class SimulatedRunner {
     return begunAt === undefined || isRetryInTime(target.contract, begunAt, time.now);
   }
 
-  *#burst(plans: readonly AttemptPlan[], gate: StoreProxy): Process {
+  *#burst(plans: readonly AttemptPlan[], gate: Barrier): Process {
     if (plans.length === 0) return;
     const canRepeat = this.#builder.isFresh(plans);
     for (let tries = 1; ; tries += 1) {
@@ -155,7 +155,7 @@ export class SimulatedRunner {
     this.#record({ ...event, state: "healed" });
   }
 
-  *#send(built: readonly BuiltAttempt[], gate: StoreProxy): Process<readonly TimedOutcome[]> {
+  *#send(built: readonly BuiltAttempt[], gate: Barrier): Process<readonly TimedOutcome[]> {
     const { client, secrets, target } = this.#stage;
     for (const { attempt } of built) {
       this.#record({ type: "invoked", attempt });

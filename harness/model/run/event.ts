@@ -102,13 +102,13 @@ export interface KeyRecord {
   readonly isEndless?: true;
 }
 
-export type StoreProxy = "last-body-byte" | "last-header-byte" | "http2" | "none";
+export type Barrier = "last-body-byte" | "last-header-byte" | "http2" | "none";
 
 /** Shows whether the requests of a burst overlapped. */
 export interface RaceReceipt {
   readonly scenario: string;
   readonly attempts: readonly string[];
-  readonly gate: StoreProxy;
+  readonly gate: Barrier;
   /** From the first to the last write that released a request. */
   readonly releaseSpreadMicros: number;
   /** From the first to the last arrival. Null: the target does not say when requests arrived. */

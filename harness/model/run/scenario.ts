@@ -8,7 +8,7 @@ import type { Contract } from "../target/contract.ts";
 import type { Subscriber } from "../target/fan-out.ts";
 import type { Condition, Payload, Spelling } from "../target/operation.ts";
 import type { FieldVariations } from "../target/payload.ts";
-import type { StoreProxy } from "./event.ts";
+import type { Barrier } from "./event.ts";
 import type { FaultStep, LinkName } from "./fault.ts";
 import type { InterleavingLimits, InterleavingStart } from "./interleaving.ts";
 import type { InvariantId } from "./invariant.ts";
@@ -80,7 +80,7 @@ export interface PlanContext extends LoadLimits {
   /** Sizes of bursts, ascending. */
   readonly bursts: readonly [number, ...number[]];
   /** Barriers that can release a burst at this target, the simplest one first. */
-  readonly gates: readonly [StoreProxy, ...StoreProxy[]];
+  readonly gates: readonly [Barrier, ...Barrier[]];
   readonly replicas: number;
   /** Idemproof can freeze the target's processes and resume them. */
   readonly canPause: boolean;
@@ -193,7 +193,7 @@ export type Step =
       readonly do: "burst";
       readonly attempts: readonly AttemptPlan[];
       readonly only?: "begun";
-      readonly gate: StoreProxy;
+      readonly gate: Barrier;
       /**
        * The burst is useful even if its own attempts do not overlap, for example because other attempts hold the keys.
        */
