@@ -1,6 +1,7 @@
 /**
- * A run can use up a quota, a stock, or a balance. Then the target rightly refuses valid requests, and those refusals say
- * nothing about keys. The proof is a new operation that gets the same refusal at its first attempt, without a fault.
+ * A run can use up a quota, a stock, or a balance. Then the target correctly refuses valid requests, and those refusals
+ * say nothing about keys. The proof is a new operation that gets the same refusal at its first attempt, without a
+ * fault.
  */
 import type { History, Recorded } from "../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
@@ -42,7 +43,7 @@ export function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorde
   return exhaustion.size > 0 && hasResponse(recorded) && exhaustion.has(signatureOf(recorded));
 }
 
-/** Takes out the violations that rest on such a refusal. What the ground truth proves stays. */
+/** Removes the violations that depend on such a refusal. Keeps those that the ground truth proves. */
 export function withoutExhaustion(history: History, exhaustion: Exhaustion, verdict: Verdict): Verdict {
   if (verdict.result !== "fail" || exhaustion.size === 0) return verdict;
   const contradicted = falseRefusals(history).filter(({ extent }) => extent !== "nothing" && extent !== "unknown");

@@ -52,7 +52,7 @@ describe("verdicts combine by the table fail > inconclusive > pass > skip", () =
   });
 });
 
-test("where some operations are in nobody's books, their answers have to tell replays from executions", () => {
+test("if some operations have no ground truth, their responses must distinguish replays from executions", () => {
   const sketch = (endpoint: string) =>
     new HistorySketch()
       .withoutGroundTruth()
@@ -64,7 +64,7 @@ test("where some operations are in nobody's books, their answers have to tell re
   expect(judgeSketch(passing, sketch("charge")).result).toBe("pass");
   expect(judgeSketch(passing, sketch("create"))).toMatchObject({
     result: "inconclusive",
-    reasons: [expect.stringMatching(/^every operation was answered alike/)],
+    reasons: [expect.stringMatching(/^every operation got the same response/)],
   });
 });
 
@@ -106,11 +106,11 @@ describe("a scenario must have looked at what it exercises", () => {
     const judgement = judgeSketch([fixed(verdicts.skip), other], exercising());
     expect(judgement.result).toBe("inconclusive");
     expect(judgement.scenarios[0]?.reasons).toEqual([
-      "fixed was to be exercised and looked at nothing: nothing to look at",
+      "this scenario should test fixed, but there was nothing to check: nothing to look at",
     ]);
   });
 
-  test("a skip that the target file excuses is none", () => {
+  test("a skip that the target file excuses is not inconclusive", () => {
     const judgement = judgeSketch([fixed(verdicts.excused), other], exercising());
     expect(judgement.result).toBe("pass");
     // The scenario did not see what its title says.
@@ -130,7 +130,7 @@ describe("a scenario must have looked at what it exercises", () => {
   });
 });
 
-test("a violation while the machine's clock was set may only seem to be one", () => {
+test("a violation while the machine's clock was set is inconclusive", () => {
   const judgedAfter = (clockSetMs: number, verdict: Verdict) => {
     const events = [...new HistorySketch().attempt({}, 0, 20).events()].slice(0, -1);
     const ended = { type: "ended", at: 9, ending: "done", message: null, clockSetMs } as const;
@@ -138,14 +138,14 @@ test("a violation while the machine's clock was set may only seem to be one", ()
   };
   expect(judgedAfter(7_400, verdicts.fail)).toMatchObject({
     result: "inconclusive",
-    reasons: [expect.stringContaining("clock was set forward by 7.4 s in mid-run")],
+    reasons: [expect.stringContaining("clock was set forward by 7.4 s during the run")],
   });
   expect(judgedAfter(-3_600_000, verdicts.fail).result).toBe("inconclusive");
   expect(judgedAfter(-300, verdicts.fail)).toMatchObject({ result: "fail", reasons: [] });
   expect(judgedAfter(7_400, verdicts.pass)).toMatchObject({ result: "pass", reasons: [] });
 });
 
-test("what a target answers without its database accuses nobody, and what it answered before does", () => {
+test("violations after the environment lost the database do not count, and earlier ones do", () => {
   const judgedWith = (lostAt: number) => {
     const events = [...new HistorySketch().attempt({}, 0, 20).events()].slice(0, -1);
     const ended = { type: "ended", at: 99_000, ending: "failed", message: "PostgreSQL ended", lostAt } as const;
@@ -170,7 +170,7 @@ test("an invariant that throws is inconclusive, with its error kept", () => {
   expect(judgement.invariants[0]).toMatchObject({ result: "inconclusive", violations: [] });
 });
 
-describe("a pass is taken back by what the run did not do", () => {
+describe("an incomplete run is not a pass", () => {
   const passing = [fixed(verdicts.pass)];
   const eventsOf = (sketch: HistorySketch) => [...sketch.events()];
   const whole = () => eventsOf(new HistorySketch().attempt({}, 0, 20));
@@ -183,19 +183,19 @@ describe("a pass is taken back by what the run did not do", () => {
     expect(judge(historyOf(whole()), passing)).toMatchObject({ result: "pass", reasons: [] });
   });
 
-  test("a scenario that was not played to its end", () => {
+  test("a scenario that did not run to its end", () => {
     const judgement = judgedWithout("scenario", "finished");
     expect(judgement.result).toBe("inconclusive");
-    expect(judgement.scenarios[0]?.reasons).toEqual(["the scenario was not played to its end"]);
+    expect(judgement.scenarios[0]?.reasons).toEqual(["the scenario did not run to its end"]);
   });
 
   test("a scenario without attempts", () => {
     const judgement = judge(historyOf(new HistorySketch().events()), passing);
-    expect(judgement.scenarios[0]).toMatchObject({ result: "inconclusive", reasons: ["no attempt was made"] });
-    expect(judgement.reasons).toEqual(["nothing was looked at: the history holds no attempt"]);
+    expect(judgement.scenarios[0]).toMatchObject({ result: "inconclusive", reasons: ["no request was sent"] });
+    expect(judgement.reasons).toEqual(["nothing was checked: the history contains no request"]);
   });
 
-  test("equal answers to everything, without books", () => {
+  test("equal responses to everything, without ground truth", () => {
     const told = (id: (operation: string) => object) =>
       judgeSketch(
         passing,
@@ -206,7 +206,7 @@ describe("a pass is taken back by what the run did not do", () => {
       );
     expect(told(() => ({ accepted: true }))).toMatchObject({
       result: "inconclusive",
-      reasons: [expect.stringContaining("a second execution looks like one")],
+      reasons: [expect.stringContaining("a second execution would look like a replay")],
     });
     // It repeats what it was sent, and says no more.
     expect(told((operation) => ({ reference: operation })).result).toBe("inconclusive");
@@ -218,10 +218,10 @@ describe("a pass is taken back by what the run did not do", () => {
     events.splice(-2, 0, { type: "unraced", at: 1, scenario: SCENARIO, tries: 5 });
     const judgement = judge(historyOf(events), passing);
     expect(judgement.result).toBe("inconclusive");
-    expect(judgement.scenarios[0]?.reasons).toEqual(["1 burst never overlapped, however often repeated"]);
+    expect(judgement.scenarios[0]?.reasons).toEqual(["the requests of 1 burst never overlapped, even after repeats"]);
   });
 
-  test("attempts without an answer that no fault explains", () => {
+  test("attempts without a response that no fault explains", () => {
     const unanswered = () => new HistorySketch().attempt({}, 0, 20, lost);
     expect(judgeSketch(passing, unanswered()).result).toBe("inconclusive");
     expect(judgeSketch(passing, unanswered().paused(0, 5, 10)).result).toBe("pass");
@@ -230,22 +230,22 @@ describe("a pass is taken back by what the run did not do", () => {
     expect(judgeSketch(passing, new HistorySketch().attempt({}, 0, 20, hungUp)).result).toBe("pass");
   });
 
-  test("a fault that never struck", () => {
+  test("a fault that never fired", () => {
     const events = whole();
     const fault = { type: "fault", scenario: SCENARIO, id: "f1", fault: "hang", replica: null } as const;
     events.splice(-2, 0, { ...fault, at: 1, operation: "op", phase: "claimed", state: "armed" });
     const judgement = judge(historyOf(events), passing);
     expect(judgement.result).toBe("inconclusive");
-    expect(judgement.scenarios[0]?.reasons).toEqual(["1 fault never struck: hang at claimed of op"]);
+    expect(judgement.scenarios[0]?.reasons).toEqual(["1 fault never fired: hang at claimed of op"]);
   });
 
-  test("attempts without an answer that a fault elsewhere does not explain", () => {
+  test("attempts without a response that a fault elsewhere does not explain", () => {
     const unanswered = () => new HistorySketch().attempt({ replica: 1 }, 0, 20, lost);
     expect(judgeSketch(passing, unanswered().fault("kill-replica", { replica: 0 }, 5, 10)).result).toBe("inconclusive");
     expect(judgeSketch(passing, unanswered().fault("kill-replica", { replica: 1 }, 5, 10)).result).toBe("pass");
   });
 
-  test("a key of which nobody can say what became of it, and it is named with all that is known", () => {
+  test("a key with an unknown outcome, which is named with all that is known", () => {
     const torn = new HistorySketch()
       .attempt({ endpoint: "charge" }, 0, 20, answer(503))
       .books([], { records: [{ key: "key", state: "in_progress" }] })
@@ -253,7 +253,7 @@ describe("a pass is taken back by what the run did not do", () => {
     const judgement = judgeSketch(passing, torn);
     expect(judgement.result).toBe("inconclusive");
     expect(judgement.scenarios[0]?.reasons).toEqual([
-      "what became of 1 key is unresolved: op (a1: 503 (server error); 0 effects, 1 charge, record in_progress)",
+      "the outcome of 1 key is unresolved: op (a1: 503 (server error); 0 effects, 1 charge, record in_progress)",
     ]);
     expect(judgeSketch([fixed(verdicts.fail)], torn).result).toBe("fail");
   });
@@ -267,7 +267,7 @@ describe("a pass is taken back by what the run did not do", () => {
     expect(judge(historyOf(events), passing)).toMatchObject({ result: "inconclusive", reasons: [reason] });
   });
 
-  test("a violation is none to be sure of when the lab gave way, and is one when the target did", () => {
+  test("a violation is inconclusive if the environment failed, and counts if the target did", () => {
     const ending = (how: "failed" | "target-lost") =>
       [...whole().slice(0, -1), { type: "ended", at: 9, ending: how, message: "PostgreSQL ended" } as const] as const;
     expect(judge(historyOf(ending("failed")), [fixed(verdicts.fail)]).result).toBe("inconclusive");
@@ -282,7 +282,7 @@ describe("a pass is taken back by what the run did not do", () => {
   test("no beginning", () => {
     const judgement = judge(historyOf(whole().slice(1)), passing);
     expect(judgement.result).toBe("inconclusive");
-    expect(judgement.reasons).toContain("the history does not say which run it is of");
+    expect(judgement.reasons).toContain("the history does not say which run it belongs to");
   });
 
   test("damage", () => {
@@ -309,7 +309,7 @@ describe("skipped scenarios", () => {
     expect(judgement.invariants[0]).toMatchObject({ result: "pass", checked: 3 });
   });
 
-  test("one that the lab lacks something for is inconclusive: it was not left out on purpose", () => {
+  test("one for which the environment lacks something is inconclusive: it was not left out on purpose", () => {
     const events = [...new HistorySketch().attempt({}, 0, 20).events()];
     events.splice(1, 0, { ...skipped, isLacking: true, reason: "no Toxiproxy" } as (typeof events)[number]);
     const judgement = judge(historyOf(events), [fixed(verdicts.pass)]);

@@ -1,4 +1,4 @@
-/** Judging: every invariant over every scenario's history, combined by the fixed table. */
+/** Checks every invariant on the history of every scenario, and combines the results by a fixed table. */
 
 import { counted } from "../core/counted.ts";
 import { announceVerdict } from "../core/verdict-channel.ts";
@@ -51,9 +51,9 @@ export interface Limited {
 export interface ScenarioVerdict {
   readonly history: History;
   readonly result: Result;
-  /** Why it is not a pass, beyond the violations themselves. */
+  /** Why it is not a pass, apart from the violations. */
   readonly reasons: readonly string[];
-  /** Why nothing of what it is there to look at could be judged, where the target's file says so itself; else null. */
+  /** Why none of the scenario's own invariants could be checked, if the target file explains that. Otherwise null. */
   readonly excuse: string | null;
   /** Facts for the reader that do not change the verdict. */
   readonly notes: readonly string[];
@@ -64,7 +64,7 @@ export interface ScenarioVerdict {
   readonly findings: readonly Finding[];
   /** Null: it was skipped. */
   readonly reconciliation: Reconciliation | null;
-  /** Do its answers tell a replay from another execution? Null: not known, or there are books that do. */
+  /** Do its responses distinguish a replay from a second execution? Null: unknown, or the ground truth shows it. */
   readonly tellsReplays: boolean | null;
 }
 
@@ -80,7 +80,7 @@ export interface InvariantVerdict {
 export interface Judgement {
   readonly history: RunHistory;
   readonly result: Result;
-  /** Why the run as a whole proves less than its parts. */
+  /** Why the run as a whole is inconclusive, apart from its scenarios. */
   readonly reasons: readonly string[];
   readonly scenarios: readonly ScenarioVerdict[];
   readonly invariants: readonly InvariantVerdict[];
@@ -94,14 +94,14 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[]): J
   const result = combine(reasons.length > 0 ? [...results, "inconclusive"] : results);
   const isClockSet = Math.abs(history.clockSetMs) > CLOCK_SET_MS_MAX;
   if (result === "fail" && isClockSet) reasons.push(clockReason(history));
-  const isDoubtful = history.hasGaps || history.ending === "failed" || isClockSet;
+  const isUnreliable = history.hasGaps || history.ending === "failed" || isClockSet;
   const verdicts = invariants.map((invariant) => overall(invariant, scenarios));
   const violated = verdicts.filter((one) => one.result === "fail").map(({ invariant }) => invariant.id);
   announceVerdict({ name: history.run?.target ?? "", violated });
   return {
     history,
-    // With evidence missing in the middle, or when the lab itself gave way, a violation may only seem to be one.
-    result: result === "fail" && isDoubtful ? "inconclusive" : result,
+    // If the history has gaps or the test environment failed, a violation may be a false alarm.
+    result: result === "fail" && isUnreliable ? "inconclusive" : result,
     reasons,
     scenarios,
     invariants: verdicts,
@@ -124,10 +124,12 @@ export function judgeScenarios(
   return exhaustion.size === 0 ? verdicts : scenarios.map(judgeOne);
 }
 
-/** Without its database a target can keep no promise: what it then answered accuses the lab. */
+/** A target without its database cannot keep any promise. Its violations then come from the test environment. */
 const ENVIRONMENT_LOST: Verdict = {
   result: "inconclusive",
-  reason: "what looks like a violation may come from what the lab lost while the scenario was played",
+  reason:
+    "the test environment lost one of its components during this scenario, which may " +
+    "have caused what looks like a violation",
 };
 
 function judgeScenario(
@@ -208,11 +210,12 @@ function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
   );
 }
 
-/** A target whose reconciler is that quick has no such moment, or hardly ever. */
+/** Notes faults that missed their phase because the target's reconciler finished the operation first. */
 function forestalledNotes({ scenario, forestalledFaults: [first, ...others] }: History): readonly string[] {
   if (first === undefined) return [];
   return [
-    `${scenario.id}: ${counted(others.length + 1, "fault")} struck nothing, since the target's own reconciler had come first, such as ${first}`,
+    `${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because the target's own background ` +
+      `recovery finished the operation first, such as ${first}`,
   ];
 }
 
@@ -226,7 +229,7 @@ export function weight({ verdict, level, invariant, history }: Finding): Result 
   return !isLowered && verdict.violations.some(({ harm }) => harm !== undefined) ? "fail" : "pass";
 }
 
-/** Takes out the harm that the publisher documents, each limit in its own situation alone. */
+/** Removes the violations that a documented limit covers. Each limit applies only in its own situation. */
 function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdict" | "limited"> {
   const { limits = [] } = history.run;
   if (verdict.result !== "fail" || limits.length === 0) return { verdict, limited: [] };
@@ -240,7 +243,7 @@ function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdi
   return { verdict: verdictOf(verdict.checked, left, ""), limited };
 }
 
-/** A reconciliation that fails proves nothing about the target. */
+/** An error in the reconciliation proves nothing about the target. */
 function reconcileSafely(history: History, exhaustion: Exhaustion): Reconciliation | Error {
   try {
     return reconcile(history, exhaustion);
@@ -249,11 +252,11 @@ function reconcileSafely(history: History, exhaustion: Exhaustion): Reconciliati
   }
 }
 
-/** A scenario names what it is there to look at; not having looked proves nothing. */
+/** A scenario names the invariants that it exercises. If one had nothing to check, the scenario proves nothing. */
 function notExercised({ scenario }: History, findings: readonly Finding[]): string[] {
   return findings.flatMap(({ invariant, verdict }) =>
     verdict.result === "skip" && scenario.exercises.includes(invariant.id) && !verdict.excused
-      ? [`${invariant.id} was to be exercised and looked at nothing: ${verdict.reason}`]
+      ? [`this scenario should test ${invariant.id}, but there was nothing to check: ${verdict.reason}`]
       : [],
   );
 }
@@ -280,7 +283,7 @@ function overall(invariant: Invariant, scenarios: readonly ScenarioVerdict[]): I
   const violations: { scenario: string; violation: Violation }[] = [];
   for (const { verdict, history } of findings) {
     if ("checked" in verdict) checked += verdict.checked;
-    // Why another scenario skipped it does not say why it is inconclusive.
+    // If the result is inconclusive, the skip reasons of other scenarios do not explain it.
     if ("reason" in verdict && (result !== "inconclusive" || verdict.result === result)) reasons.add(verdict.reason);
     if (verdict.result !== "fail") continue;
     for (const violation of verdict.violations) violations.push({ scenario: history.scenario.id, violation });

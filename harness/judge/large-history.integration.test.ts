@@ -4,7 +4,7 @@ import { historyOf } from "../recording/history-builder.ts";
 import { invariants } from "./invariants/list.ts";
 import { judge } from "./judge.ts";
 
-/** Half of them on one key: what a check that compares all with all does not survive. */
+/** Half of them use one key, which a check that compares all pairs cannot handle. */
 test("200,000 attempts are judged in one pass, 100,000 of one key among them", () => {
   const each = 100_000;
   const sketch = new HistorySketch();

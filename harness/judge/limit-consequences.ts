@@ -1,6 +1,6 @@
 /**
- * A documented limit also covers what follows from its harm. An operation that may take effect twice has two answers, so
- * that its retries cannot all get the first one.
+ * A documented limit also covers what follows from its harm. An operation that may take effect twice has two responses,
+ * so that its retries cannot all get the first one.
  */
 import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 

@@ -7,7 +7,7 @@ import { judge } from "./judge.ts";
 
 const LIMIT: Limit = { harm: "twice", when: "after-eviction", says: "Keys may be evicted", source: "docs" };
 
-/** An operation is answered, something strikes the store, and a retry executes the operation again. */
+/** An operation is completed, a fault hits the store, and a retry executes the operation again. */
 function verdictAfter(fault: string | null, limits: readonly Limit[]) {
   const sketch = new HistorySketch().attempt({}, 0, 20, answer(201, { id: 1 }));
   if (fault !== null) sketch.fault(fault, {}, 30, 40);
@@ -26,7 +26,7 @@ function verdictAfter(fault: string | null, limits: readonly Limit[]) {
   };
 }
 
-test("a documented harm covers what follows from it, when its fault struck between two attempts", () => {
+test("a documented harm covers what follows from it, when its fault fired between two attempts", () => {
   expect(verdictAfter("store-evicts", [])).toMatchObject({ broken: expect.arrayContaining(["replay-is-identical"]) });
   expect(verdictAfter("store-evicts", [LIMIT])).toEqual({ broken: [], limited: 1 });
 });

@@ -96,7 +96,7 @@ describe("a key is", () => {
     expect(classes(two.books([...one, effect("other")]))).toEqual(["duplicated", "duplicated"]);
   });
 
-  test("as good as its operations, where several share a reference on purpose", () => {
+  test("as good as its operations, where several share a marker on purpose", () => {
     const twins = new HistorySketch()
       .attempt({ operation: "one", key: "1", reference: "op" }, 0, 20)
       .attempt({ operation: "two", key: "2", reference: "op" }, 0, 20);
@@ -131,7 +131,7 @@ test("an unresolved key is listed with all that is known", () => {
   ]);
 });
 
-test("without books nothing is compared, and the reason is given", () => {
+test("without ground truth nothing is compared, and the reason is given", () => {
   const blind = reconcile(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20).build());
   expect(blind.reason).toBe("the target file names no books (effects)");
   expect(together([blind]).reason).toBe(blind.reason);

@@ -1,7 +1,7 @@
 /**
- * Three-way reconciliation: what the client was told, what the books and the processor hold, and what the key
- * record says, held against each other for every reference at the end of a run. The invariants say which promise
- * was broken; this says of every key what became of it, so that none is passed over.
+ * Three-way reconciliation at the end of a run. For every marker it compares what the client was told, what the
+ * database and the processor hold, and what the key record says. The invariants say which promise was broken. This
+ * classifies every key, so that none is overlooked.
  */
 
 import type { History } from "../model/run/history.ts";
@@ -21,48 +21,54 @@ import { totalsOf, wrongTotalOf } from "./evidence/totals.ts";
 import { type Exhaustion, isExhausted } from "./exhaustion.ts";
 
 const CLASSES = [
-  /** Acknowledged, and the books hold it once. */
+  /** Acknowledged, and in the database once. */
   "exactly-once",
   /** More effects, charges, or additions to a total than requests; or another payload of its key took effect too. */
   "duplicated",
-  /** Acknowledged and not in the books, or not charged; charged and completed without an effect; or valid and refused after a fault. */
+  /**
+   * Acknowledged and not in the database, or not charged; charged and completed without an effect; or valid and refused
+   * after a fault.
+   */
   "lost",
-  /** Only ever rejected, and in the books or charged nevertheless. */
+  /** Rejected in all attempts, but in the database or charged. */
   "ghost",
-  /** Rejected for certain, and not in the books. */
+  /** Certainly rejected, and not in the database. */
   "refused",
-  /** The client never learned it for certain; the books agree on one, or on none. */
+  /** The client never learned the outcome, and all sources agree on one effect or on none. */
   "resolved-unknown",
-  /** The client never learned it, and the books disagree or are not done with it; or they contradict the client. */
+  /**
+   * The client never learned the outcome, and the sources disagree or show unfinished work; or they contradict the
+   * client.
+   */
   "unresolved-unknown",
 ] as const;
 
 export type KeyClass = (typeof CLASSES)[number];
 type Counts = Readonly<Record<KeyClass, number>>;
 
-/** A key whose fate the history does not show, with all that is known about it. */
+/** A key whose outcome the history does not show, with all that is known about it. */
 export interface UnresolvedKey {
   readonly scenario: string;
   readonly reference: string;
   readonly key: string | null;
   readonly lastAnswer: string;
   readonly effects: number;
-  /** Null: no call to the processor is expected, or its account is not known. */
+  /** Null: no call to the processor is expected, or its log is not known. */
   readonly charges: number | null;
-  /** Null: no record, or no books of them. */
+  /** Null: there is no record, or the target file names no `records`. */
   readonly record: string | null;
 }
 
 export interface Reconciliation {
   readonly counts: Counts;
-  /** Outlived their retention, so that a second execution would have been right. */
+  /** Keys that outlived their retention, so that a second execution was allowed. */
   readonly notCompared: number;
   readonly unresolved: readonly UnresolvedKey[];
   /** Why nothing was compared, or null. */
   readonly reason: string | null;
 }
 
-/** Nothing was compared, for a reason. */
+/** An empty reconciliation, with the reason why nothing was compared. */
 export function notReconciled(reason: string): Reconciliation {
   return { counts: noCounts(), notCompared: 0, unresolved: [], reason };
 }
@@ -77,12 +83,12 @@ export function reconcile(history: History, exhaustion: Exhaustion = new Set()):
   for (const use of uses) {
     const count = effectCountOf(history, use);
     if (count === null) continue;
-    const books = booksOf(history, use, count);
-    const found = classOf(use, books, evidence);
+    const holdings = holdingsOf(history, use, count);
+    const found = classOf(use, holdings, evidence);
     counts[found] += 1;
-    // What a target makes of a value that it may refuse is no reason to doubt the run.
+    // How a target treats a value that it may refuse does not make the run inconclusive.
     const isOdd = use.attempts.every(({ attempt }) => isVariation(attempt));
-    if (found === "unresolved-unknown" && !isOdd) unresolved.push(listed(history, use, books));
+    if (found === "unresolved-unknown" && !isOdd) unresolved.push(listed(history, use, holdings));
   }
   const all = referenceUses(history).length;
   return { counts, notCompared: all - uses.length, unresolved, reason: null };
@@ -95,7 +101,7 @@ function effectCountOf(history: History, use: ReferenceUse): number | null {
   return totals.length === 0 ? null : Number(totals.some(({ state }) => state !== "missing"));
 }
 
-/** Of a whole run. */
+/** Combines the reconciliations of a whole run. */
 export function together(parts: readonly Reconciliation[]): Reconciliation {
   const counts = noCounts();
   for (const part of parts) for (const name of CLASSES) counts[name] += part.counts[name];
@@ -104,7 +110,7 @@ export function together(parts: readonly Reconciliation[]): Reconciliation {
     counts,
     notCompared: parts.reduce((sum, part) => sum + part.notCompared, 0),
     unresolved: parts.flatMap((part) => part.unresolved),
-    reason: compared.length > 0 ? null : (parts[0]?.reason ?? "no scenario was played"),
+    reason: compared.length > 0 ? null : (parts[0]?.reason ?? "no scenario ran"),
   };
 }
 
@@ -114,16 +120,16 @@ function noCounts(): Record<KeyClass, number> {
   return counts as Record<KeyClass, number>;
 }
 
-/** What the invariants conclude from all attempts together, by reference. */
+/** What the invariants conclude from all attempts together, by marker. */
 interface Evidence {
   /** One of several payloads that took effect under one key, or added to a total more than once. */
   readonly doubled: ReadonlySet<string>;
   readonly acknowledged: ReadonlySet<string>;
   readonly lost: ReadonlySet<string>;
   readonly ghosts: ReadonlySet<string>;
-  /** Only ever rejected. */
+  /** Rejected in all attempts. */
   readonly rejected: ReadonlySet<string>;
-  /** The last reading holds a completed record of their key, beyond doubt theirs, and no effect. */
+  /** The last snapshot has a completed record that certainly belongs to their key, but no effect. */
   readonly withoutEffect: ReadonlySet<string>;
 }
 
@@ -165,19 +171,19 @@ function completedWithoutEffect(history: History): ReadonlySet<string> {
   return found;
 }
 
-/** What the books hold of one reference. */
+/** What the ground truth holds for one marker. */
 interface Holdings {
   readonly effects: number;
   readonly charged: number | null;
-  /** Some of its requests call no processor: equal ones on two routes may have one reference. */
+  /** Some of its requests call no processor: equal ones on two routes may have one marker. */
   readonly isPartlyCharged: boolean;
-  /** Undefined: no record, or no books of them. */
+  /** Undefined: there is no record, or the target file names no `records`. */
   readonly states: readonly string[] | undefined;
   readonly isCompleted: boolean;
   readonly isInProgress: boolean;
 }
 
-function booksOf(history: History, use: ReferenceUse, effects: number): Holdings {
+function holdingsOf(history: History, use: ReferenceUse, effects: number): Holdings {
   const states = statesOf(history, use);
   const isDone = (state: string): boolean => history.run.completedStates.includes(state);
   return {
@@ -190,7 +196,7 @@ function booksOf(history: History, use: ReferenceUse, effects: number): Holdings
   };
 }
 
-/** A target file names the completed states alone; of the others only the usual words tell work from failure. */
+/** A target file names only the completed states. These usual words tell running states from failed ones. */
 const IN_PROGRESS = /progress|process|pending|start|running|lock|claim|held|unknown/i;
 
 function chargedOf(history: History, { reference, attempts }: ReferenceUse): number | null {
@@ -206,45 +212,45 @@ function statesOf({ records, contract }: History, { operations }: ReferenceUse):
   const found: string[] = [];
   for (const key of keys) {
     found.push(...(records.value.get(key) ?? []));
-    // Looked at as well, if it is another one.
+    // If the normalized key differs, the loop visits it too.
     keys.add(keyAsTaken(contract, key));
   }
   return found.length > 0 ? found : undefined;
 }
 
-function classOf({ reference, requests }: ReferenceUse, books: Holdings, evidence: Evidence): KeyClass {
-  const { effects, charged } = books;
+function classOf({ reference, requests }: ReferenceUse, holdings: Holdings, evidence: Evidence): KeyClass {
+  const { effects, charged } = holdings;
   if (effects > requests || (charged ?? 0) > requests) return "duplicated";
   if (evidence.doubled.has(reference)) return "duplicated";
   if (evidence.lost.has(reference)) return "lost";
   if ((charged ?? 0) > 0 && evidence.withoutEffect.has(reference)) return "lost";
   if (evidence.ghosts.has(reference)) return "ghost";
-  if (isContradictory(books)) return "unresolved-unknown";
+  if (isContradictory(holdings)) return "unresolved-unknown";
   if (evidence.acknowledged.has(reference)) return "exactly-once";
   return evidence.rejected.has(reference) && effects === 0 ? "refused" : "resolved-unknown";
 }
 
-/** The processor and the ledger differ, an effect's record is not completed, or someone is still at it. */
-function isContradictory(books: Holdings): boolean {
-  const { effects, charged, isPartlyCharged, states, isCompleted, isInProgress } = books;
+/** The processor and the database differ, an effect's record is not completed, or the key is still in progress. */
+function isContradictory(holdings: Holdings): boolean {
+  const { effects, charged, isPartlyCharged, states, isCompleted, isInProgress } = holdings;
   if (charged !== null && (isPartlyCharged ? charged > effects : charged !== effects)) return true;
   if (effects > 0 && states !== undefined && !isCompleted) return true;
   return effects === 0 && isInProgress;
 }
 
-function listed(history: History, { reference, attempts }: ReferenceUse, books: Holdings): UnresolvedKey {
+function listed(history: History, { reference, attempts }: ReferenceUse, holdings: Holdings): UnresolvedKey {
   return {
     scenario: history.scenario.id,
     reference,
     key: attempts.find(({ attempt }) => attempt.key !== null)?.attempt.key ?? null,
     lastAnswer: lastResponse(history, attempts),
-    effects: books.effects,
-    charges: books.charged,
-    record: books.states?.join(", ") ?? null,
+    effects: holdings.effects,
+    charges: holdings.charged,
+    record: holdings.states?.join(", ") ?? null,
   };
 }
 
-/** The last that tells something: a success, or else what came last. */
+/** The most informative response: the last success, or else the last outcome. */
 function lastResponse(history: History, attempts: ReferenceUse["attempts"]): string {
   const last = attempts.findLast((one) => isSuccess(history, one)) ?? attempts.at(-1);
   if (last === undefined) return "none";

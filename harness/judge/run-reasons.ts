@@ -1,4 +1,4 @@
-/** Why a run as a whole proves less than its scenarios. */
+/** Reasons why a whole run is inconclusive, apart from its scenarios. */
 
 import type { RunHistory } from "../model/run/history.ts";
 import type { Result } from "../model/run/invariant.ts";
@@ -11,18 +11,19 @@ interface Judged {
 
 export function runReasons(history: RunHistory, scenarios: readonly Judged[]): string[] {
   const reasons: string[] = [];
-  if (history.run === null) reasons.push("the history does not say which run it is of");
-  if (history.attempts === 0) reasons.push("nothing was looked at: the history holds no attempt");
+  if (history.run === null) reasons.push("the history does not say which run it belongs to");
+  if (history.attempts === 0) reasons.push("nothing was checked: the history contains no request");
   if (history.ending !== "done") reasons.push(endingReason(history));
   if (history.damage.length > 0) reasons.push(`parts of the history could not be read: ${history.damage[0]}`);
   if (scenarios.length > 0 && scenarios.every(({ result }) => result === "skip")) {
     reasons.push("every scenario was skipped");
   }
   reasons.push(...undeclaredCallReasons(history));
-  const telling = scenarios.map((scenario) => scenario.tellsReplays);
-  if (telling.includes(false) && !telling.includes(true)) {
+  const distinguishable = scenarios.map((scenario) => scenario.tellsReplays);
+  if (distinguishable.includes(false) && !distinguishable.includes(true)) {
     reasons.push(
-      "every operation was answered alike and no answer says that it is a replay, so that a second execution looks like one: name the books (`effects`), or the marker (`replay.marker`)",
+      "every operation got the same response and no response is marked as a replay, so a second execution would " +
+        "look like a replay: add `effects` or `replay.marker` to the target file",
     );
   }
   return reasons;
@@ -31,7 +32,10 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
 export function clockReason({ clockSetMs }: RunHistory): string {
   const way = clockSetMs > 0 ? "forward" : "back";
   const seconds = (Math.abs(clockSetMs) / 1000).toFixed(1);
-  return `the machine's clock was set ${way} by ${seconds} s in mid-run, or the machine slept: keys and leases may have ended at another time than the contract says; run it again`;
+  return (
+    `the machine's clock was set ${way} by ${seconds} s during the run, or the machine slept: keys and leases may ` +
+    "have expired earlier or later than the contract says; run it again"
+  );
 }
 
 function endingReason({ ending, endingMessage }: RunHistory): string {

@@ -15,6 +15,6 @@ test("a scenario whose client gave up on a slow request does not pass", () => {
   expect(scenarioReasons(toldToWait().build())).toEqual([expect.stringContaining("1 client gave up")]);
 });
 
-test("a client that got its response after the wait leaves no doubt", () => {
+test("a client that got its response after the wait does not make the scenario inconclusive", () => {
   expect(scenarioReasons(toldToWait().attempt(retry, 900, 910).build())).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Why a scenario proves less than it set out to, whatever its invariants found. */
+/** Reasons why a scenario is inconclusive, whatever its invariants found. */
 
 import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
@@ -16,10 +16,10 @@ export function scenarioReasons(history: History): string[] {
   const { scenario, attempts, missedFaults } = history;
   const reasons: string[] = [];
   if (scenario.skipped !== null) reasons.push(scenario.skipped);
-  if (!scenario.finished) reasons.push("the scenario was not played to its end");
-  if (attempts.length === 0) reasons.push("no attempt was made");
+  if (!scenario.finished) reasons.push("the scenario did not run to its end");
+  if (attempts.length === 0) reasons.push("no request was sent");
   if (scenario.unraced > 0)
-    reasons.push(`${counted(scenario.unraced, "burst")} never overlapped, however often repeated`);
+    reasons.push(`the requests of ${counted(scenario.unraced, "burst")} never overlapped, even after repeats`);
   for (const { endpoint, belowFloor } of history.explored) if (belowFloor) reasons.push(`${endpoint}: ${belowFloor}`);
   const lost = credentialsLostAt(history);
   if (lost !== null) {
@@ -29,28 +29,30 @@ export function scenarioReasons(history: History): string[] {
   }
   if (missedFaults.length > 0) {
     reasons.push(
-      `${counted(missedFaults.length, "fault")} never struck: ${[...new Set(missedFaults)].slice(0, 3).join("; ")}`,
+      `${counted(missedFaults.length, "fault")} never fired: ${[...new Set(missedFaults)].slice(0, 3).join("; ")}`,
     );
   }
   const unanswered = attempts.filter((recorded) => isUnexplained(history, recorded));
   if (unanswered.length > attempts.length * UNANSWERED_SHARE_MAX) {
     const how = [...new Set(unanswered.map(({ outcome }) => describe(outcome)))].join(", ");
     reasons.push(
-      `${unanswered.length} of ${attempts.length} attempts got no answer, and no fault that was at work explains it (${how})${resetsIn(unanswered)}`,
+      `${unanswered.length} of ${attempts.length} attempts got no response, and no active fault explains it ` +
+        `(${how})${resetsIn(unanswered)}`,
     );
   }
   return [...reasons, ...gaveUpReasons(history), ...unfollowedReasons(history)];
 }
 
-/** A burst is as many connections at one moment, and a close with bytes unread is a reset. */
+/** A burst opens many connections at once, and closing a connection with unread bytes causes a reset. */
 function resetsIn(unanswered: readonly Recorded[]): string {
   const isReset = unanswered.some(({ outcome }) => outcome.kind === "indeterminate" && outcome.reason === "reset");
   return isReset
-    ? "; a server resets connections that come at once where its listen backlog is short, and one that it closes before it has read the request"
+    ? "; a server resets simultaneous connections if its listen backlog is too short, or if it closes them before " +
+        "it has read the request"
     : "";
 }
 
-/** No answer, though neither the client hung up nor a fault stood in the way. */
+/** True if there was no response, although the client did not disconnect and no fault explains it. */
 function isUnexplained(history: History, recorded: Recorded): boolean {
   const { outcome } = recorded;
   if (outcome.kind === "responded") return false;
@@ -59,13 +61,14 @@ function isUnexplained(history: History, recorded: Recorded): boolean {
   return explanationOf(history, recorded, ["fault"]) === null;
 }
 
-/** If it is unknown what became of a key, the scenario does not pass, whatever the invariants found. */
+/** If the outcome of a key is unknown, the scenario does not pass, whatever the invariants found. */
 export function unresolvedReasons({ unresolved }: Reconciliation): string[] {
   const [first] = unresolved;
   if (first === undefined) return [];
   const { reference, lastAnswer, effects, charges, record } = first;
   const charged = charges === null ? "" : `, ${counted(charges, "charge")}`;
   return [
-    `what became of ${counted(unresolved.length, "key")} is unresolved: ${reference} (${lastAnswer}; ${counted(effects, "effect")}${charged}, record ${record ?? "none"})`,
+    `the outcome of ${counted(unresolved.length, "key")} is unresolved: ${reference} (${lastAnswer}; ` +
+      `${counted(effects, "effect")}${charged}, record ${record ?? "none"})`,
   ];
 }

@@ -39,8 +39,8 @@ export function concludeSearch<Batch extends Judged>(
   }
   if (failed.some((one) => provenHarms(one).length > 0)) return { scenarios: batches, reasons: [] };
   const reason = `${violatedIn(failed)} failed, but no repeat confirmed it. Use \`replay\` to try more often`;
-  const doubted = (one: Batch): Batch => ({ ...one, result: "inconclusive", reasons: [reason, ...one.reasons] });
-  return { scenarios: batches.map((one) => (failed.includes(one) ? doubted(one) : one)), reasons: [reason] };
+  const unconfirmed = (one: Batch): Batch => ({ ...one, result: "inconclusive", reasons: [reason, ...one.reasons] });
+  return { scenarios: batches.map((one) => (failed.includes(one) ? unconfirmed(one) : one)), reasons: [reason] };
 }
 
 /** The batches of new sequences that ran to their end. */

@@ -1,4 +1,4 @@
-/** What the invariants of clients share: their type, and the words of a violation. */
+/** The type of client invariants, and helpers for their violation messages. */
 import type { Place } from "../../model/client/client.ts";
 import type { ClientRequest } from "../../model/client/client-history.ts";
 import type { Invariant, Proof, Violation } from "../../model/run/invariant.ts";
@@ -18,14 +18,14 @@ export function shownBy(witnesses: readonly ClientRequest[], proof: Proof & { re
 export function responseText({ disturbance, answer, status, retryAfterMs }: ClientRequest): string {
   if (disturbance?.startsWith("kill")) return "SIGKILL";
   if (disturbance === "reset") return "a reset connection";
-  if (disturbance === "truncated") return "a truncated answer";
-  if (disturbance === "lost") return "a lost answer";
-  if (answer === "unanswered") return "no answer in time";
+  if (disturbance === "truncated") return "a truncated response";
+  if (disturbance === "lost") return "a lost response";
+  if (answer === "unanswered") return "no response in time";
   const wait = retryAfterMs === null ? "" : ` with Retry-After: ${retryAfterMs / 1000}`;
   return `${status}${answer === "conflict" ? " (in progress)" : ""}${wait}`;
 }
 
-/** As it stands in a client file. */
+/** Formats a place as in a client file. */
 export function placeText(place: Place): string {
   const parts = Object.entries(place).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
   return `{ ${parts.join(", ")} }`;

@@ -31,7 +31,7 @@ export interface ClientScenarioVerdict {
   readonly rounds: readonly Round[];
   readonly result: Result;
   readonly reasons: readonly string[];
-  /** Ids of the invariants that it shows broken. */
+  /** Ids of the invariants that this scenario violated. */
   readonly failed: readonly string[];
 }
 
@@ -77,11 +77,17 @@ function judgeScenario(
 ): ClientScenarioVerdict {
   const rounds = history.rounds.filter((round) => round.scenario === scenario.id);
   if (rounds.length === 0) {
-    return { scenario, rounds, result: "skip", reasons: [scenario.skipped ?? "the run ended before"], failed: [] };
+    return {
+      scenario,
+      rounds,
+      result: "skip",
+      reasons: [scenario.skipped ?? "the run ended before this scenario"],
+      failed: [],
+    };
   }
   const broken = findings.filter(({ violations }) => violations.some((one) => one.scenario === scenario.id));
   const isCutShort = history.reasons.length > 0 && history.rounds.at(-1) === rounds.at(-1);
-  const reasons = [...warningsOf(scenario.id, rounds), ...(isCutShort ? ["the run ended here"] : [])];
+  const reasons = [...warningsOf(scenario.id, rounds), ...(isCutShort ? ["the run ended during this scenario"] : [])];
   const result = broken.some(({ level }) => level === "must") ? "fail" : reasons.length > 0 ? "inconclusive" : "pass";
   return { scenario, rounds, result, reasons, failed: broken.map(({ invariant }) => invariant.id) };
 }

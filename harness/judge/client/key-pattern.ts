@@ -12,7 +12,7 @@ export interface SeenKey {
 const RANDOM_BITS_MIN = 30;
 /** A clock in nanoseconds changes fewer bits than this during a run. */
 const CLOCK_BITS_MAX = 52;
-/** So many random keys are in ascending order once in 3,600,000 runs. */
+/** This many random keys are in ascending order only once in 3,600,000 runs. */
 const ASCENDING_MIN = 10;
 const COUNTER_MAX = 2_000;
 const DAY_MS = 86_400_000;

@@ -1,4 +1,4 @@
-/** What the reader of a client's report should know, and what does not change the verdict. */
+/** Notes for the report of a client. They do not change the verdict. */
 import { responseText } from "./client-invariant.ts";
 import { type Conduct, lastOf } from "./operations.ts";
 
@@ -16,17 +16,22 @@ export function notesOn({ run, rounds, operations }: Conduct): readonly string[]
   return [
     ...(isBatch && !run.namesOutcomes
       ? [
-          "each start makes several operations, so its exit code was not judged. If 0 means that all succeeded, write `outcome: { exit: { 0: succeeded } }` into a client file",
+          "each run of the program makes several operations, so its exit code was not judged. If 0 means that all " +
+            "succeeded, write `outcome: { exit: { 0: succeeded } }` into a client file",
         ]
       : []),
     ...(answers.length > 0 ? [`the client did not send its operation again after ${answers.join(", ")}`] : []),
     ...(hasWaited
       ? [
-          "the client waited for the slow answer. To see what it does after its timeout, raise `slowMs` in the client file",
+          "the client waited for the slow response. To see what it does after its " +
+            "timeout, raise `slowMs` in the client file",
         ]
       : []),
     ...(isUnnamed
-      ? ["some requests have no value at `operation`, so their starts and bodies tell operations apart"]
+      ? [
+          "some requests have no value at `operation`, so Idemproof tells operations " +
+            "apart by program run and request body",
+        ]
       : []),
   ];
 }

@@ -1,4 +1,4 @@
-/** Finds out which requests of a client belong to one operation. Keys alone cannot say it: they are what is judged. */
+/** Groups the requests of a client into operations. The keys alone cannot decide that, because they are under test. */
 
 import { grouped } from "../../core/grouped.ts";
 import {
@@ -13,7 +13,7 @@ export interface ClientOperation {
   readonly round: Round;
   /** In order of arrival. */
   readonly requests: readonly [ClientRequest, ...ClientRequest[]];
-  /** An earlier start left it without a final answer, and this one took it up again. */
+  /** An earlier start left it without a final response, and this start resumed it. */
   readonly isResumed: boolean;
 }
 
@@ -64,7 +64,7 @@ function onOneRoute(sent: Attempts, usualCount: number): readonly Attempts[] {
 }
 
 /**
- * An equal body under a new key is a retry only if the earlier key never comes again and has no final answer, or was
+ * An equal body under a new key is a retry only if the earlier key never comes again and has no final response, or was
  * sent before a kill. The start must also have more keys than usual. Otherwise it is a second, equal purchase.
  */
 function byKeyAndBody(sent: readonly ClientRequest[], usualCount: number): readonly Attempts[] {
@@ -94,7 +94,7 @@ function isUnfinished(requests: ClientOperation["requests"]): boolean {
   return !isFinal(lastOf(requests));
 }
 
-/** A slow answer may have come in the moment in which the client gave up. */
+/** A slow response may have arrived just as the client gave up. */
 export function isFinal({ answer, disturbance }: ClientRequest): boolean {
   return (answer === "success" || answer === "refusal") && disturbance !== "slow";
 }

@@ -19,13 +19,15 @@ export function abandonedNotes({ contract, operations, endlessKeys, scenario, ru
   if (first === undefined) return [];
   const waited = Math.max(...abandoned.map(({ tries }) => waitedFor(tries)));
   if (waited >= (isLong ? assumedLeaseMs(contract) : (run.patienceMs ?? PATIENCE_MS)) * 1000) return [];
-  const why = isLong ? "The lease is longer" : "The contract documents no lease";
+  const why = isLong ? "The lease is longer than that" : "The contract documents no lease";
   return [
-    `${scenario.id}: ${counted(abandoned.length, "key")} had no final answer when the clients stopped after up to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}`,
+    `${scenario.id}: ${counted(abandoned.length, "key")} had no final response when the clients stopped after up ` +
+      `to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not ` +
+      `decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}`,
   ];
 }
 
-/** Without a fault, a client that stops while it is told to wait for a slow request has not seen what it came for. */
+/** Without a fault, the scenario proves nothing about a client that gave up while a slow request was in progress. */
 export function gaveUpReasons({ contract, operations, faults }: History): readonly string[] {
   if (faults.length > 0) return [];
   const stopped = operations.flatMap((operation) => {

@@ -1,4 +1,4 @@
-/** Operations that were rejected, and what the others allow the books to hold. */
+/** Finds rejected operations, and how many effects the other operations may have. */
 
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
@@ -19,10 +19,10 @@ import {
 } from "./responses.ts";
 import { hasLeftItsKey } from "./slow-machine.ts";
 
-/** What the attempts of one reference allow the books to hold. */
+/** How many effects the attempts of one marker may have. */
 export interface Acceptance {
   allowed: number;
-  /** Of each operation that was only ever rejected, or that was in the end, the first rejection that left nothing open. */
+  /** The first final rejection of each operation that was rejected in all attempts or in the last one. */
   readonly rejections: Recorded[];
 }
 
@@ -40,10 +40,13 @@ export const acceptanceByReference = oncePerHistory((history): ReadonlyMap<strin
 });
 
 function rejectionOf(history: History, { attempts }: OperationRecord): Recorded | undefined {
-  return attempts.find((one) => isRejectedForGood(history, one)) ?? attempts.find(hasResponse);
+  return attempts.find((one) => isRejectedPermanently(history, one)) ?? attempts.find(hasResponse);
 }
 
-/** One for an operation that may have executed; one for each such attempt where no key, or none that still lives, joins them. */
+/**
+ * 1 for an operation that may have executed. Without a valid, unexpired key, each attempt that may have executed
+ * counts.
+ */
 function executionsAllowed(history: History, operation: OperationRecord): number {
   const { attempts, kinds } = operation;
   const isOneExecution =
@@ -54,8 +57,8 @@ function executionsAllowed(history: History, operation: OperationRecord): number
 }
 
 /**
- * A retry after all other attempts learns what became of the operation. Not where a decline frees the key: an
- * attempt that nobody waits for any longer may then try anew.
+ * A retry after all other attempts shows the outcome of the operation. The exception is a decline that releases the
+ * key: an attempt that its client has abandoned may then try again.
  */
 function isRejectedInTheEnd(history: History, { reference, attempts, kinds }: OperationRecord): boolean {
   const { contract } = history;
@@ -63,7 +66,7 @@ function isRejectedInTheEnd(history: History, { reference, attempts, kinds }: Op
   if (
     last === undefined ||
     explanationOf(history, last, ABOUT_THE_CALLER) !== null ||
-    !isRejectedForGood(history, last)
+    !isRejectedPermanently(history, last)
   )
     return false;
   if (wasDeclined(history, reference) && !keepsDeclines(contract)) return false;
@@ -74,13 +77,13 @@ function isRejectedInTheEnd(history: History, { reference, attempts, kinds }: Op
   );
 }
 
-function isRejectedForGood(history: History, recorded: Recorded): boolean {
+function isRejectedPermanently(history: History, recorded: Recorded): boolean {
   return isFinal(history.contract, recorded.outcome) && !mayHaveExecuted(history, recorded);
 }
 
 /**
- * Only a refusal rejects; other answers that are no success leave open what happened. So does "come back" where a fault may
- * have kept the target from finishing, or a processor has not said yet what it did: a process of its own may finish later.
+ * Only a refusal proves that nothing was executed. Other errors leave it open. So does "in progress" after a fault, or
+ * while the processor's outcome is unknown, because a background process may finish the work later.
  */
 function mayHaveExecuted(history: History, recorded: Recorded): boolean {
   if (jobOf(history, recorded)?.ending === "failed") return false;

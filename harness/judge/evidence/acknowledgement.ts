@@ -1,4 +1,4 @@
-/** Operations that were acknowledged, and how many effects there must be of them. */
+/** Finds acknowledged operations, and how many effects they must have. */
 
 import type { Recorded } from "../../model/run/history.ts";
 import { AFTER_RETENTION_MS } from "../../model/run/tolerances.ts";
@@ -13,28 +13,31 @@ import { isAlwaysNewAgain, isSuccess } from "./responses.ts";
 export interface Acknowledged {
   /** The first acknowledgement of each operation that must have taken effect on its own. */
   readonly witnesses: Recorded[];
-  /** By any of which the books may name the effects. */
+  /** The effects may have any of these markers. */
   readonly references: Set<string>;
 }
 
-/** What was acknowledged under one key, and when the last of it ended. */
+/** The operations that were acknowledged with one key, and when the last of them ended. */
 interface Use {
   readonly acknowledged: Acknowledged;
   usedUntil: Micros;
 }
 
 /**
- * Operations with one key that the contract does not promise to keep apart count as one, since the target may
- * rightly take the second for a retry of the first: callers that may share a scope, requests that differ in their
- * reference alone, which need not be fingerprinted, and, where only the key counts or a mismatch is undocumented, other
- * payloads too. Not where the key has to be a new one by then.
+ * Operations with one key count as one if the contract does not promise to keep them apart, because the target may
+ * treat the second as a retry. That covers:
+ * - callers that may share a scope,
+ * - requests that differ only in their marker, which need not be in the fingerprint,
+ * - different payloads, if only the key counts or mismatches are undocumented.
+ *
+ * They count separately if the key must have expired in between.
  */
 export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap<string, Acknowledged> => {
   const { contract } = history;
   const byReference = new Map<string, Acknowledged>();
   const uses = new Map<string, Use>();
   for (const { reference, attempts, lastAt } of history.operations) {
-    // With a changed field it may be the reference that was changed, and the effect has another name.
+    // The changed field may hold the marker, so that the effect has another one.
     const first = attempts.find(
       (one) =>
         one.attempt.payload.kind !== "changed" &&
@@ -71,7 +74,7 @@ function tellsPayloadsApart({ fingerprint, mismatch }: Contract): boolean {
   return fingerprint !== "none" && fingerprint !== "undocumented" && mismatch !== "undocumented";
 }
 
-/** Its key was left alone until it had to be forgotten. */
+/** True if the key was idle until it must have expired. */
 function isNewAgain(contract: Contract, usedUntil: Micros, { invokedAt }: Recorded): boolean {
   const { retentionMs } = contract;
   if (retentionMs === "undocumented" || !isAlwaysNewAgain(contract)) return false;

@@ -1,6 +1,6 @@
 /**
- * Requests that wait behind one that our fault holds up. Any request of a replica can do so once one of them waits: it may
- * need the same row, or queue for a connection or a worker that the waiters occupy.
+ * Finds requests that wait behind one that an injected fault blocks. Once one request of a replica waits, any other can
+ * too: it may need the same row, or queue for a connection or a worker that the waiting requests occupy.
  */
 import { isFreeze } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";

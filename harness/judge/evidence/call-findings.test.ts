@@ -93,12 +93,12 @@ test.each<[string, OutboundCall[], string[]]>([
   expect(judged(retried(lost), calls).kinds).toEqual(kinds);
 });
 
-test("a charge whose retries have another payload fails for good", () => {
+test("a charge whose retries have another payload fails permanently", () => {
   const { verdict } = judged(retried(lost, answer(502)), [charge(10), charge(40, { result: "mismatch" })]);
   expect(verdict).toMatchObject({ violations: [{ harm: "fails-for-good" }] });
 });
 
-test("a capture whose retries are refused under new keys fails for good", () => {
+test("a capture whose retries are refused under new keys fails permanently", () => {
   const calls = [charge(10, { isGuarded: true }), charge(40, { isGuarded: true, key: "other", result: "refused" })];
   expect(judged(retried(lost, answer(502)), calls).verdict).toMatchObject({ violations: [{ harm: "fails-for-good" }] });
   expect(judged(retried(lost), calls).verdict.result).toBe("pass");
@@ -122,7 +122,7 @@ test("a fault before the first mail does not explain the second", () => {
   expect(judged(retried().fault("kill-replica", { replica: 0 }, 0, 5), [mail(10), mail(40)]).kinds).toEqual(["twice"]);
 });
 
-test("a charge of an operation that was refused for good is found", () => {
+test("a charge of an operation that was refused permanently is found", () => {
   const { history } = judged(retried(answer(403), answer(403)).books([]), [charge(10)]);
   expect(noEffectWithoutAcceptance.check(history).result).toBe("fail");
 });

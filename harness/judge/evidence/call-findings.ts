@@ -185,7 +185,7 @@ function wasInterrupted({ contract }: History, one: Recorded): boolean {
   return isLate || one.attempt.condition === "fails" || one.outcome.kind === "indeterminate";
 }
 
-/** A handler goes on after its client has left. */
+/** A handler continues after its client has left. */
 function endOf({ outcome, completedAt }: Recorded): number {
   return outcome.kind === "indeterminate" ? Infinity : completedAt;
 }

@@ -1,4 +1,4 @@
-/** Puts what the calls of an operation show into words. */
+/** Turns findings about outbound calls into violations. */
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Proof, type Violation, violation } from "../../model/run/invariant.ts";
@@ -19,7 +19,7 @@ export function callViolations(history: History): readonly Violation[] {
   });
 }
 
-/** Of two operations with one marker, the later one has the harm. */
+/** If two operations share a marker, the later one is harmed. */
 function witnessesOf({ kind, use }: CallFinding): readonly Recorded[] {
   return kind === "shared-key" ? use.operations.toReversed().flatMap(({ attempts }) => attempts) : use.attempts;
 }
@@ -70,7 +70,7 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
       return {
         harm: isReplay ? "lost" : "fails-for-good",
         message: `${reference} called ${site} with the provider key ${JSON.stringify(excerpt(shared.key ?? ""))}, which ${other} had used, after ${sent}`,
-        expected: "a provider key of its own for each operation",
+        expected: "a different provider key for each operation",
         actual: `the provider ${isReplay ? `replayed the ${noun} of the other operation` : "refused the key"}`,
       };
     }

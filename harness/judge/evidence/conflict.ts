@@ -1,4 +1,4 @@
-/** Answers that certainly say "your duplicate is in flight", with everything that was sent under the same key text. */
+/** Finds responses that certainly mean "in progress", together with all attempts that used the same key. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { undocumented, type Verdict } from "../../model/run/invariant.ts";
@@ -15,24 +15,27 @@ import {
   withinRetention,
 } from "./responses.ts";
 
-/** Everything sent with one key, by whomever and wherever: more than the target may confuse, on purpose. */
+/**
+ * All attempts with one key, from any caller to any endpoint. This is deliberately more than the target may treat as
+ * one key.
+ */
 export interface KeyUse {
   readonly key: string;
   /** In order of invocation. */
   readonly attempts: readonly Recorded[];
-  /** One request of one caller to one endpoint: no answer can mean that the key belongs to another. */
+  /** All attempts are the same request from one caller to one endpoint, so no response can mean a mismatch. */
   readonly standsForOne: boolean;
   readonly conflicts: readonly Answered[];
   readonly others: readonly Recorded[];
 }
 
-/** Why no answer of this contract can be told to be a conflict, or null. */
+/** The skip verdict if this contract has no recognisable "in progress" response, or null. */
 export function withoutConflicts({ inFlight: { answers } }: Contract): Verdict | null {
-  if (answers === "undocumented") return undocumented("the answer while in flight");
+  if (answers === "undocumented") return undocumented("the response to a duplicate in flight");
   if (answers.length > 0) return null;
   return {
     result: "skip",
-    reason: "by the contract duplicates in flight are held back and never refused",
+    reason: 'by the contract a duplicate waits for the running request and never gets an "in progress" response',
     excused: true,
   };
 }
@@ -49,7 +52,7 @@ export const keyUses = oncePerHistory((history): readonly KeyUse[] => {
   return [...byText].map(([key, groups]) => keyUse(history, key, groups, shared.get(key) ?? groups[0]?.attempts ?? []));
 });
 
-/** Of keys that several groups use, since only together they are in order. */
+/** Only for keys that several groups use. Their attempts must be merged to be in order. */
 function attemptsByText(
   { contract, attempts }: History,
   groupsByText: ReadonlyMap<string, readonly KeyGroup[]>,
@@ -95,7 +98,7 @@ function isOneRequest({ contract }: History, groups: readonly KeyGroup[]): boole
   );
 }
 
-/** Does the contract say by which answers a key is refused that belongs to another of these requests? */
+/** Does the contract name the responses for a key that belongs to another of these requests? */
 function tellsOtherRequests({ mismatch, scope }: Contract, groups: readonly KeyGroup[]): boolean {
   if (mismatch === "undocumented") return false;
   return (["caller", "endpoint", "query"] as const).every(
@@ -104,13 +107,13 @@ function tellsOtherRequests({ mismatch, scope }: Contract, groups: readonly KeyG
   );
 }
 
-/** No contract says with which status. */
+/** The target may refuse an expired key, and no contract names the status for that. */
 function mayBeTurnedDownAsOld(contract: Contract, first: Recorded | undefined, recorded: Recorded): boolean {
   if (isAlwaysNewAgain(contract) || first === undefined) return false;
   return !withinRetention(contract, { attempts: [first, recorded] }).includes(recorded);
 }
 
-/** Many publishers give one status several meanings; an answer that can mean something else is not judged. */
+/** Many APIs give one status several meanings. A response that can mean something else is not judged. */
 function isCertainConflict(history: History, standsForOne: boolean, recorded: Recorded): recorded is Answered {
   return (
     isConflict(history.contract, recorded) &&
@@ -121,7 +124,7 @@ function isCertainConflict(history: History, standsForOne: boolean, recorded: Re
   );
 }
 
-/** An invalid payload that got a status of invalid payloads. */
+/** An invalid payload that got a validation error. */
 export function isRefusedAsInvalid(history: History, recorded: Recorded): boolean {
   return recorded.attempt.payload.kind === "invalid" && isValidationError(history, recorded);
 }

@@ -4,7 +4,7 @@ import type { Event } from "../../model/run/event.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { mayBeOfDeadConnection } from "./dead-connections.ts";
 
-/** Replica 0 has lost a request. Later a request of an order makes one statement, and gets a server error. */
+/** Replica 0 has lost a request. Later a request of an interleaving makes one statement, and gets a server error. */
 function isExplained(replica: number, result: string): boolean {
   const events = new HistorySketch()
     .fault("lost-holder", { replica: 0, operation: "lost" }, 1, 2)

@@ -1,12 +1,12 @@
-/** Whether equal bodies prove that two requests got one answer, or whether this target always answers the same. */
+/** Decides whether equal bodies prove a replay, or whether this target always sends the same body. */
 import type { History } from "../../model/run/history.ts";
 import { hasOrdinaryKey, ownerOf } from "./key-group.ts";
 import { plainText } from "./response-difference.ts";
 import { type Answered, isSuccess } from "./responses.ts";
 
 /**
- * Do bodies tell executions apart? They do where requests that differed in nothing but key and reference all
- * got different ones, key and reference themselves set aside: a body may only repeat what it was sent.
+ * Bodies distinguish executions if requests that differed only in key and marker all got different bodies. Key and
+ * marker are removed before the comparison, because a body may just echo them.
  */
 export class DistinguishableBodies {
   readonly #history: History;
@@ -50,7 +50,7 @@ function executionsByRequest(history: History): ReadonlyMap<string, Executions> 
   return byRequest;
 }
 
-/** Within one of these, groups differ in their key alone. */
+/** Groups with the same result differ only in their key. */
 function requestOf({ attempt: { caller, endpoint, query, payload } }: Answered): string {
   return JSON.stringify([caller, endpoint, query, payload]);
 }

@@ -1,4 +1,4 @@
-/** A receiver may refuse an expired signature with any 4xx. That answer says nothing about the message. */
+/** A receiver may refuse an expired signature with any 4xx. That response says nothing about the message. */
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { SIGNATURE_VALID_MS } from "../../model/run/tolerances.ts";

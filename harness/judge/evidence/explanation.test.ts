@@ -43,7 +43,7 @@ test.each<[Explanation, HistorySketch]>([
       .account([{ result: "declined" }])
       .books([]),
   ],
-])("%s explains an attempt only to those who accept it", (explanation, sketch) => {
+])("%s explains an attempt only for invariants that accept it", (explanation, sketch) => {
   expect(explained(sketch)).toBe(explanation);
   const others = EVERY.filter((one) => one !== explanation);
   expect(explained(sketch, others)).toBeNull();

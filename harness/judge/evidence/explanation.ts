@@ -1,6 +1,6 @@
 /**
- * What can explain an attempt that did not end as promised, although the target keeps its promises. An invariant lists the
- * explanations that it accepts, so a new one excuses nothing until an invariant names it.
+ * The causes that can explain an unexpected outcome of a correct target. Each invariant lists the explanations that it
+ * accepts, so a new one excuses nothing until an invariant names it.
  */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
@@ -13,9 +13,9 @@ import { hasLeftItsKey, mayBeOfBusyMachine, mayBeSlowness, mayHaveMissedProcesso
 import { isThrottledForAWhile } from "./throttled.ts";
 
 const EXPLAINS = {
-  /** A fault reached it, or a request that it waited behind. What each fault can reach stands in `fault-nature.ts`. */
+  /** A fault reached it, or a request that it waited behind. `fault-nature.ts` defines what each fault can reach. */
   fault: (history, recorded) => faultReach(history).lastTouching(recorded) !== null,
-  /** A fault reached it while it waited for its key. That the holder of the key was lost explains nothing here. */
+  /** A fault reached it while it waited for its key. The loss of the key's holder does not count here. */
   "fault-while-waiting": (history, recorded) =>
     faultReach(history).lastTouchingWaiter(recorded) !== null || isReconnecting(history, recorded),
   /** Its replica had not yet reconnected after a fault. */
@@ -27,11 +27,11 @@ const EXPLAINS = {
     hasLeftItsKey(history.contract, recorded) || mayHaveMissedProcessor(history, recorded),
   /** It got a slow server error while the machine lacked CPU. */
   "busy-machine": mayBeOfBusyMachine,
-  /** It got no answer, or a server error after its lease, and other requests waited for long too. */
+  /** It got no response, or a server error after its lease, and other requests were slow too. */
   "slow-machine": (history, recorded) => hasRunOutOfTime(history, recorded) && mayBeSlowness(history, recorded),
-  /** The client sent too much. */
+  /** The client exceeded a rate limit. */
   throttled: (history, recorded) => hasUnpromised(history, recorded, [429]),
-  /** The service limits its load, and says when to come back. */
+  /** The service limits its load, and says when to retry. */
   overloaded: (history, recorded) => isThrottledForAWhile(history, recorded),
   /** The credentials were refused, for example because they had expired. */
   credentials: (history, recorded) => hasUnpromised(history, recorded, [401, 403]),
@@ -41,7 +41,7 @@ const EXPLAINS = {
 
 export type Explanation = keyof typeof EXPLAINS;
 
-/** The answer speaks of the caller and says nothing about the key. */
+/** The response is about the caller and says nothing about the key. */
 export const ABOUT_THE_CALLER = ["throttled", "credentials"] as const satisfies readonly Explanation[];
 
 /** The run or its machine caused the error. */
@@ -61,12 +61,12 @@ export function explanationOf<Accepted extends Explanation>(
   return accepted.find((one) => EXPLAINS[one](history, recorded)) ?? null;
 }
 
-/** Where the lease is a time limit of the database, its end is an error in the middle of the request. */
+/** If the lease is a database timeout, its end causes an error in the middle of the request. */
 function hasRunOutOfTime({ contract }: History, recorded: Recorded): boolean {
   return recorded.outcome.kind === "indeterminate" || (isServerError(recorded) && hasOutlivedLease(contract, recorded));
 }
 
-/** One of these statuses, in an answer that the contract gives no other meaning. */
+/** One of these statuses, in a response that the contract gives no other meaning. */
 function hasUnpromised({ contract }: History, recorded: Recorded, statuses: readonly number[]): boolean {
   const { outcome } = recorded;
   return (

@@ -44,7 +44,7 @@ function refusedBeside(history: History, use: ReferenceUse, success: Answered): 
   );
   if (refusal === undefined || jobOf(history, success)?.ending === "failed") return null;
   const { extent, found } = groundTruthOf(history, use);
-  // Without an effect the success is what is false.
+  // Without an effect, the success is wrong and the refusal is not.
   if (extent === "nothing") return null;
   return { reference: use.reference, refusal, earlier: success, extent: "acknowledged", found };
 }

@@ -1,6 +1,6 @@
 /**
- * Which attempts a fault can explain. One that strikes a single operation explains nothing of others, one that
- * strikes a replica explains what went through that replica; an excuse that reaches further hides defects.
+ * Decides which attempts a fault can explain. A fault in one operation explains nothing about other operations. A fault
+ * in a replica explains only the requests to that replica. A wider excuse would hide defects.
  */
 import { type FaultName, type FaultNature, natureOf } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../model/run/history.ts";
@@ -11,23 +11,23 @@ import { keyText } from "./key-scope.ts";
 import { countUntil, lastTouching, type Span, type Spans, spansOf } from "./spans.ts";
 
 export interface FaultReach {
-  /** The last time, touching the attempt's own, in which a fault could reach it or had not been over for long. */
+  /** The last span that overlaps the attempt and in which a fault, or its aftermath, could reach it. */
   lastTouching(recorded: Recorded): Span | null;
   /** False if a fault reached it only through the locks of another request. */
   reachesDirectly(recorded: Recorded): boolean;
   /**
-   * The same for somebody who waits for the key: that its holder was killed, failed or stands still explains nothing,
-   * since that is what a lease is for.
+   * The same for an attempt that waits for the key. A killed, failed, or paused holder explains nothing here, because
+   * the lease exists for that case.
    */
   lastTouchingWaiter(recorded: Recorded): Span | null;
   /**
-   * The last moment, between two attempts of one operation, at which a fault may have taken away the holder of
-   * their key; null where none can have. From then on the key is bound to resolve.
+   * The last moment between two attempts of one operation at which a fault may have removed the holder of their key, or
+   * null. The time limit for resolving the key starts then.
    */
   lastHolderLostAt(first: Recorded, last: Recorded): Micros | null;
 }
 
-/** Null: it excuses nothing. A fault that lacks the place it belongs to reaches everybody. */
+/** Null: the fault excuses nothing. If its operation or replica is not recorded, it reaches all requests. */
 function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach"] | null {
   const nature = natureOf(fault);
   if (nature === null) return null;
@@ -35,14 +35,14 @@ function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach
   return hasPlace ? nature.reach : "everybody";
 }
 
-/** It takes away the holders of its first moment. Requests that get a key later are not touched by it. */
+/** True if the fault affects only the holders at the moment it fires, and no request that gets a key later. */
 function injectsOnce(fault: string): boolean {
   return natureOf(fault)?.strikesOnce === true;
 }
 
 const known = new WeakMap<History, FaultReach>();
 
-/** Arranged once for each history. */
+/** Computed once for each history. */
 export function faultReach(history: History): FaultReach {
   const reach = known.get(history) ?? arranged(history);
   known.set(history, reach);
@@ -54,7 +54,7 @@ interface FiredFault {
   readonly byReplica: Map<number, FaultWindow[]>;
   /** By the key, or the operation of attempts without one. */
   readonly bySubject: Map<string, FaultWindow[]>;
-  /** The same, where what was struck is who was at work on it. */
+  /** The same, for faults that hit the holder of the key. */
   readonly byHeld: Map<string, FaultWindow[]>;
 }
 
@@ -122,7 +122,7 @@ function mapOf<Name>(lists: ReadonlyMap<Name, readonly FaultWindow[]>, spanOf: S
 }
 
 function mapsOf({ byReplica, bySubject, byHeld }: FiredFault, spanOf: SpanOf) {
-  // A key that is used on a replica after that was struck is not the one that was held there.
+  // A key that is used on a replica after the fault fired was not held there when it fired.
   const ofReplica: SpanOf = (window) => (spanOf === takesHolders && injectsOnce(window.fault) ? [] : spanOf(window));
   return {
     byReplica: mapOf(byReplica, ofReplica),

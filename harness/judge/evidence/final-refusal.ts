@@ -29,7 +29,7 @@ export function isFinalRefusal(history: History, recorded: Recorded): recorded i
   return refusalOf(history, recorded) === "final";
 }
 
-/** Null: it is no refusal of the operation, or the run asked for it. */
+/** Null: it is not a refusal of the operation, or Idemproof made the request fail. */
 export function refusalOf(history: History, recorded: Recorded): RetrySignal | null {
   const isOfCaller: boolean = isTurnedAway(recorded);
   if (isOfCaller || !isRejected(history, recorded) || recorded.attempt.condition === "fails") return null;

@@ -1,4 +1,4 @@
-/** What follows from a request that we made fail. */
+/** Finds errors that follow from a request that Idemproof made fail. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { RECOVERY_MS } from "../../model/run/tolerances.ts";
 import { isTimeout } from "./errors.ts";

@@ -1,4 +1,4 @@
-/** What became of the jobs of operations that finish after their answer. */
+/** The outcomes of the jobs of asynchronous operations. */
 
 import { counted } from "../../core/counted.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
@@ -10,12 +10,15 @@ const byAttempt = oncePerHistory(
   ({ jobs }): ReadonlyMap<string, Job> => new Map(jobs.flatMap((job) => job.attempts.map((id) => [id, job]))),
 );
 
-/** The job that the attempt's answer led to. */
+/** The job that the attempt's response led to. */
 export function jobOf(history: History, recorded: Recorded): Job | undefined {
   return history.jobs.length === 0 ? undefined : byAttempt(history).get(recorded.attempt.id);
 }
 
-/** Must this success have an effect by the end of the run? A job that vanished while its key lived is a lost operation. */
+/**
+ * Must this success have an effect by the end of the run? A job that vanished before its key expired is a lost
+ * operation.
+ */
 export function promisesEffect(history: History, success: Recorded): boolean {
   if (mayHaveNoEffect(history, success)) return false;
   const job = jobOf(history, success);
@@ -25,7 +28,7 @@ export function promisesEffect(history: History, success: Recorded): boolean {
   return job.ending === "gone" && (history.lastReadAt ?? Infinity) < forgottenAt;
 }
 
-/** Do the two answers lead to two jobs? Two URLs of one job may differ in a signature, and then show the same. */
+/** Do the two responses lead to two jobs? Two URLs of one job may differ in a signature, and then show the same. */
 export function areTwoJobs(one: Job | undefined, other: Job | undefined): boolean {
   if (!one?.path || !other?.path || one.path === other.path) return false;
   return (
@@ -33,21 +36,22 @@ export function areTwoJobs(one: Job | undefined, other: Job | undefined): boolea
   );
 }
 
-/** Why the scenario proves less: neither the target nor its books say what became of a job. */
+/** Why the scenario is inconclusive: neither the target nor its database shows the outcome of a job. */
 export function unfollowedReasons(history: History): readonly string[] {
   if (history.jobs.length === 0) return [];
   const jobs = history.operations.flatMap((operation) => unfollowedJob(history, operation) ?? []);
   const [first] = jobs;
   if (first === undefined) return [];
-  const why = first.path === null ? `the answer ${first.got} names no job` : `GET ${first.path} got ${first.got}`;
+  const why = first.path === null ? `the response ${first.got} names no job` : `GET ${first.path} got ${first.got}`;
   return [
-    `the end of ${counted(jobs.length, "job")} is unknown: ${why}. The target must show each job until the run ends`,
+    `the outcome of ${counted(jobs.length, "job")} is unknown: ${why}. The target must report the status of each ` +
+      "job until the run ends",
   ];
 }
 
 function unfollowedJob(history: History, { reference, attempts }: OperationRecord): Job | undefined {
   if (history.effects.known && history.effects.value.has(reference)) return undefined;
-  // A changed payload may have changed the reference, by which the books name the effect.
+  // A changed payload may have changed the marker that identifies the effect.
   const jobs = attempts.flatMap((one) => (one.attempt.payload.kind === "changed" ? [] : (jobOf(history, one) ?? [])));
   return jobs.some((job) => hasEnded(job) || job.ending === "open") ? undefined : jobs[0];
 }

@@ -1,6 +1,6 @@
 /**
- * A key group seen as a story: who owns the key, who came after, who was alone. Invariants that judge one
- * attempt by another ask these questions, and a wrong answer to one of them is a false accusation.
+ * Relations between the attempts of one key: which one owns the key, which came later, and which ran alone. Invariants
+ * that compare attempts rely on these, so a mistake here causes a false alarm.
  */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
@@ -13,8 +13,8 @@ import { oncePerHistory } from "./once.ts";
 import { type Answered, firstSuccess, hasResponse, withinRetention } from "./responses.ts";
 
 /**
- * The owner of a key: the attempt whose success was received first, within retention. From then on the key
- * stands for its request.
+ * The owner of a key: the attempt whose success was received first, within retention. From then on the key belongs to
+ * its request.
  */
 export function ownerOf(history: History, group: KeyGroup): Answered | null {
   const owners = ownersIn(history);
@@ -27,14 +27,14 @@ export function ownerOf(history: History, group: KeyGroup): Answered | null {
 
 const ownersIn = oncePerHistory((): Map<KeyGroup, Answered | null> => new Map());
 
-/** Sent after the owner's answer was there. Equal times prove no order. */
+/** True if it was sent after the owner's response arrived. Equal times prove no order. */
 export function isAfter(recorded: Recorded, owner: Recorded): boolean {
   return recorded.invokedAt > owner.completedAt;
 }
 
 /**
- * The group's first attempt, if it had its answer before the second was sent, and before anybody could take its key
- * over: nothing else explains that answer. Under a fault the target may have had to try twice, and found its own work.
+ * The group's first attempt, if no other attempt can explain its response: it finished before the second was sent and
+ * before its lease ended. Under a fault the result is null, because the target may have retried and found its own work.
  */
 export function loneFirst(history: History, { attempts: [first, second] }: KeyGroup): Answered | null {
   if (first === undefined || !hasResponse(first) || hasOutlivedLease(history.contract, first)) return null;
@@ -42,20 +42,20 @@ export function loneFirst(history: History, { attempts: [first, second] }: KeyGr
   return second === undefined || isAfter(second, first) ? first : null;
 }
 
-/** False where a key on the wire is malformed: a target may take it for none, or for another. */
+/** False if a key is malformed. A target may treat that as a missing key, or as another key. */
 export function hasOrdinaryKey({ kinds }: KeyGroup): boolean {
   return kinds.every(({ malformed }) => malformed === null);
 }
 
 /**
- * The key as the target may rightly take it: blanks around a header's value are no part of it (RFC 9110
- * section 5.5), and case may be none where the contract is silent on it.
+ * Normalizes a key as the target may. Whitespace around a header value is not part of it (RFC 9110 section 5.5), and
+ * case may be ignored unless the contract says otherwise.
  */
 export function keyAsTaken(contract: Contract, key: string): string {
   return keyText(contract, "header" in contract.key.placement ? key.trim() : key);
 }
 
-/** Groups by the key as the target may take it, those with malformed keys included. */
+/** Groups by normalized key, including malformed keys. */
 export const groupsByKey = oncePerHistory(arrangedByKey);
 
 function arrangedByKey({ contract, groups }: History): ReadonlyMap<string, readonly KeyGroup[]> {
@@ -78,7 +78,7 @@ export const groupsWithOwnKey = oncePerHistory((history): readonly KeyGroup[] =>
   return own;
 });
 
-/** Did the request itself carry this text, so that an answer may repeat it? */
+/** Did the request itself carry this text, so that a response may repeat it? */
 export function carries({ request, reference, key }: Attempt, text: string): boolean {
   return (
     reference.includes(text) ||

@@ -1,7 +1,6 @@
 /**
- * What a key certainly stands for under a contract. Where the publisher is silent, two keys or two requests
- * may be one for the target and two for the client; a judge who took them for certain would accuse a target
- * that keeps every promise it made.
+ * Decides which keys and requests are certainly the same, or certainly different, under a contract. If the contract
+ * says nothing, the target may treat two keys or two requests as one. Assuming otherwise would cause false alarms.
  */
 
 import type { KeyGroup } from "../../model/run/history.ts";
@@ -9,21 +8,21 @@ import type { Contract } from "../../model/target/contract.ts";
 import { type Attempt, OTHER_RESOURCE } from "../../model/target/operation.ts";
 import { oncePerHistory } from "./once.ts";
 
-/** The key as the target tells keys apart: where case is undocumented, it may not count. */
+/** The key as the target compares it. If case sensitivity is undocumented, case may not count. */
 export function keyText({ key: { caseSensitive } }: Contract, key: string): string {
   return caseSensitive === true ? key : key.toLowerCase();
 }
 
 /**
- * Equal for two attempts that ask for the same thing in the target's eyes. Another spelling is the same
- * request only for a target that promises to understand it, or that looks at nothing but the key.
+ * Equal for two attempts that the target must treat as the same request. Another serialization counts as the same only
+ * if the fingerprint is canonical, or if only the key counts.
  */
 export function requestOf({ fingerprint }: Contract, { fingerprint: own, payload }: Attempt): string {
   const readsSpellings = fingerprint === "canonical" || fingerprint === "none";
   return readsSpellings || payload.kind !== "spelling" ? own : `${own} spelled ${payload.name}`;
 }
 
-/** Equal for two groups that the target may treat as one key: what is not promised to separate them may not. */
+/** Equal for two groups that the target may treat as one key. Only promised scopes separate them. */
 export function keyIdentity(
   contract: Contract,
   { key, caller, endpoint, query }: Pick<KeyGroup, "key" | "caller" | "endpoint" | "query">,
@@ -37,12 +36,12 @@ export function keyIdentity(
   ]);
 }
 
-/** The same of an attempt; without a key it stands for its operation alone. */
+/** The same for an attempt. Without a key, only its operation identifies it. */
 export function operationIdentity(contract: Contract, { key, operation, caller, endpoint, query }: Attempt): string {
   return key === null ? `operation ${operation}` : keyIdentity(contract, { key, caller, endpoint, query });
 }
 
-/** Equal for operations that can only be one key to the target: nothing in which they differ may separate them. */
+/** Equal for operations that the target must treat as one key: they differ in no scope that may be separate. */
 export function surelyOneKey({ scope }: Contract, [first, ...others]: readonly Attempt[]): string | null {
   if (first === undefined || first.key === null || first.malformed !== null) return null;
   if (others.some(({ key, malformed }) => key !== first.key || malformed !== null)) return null;

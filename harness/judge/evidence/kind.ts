@@ -1,4 +1,4 @@
-/** Attempts of a kind that most histories have none of, which is seen at once. */
+/** Finds attempts of a rare kind, with a fast path for histories that have none. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 

@@ -1,6 +1,6 @@
 /**
- * Another payload under a used key, where the contract does not say that it is refused: only the key counts, or the
- * answer is left open. A target that accepts it keeps its promises, and no rejection is there to look at.
+ * A different payload with a used key, if the contract does not promise a refusal: only the key counts, or the response
+ * is undocumented. A target may then accept the payload, so there is no rejection to check.
  */
 
 import type { History } from "../../model/run/history.ts";
@@ -17,18 +17,18 @@ export function refusesOtherPayloads({ fingerprint, mismatch }: Contract): boole
   return fingerprint !== "none" && mismatch !== "undocumented";
 }
 
-/** Some publishers only recommend the refusal. Their contracts lower the level of the invariant that looks at it. */
+/** Some APIs only recommend the refusal. Their contracts lower the level of the invariant that checks it. */
 function isOnlyRecommended({ levels }: Contract): boolean {
   return (levels["no-replay-across-mismatch"] ?? "must") !== "must";
 }
 
-/** Null where a rejection was promised, or nothing of the kind was sent. */
+/** The skip verdict, or null if a rejection was promised or no different payload was sent. */
 export function withoutPromisedRejection({ contract, attempts }: History): Verdict | null {
   if (refusesOtherPayloads(contract) && !isOnlyRecommended(contract)) return null;
   if (!attempts.some(({ attempt: { payload } }) => OTHER_PAYLOADS.includes(payload.kind))) return null;
   return {
     result: "skip",
-    reason: "the contract does not promise that another payload under a used key is refused",
+    reason: "the contract does not promise to refuse a used key with a different payload",
     excused: true,
   };
 }

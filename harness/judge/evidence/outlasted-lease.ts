@@ -1,4 +1,4 @@
-/** A frozen request keeps its locks. That breaks a documented lease. Without one it deserves advice. */
+/** A frozen request keeps its locks. That violates a documented lease. Without a lease, the report gives advice. */
 import { isFreeze } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { type Violation, violation } from "../../model/run/invariant.ts";

@@ -1,4 +1,4 @@
-/** Ground truth beats similar bodies: a request that has its own effect was not taken for another one. */
+/** Ground truth outweighs similar bodies: a request that has its own effect was not treated as another one. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { carries } from "./key-group.ts";
 import { saySame } from "./response-difference.ts";
@@ -17,11 +17,11 @@ export function hasOwnEffect(history: History, { attempt: { reference } }: Recor
  * Is this the response to the operation with that marker? A cart lists earlier items, so the marker alone proves it only if
  * the request left no effect of its own. Otherwise the body must be that operation's, and name no third one.
  */
-export function showsResponseOf(history: History, answered: Answered, reference: string): boolean {
-  const { attempt, outcome } = answered;
+export function showsResponseOf(history: History, responded: Answered, reference: string): boolean {
+  const { attempt, outcome } = responded;
   const { text } = outcome.body;
   if (!text.includes(reference) || carries(attempt, reference) || text.includes(attempt.reference)) return false;
-  if (!hasOwnEffect(history, answered)) return true;
+  if (!hasOwnEffect(history, responded)) return true;
   const shown = history.operations.filter((one) => text.includes(one.reference));
   return (
     shown.every((one) => one.reference === reference) &&

@@ -1,4 +1,4 @@
-/** The owner of a key, and the attempts that came when its answer was already there. */
+/** The owner of a key, and the attempts that were sent after its response. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { refusesExpiredSignature } from "./expired-signature.ts";
@@ -15,9 +15,9 @@ export interface OwnedKey {
   /** The success that was received first. */
   readonly owner: Answered;
   /**
-   * Attempts of the same request that were invoked when the owner's answer had been received, within
-   * retention, and answered for or by their key. Not those that were asked to fail: whether that or the
-   * key comes first is not promised.
+   * Attempts of the same request that were sent after the owner's response and within retention, and whose response is
+   * about the key. Leaves out attempts that Idemproof made fail: no contract says whether the failure or the replay
+   * comes first.
    */
   readonly later: readonly Answered[];
 }
@@ -49,7 +49,7 @@ function workedOut(history: History, group: KeyGroup): OwnedKey | null {
   return { group, owner, later };
 }
 
-/** Server errors and refusals of the caller say nothing of what became of the key. */
+/** Server errors, rate limits, and refused credentials say nothing about the state of the key. */
 export function isAboutItsKey(history: History, recorded: Recorded): recorded is Answered {
   const { outcome } = recorded;
   return (
@@ -60,7 +60,7 @@ export function isAboutItsKey(history: History, recorded: Recorded): recorded is
   );
 }
 
-/** How a later answer is not the owner's, or null. */
+/** How a later response differs from the owner's, or null. */
 export function deviation(
   history: History,
   owner: Answered,

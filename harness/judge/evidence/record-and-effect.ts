@@ -1,6 +1,6 @@
 /**
- * What a reading of the books must show of a key: its effect if and only if its record is completed. Judged is a
- * reading in which nothing about the key was moving.
+ * A database snapshot must show a key's effect if and only if its record is completed. A snapshot is judged only if
+ * nothing could change the key while it was taken.
  */
 
 import type { History, KeyGroup, Observation, Recorded } from "../../model/run/history.ts";
@@ -14,7 +14,7 @@ import { endpointOf, isServerError, isSuccess } from "./responses.ts";
 import { hasLeftItsKey } from "./slow-machine.ts";
 import { countUntil } from "./spans.ts";
 
-/** A key group that has its references for itself. */
+/** A key group that shares its markers with no other group. */
 export interface Subject {
   readonly group: KeyGroup;
   readonly references: readonly string[];
@@ -24,23 +24,23 @@ export interface Subject {
   readonly successIndex: number;
 }
 
-/** When an attempt and all before it had certainly ended, and when someone else might take the key over. */
+/** When an attempt and all before it had certainly ended, and when another process might take over the key. */
 interface Mark {
   readonly endedAt: Micros;
   readonly resumedFrom: Micros;
 }
 
-/** One reading of both books, with the records by key. */
+/** One snapshot of effects and key records, with the records by key. */
 export interface Reading {
   readonly from: Micros;
   readonly at: Micros;
-  /** Two equal readings: nothing moved between them, whatever was still in flight. */
+  /** The final snapshot. Two equal readings proved that nothing was changing, even with requests still in flight. */
   readonly isLast: boolean;
   readonly effects: NonNullable<Observation["effects"]>;
   readonly states: ReadonlyMap<string, readonly string[]>;
 }
 
-/** What a reading holds of a subject. */
+/** What a snapshot holds for a subject. */
 export interface Sight {
   readonly effects: number;
   /** Undefined: no record. */
@@ -58,7 +58,7 @@ export const subjectsOf = oncePerHistory((history): readonly Subject[] => {
   return groupsWithOwnKey(history).flatMap((group) => {
     const references = referencesOf(group);
     const [first] = group.attempts;
-    if (first === undefined || group.kinds.some(isDisturbing)) return [];
+    if (first === undefined || group.kinds.some(interferes)) return [];
     if (references.some((reference) => users.get(reference) !== group)) return [];
     const index = group.attempts.findIndex((recorded) => isPlainSuccess(history, recorded));
     return {
@@ -70,7 +70,7 @@ export const subjectsOf = oncePerHistory((history): readonly Subject[] => {
   });
 });
 
-/** By reference the one group that uses it; null where several do, or an attempt without a key. */
+/** For each marker, the one group that uses it. Null if several groups do, or an attempt without a key. */
 function groupsByReference({ groups, operations }: History): ReadonlyMap<string, KeyGroup | null> {
   const users = new Map<string, KeyGroup | null>();
   for (const { kinds } of operations)
@@ -90,12 +90,12 @@ function referencesOf({ kinds }: KeyGroup): readonly string[] {
   return references;
 }
 
-/** It disturbs the key layer on purpose. */
-function isDisturbing({ forged, condition }: Attempt): boolean {
+/** The attempt interferes with the idempotency layer on purpose. */
+function interferes({ forged, condition }: Attempt): boolean {
   return forged || condition === "fails";
 }
 
-/** A success whose effect bears the reference: a changed payload may have changed the reference too. */
+/** A success whose effect has the marker. A changed payload may have changed the marker too. */
 function isPlainSuccess(history: History, recorded: Recorded): boolean {
   const { kind } = recorded.attempt.payload;
   return isSuccess(history, recorded) && (kind === "original" || kind === "spelling");
@@ -103,7 +103,7 @@ function isPlainSuccess(history: History, recorded: Recorded): boolean {
 
 const marksIn = oncePerHistory((): Map<KeyGroup, readonly Mark[]> => new Map());
 
-/** By attempt. Only a reading in between looks at them. */
+/** One mark for each attempt. Only snapshots before the final one need them. */
 function marksOf(history: History, group: KeyGroup): readonly Mark[] {
   const marks = marksIn(history).get(group) ?? markedAnew(history, group);
   marksIn(history).set(group, marks);
@@ -121,7 +121,7 @@ function markedAnew(history: History, { attempts }: KeyGroup): readonly Mark[] {
   return marks;
 }
 
-/** When nothing of the attempt can be at work any more. Its process may have been killed; else only an answer tells. */
+/** When the attempt has certainly stopped running. Only a response or the kill of its process proves that. */
 function endOf(history: History, recorded: Recorded): Micros {
   if (hasEnded(recorded.outcome)) return recorded.completedAt;
   const killed = killedAt(history, recorded);
@@ -135,12 +135,14 @@ function isPlaced({ faults }: History, { attempt, invokedAt }: Recorded): boolea
   );
 }
 
-/** 502 and 504 are a gateway's answers: the handler behind it may still be at work. */
+/** 502 and 504 come from a gateway, and the handler behind it may still be running. */
 function hasEnded(outcome: Outcome): boolean {
   return outcome.kind === "responded" ? outcome.status !== 502 && outcome.status !== 504 : outcome.kind === "refused";
 }
 
-/** The attempt may have left its key. After the lease, a retry or a process of the target resumes the work. */
+/**
+ * The attempt may have left its key unfinished. After the lease, a retry or a process of the target resumes the work.
+ */
 function isLeftBehind(history: History, recorded: Recorded): boolean {
   if (!hasEnded(recorded.outcome) || hasLeftItsKey(history.contract, recorded)) return true;
   return (
@@ -179,7 +181,7 @@ function groupedByKey(records: NonNullable<Observation["records"]>): ReadonlyMap
 
 type States = ReadonlyMap<string, readonly string[]>;
 
-/** Records of this history's keys, by the key as the target may take it. */
+/** The records of this history's keys, by normalized key. */
 function statesIn({ contract, groups }: History, records: States): States {
   const byTaken = recordsAsTaken(contract, records);
   const states = new Map<string, readonly string[]>();
@@ -193,7 +195,7 @@ function statesIn({ contract, groups }: History, records: States): States {
 
 const takenOf = new WeakMap<States, { readonly contract: Contract; readonly byTaken: States }>();
 
-/** Arranged once for all scenarios of a stage, which share its last reading. */
+/** Computed once for all scenarios of an environment, which share its last snapshot. */
 function recordsAsTaken(contract: Contract, records: States): States {
   const known = takenOf.get(records);
   if (known?.contract === contract) return known.byTaken;
@@ -207,7 +209,7 @@ function recordsAsTaken(contract: Contract, records: States): States {
   return byTaken;
 }
 
-/** Null: the subject's books may have been moving when they were read, or were forgotten. */
+/** Null: the subject's rows may have been changing during the snapshot, or its key may have expired. */
 export function sightOf(history: History, subject: Subject, reading: Reading): Sight | null {
   const { group, forgottenAt, successIndex, references } = subject;
   const { attempts } = group;
@@ -228,7 +230,7 @@ export function sightOf(history: History, subject: Subject, reading: Reading): S
   };
 }
 
-/** An operation that was answered with a success is finished, so nothing is left to resume. */
+/** An operation that got a success is finished, so nothing is left to resume. */
 function mayBeMoving(
   history: History,
   group: KeyGroup,

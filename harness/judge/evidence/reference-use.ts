@@ -1,6 +1,6 @@
 /**
- * The books name effects by reference. Operations that share one on purpose (equal bodies under distinct keys)
- * may take effect once each, and are judged together.
+ * The ground truth identifies effects by marker. Operations that share a marker on purpose (equal bodies with distinct
+ * keys) may take effect once each, and are judged together.
  */
 
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
@@ -14,11 +14,11 @@ export interface ReferenceUse {
   readonly reference: string;
   readonly operations: readonly OperationRecord[];
   readonly attempts: readonly Recorded[];
-  /** So many requests stand behind it, as the contract tells requests apart. Each may take effect once. */
+  /** The number of distinct requests with this marker, by the contract. Each may take effect once. */
   readonly requests: number;
 }
 
-/** References of which no key can have been forgotten: afterwards a retry rightly executes again. */
+/** Markers none of whose keys can have expired. After expiry, a retry may execute again. */
 export const rememberedReferences = oncePerHistory((history): readonly ReferenceUse[] =>
   referenceUses(history).filter(
     ({ operations, attempts, requests }) =>
@@ -28,18 +28,19 @@ export const rememberedReferences = oncePerHistory((history): readonly Reference
   ),
 );
 
-/** The others. */
+/** Markers whose keys may have expired. */
 export function forgottenReferences(history: History): readonly ReferenceUse[] {
   const remembered = new Set(rememberedReferences(history));
   return referenceUses(history).filter((use) => !remembered.has(use));
 }
 
-/** Why a judge of the remembered references looked at nothing: none is left, or `otherwise`. */
+/** The skip reason for a check of unexpired markers: all keys expired, or `otherwise`. */
 export function nothingRemembered(history: History, otherwise: string): string {
   const { retentionMs } = history.contract;
   const isForgotten = referenceUses(history).length > 0 && rememberedReferences(history).length === 0;
   return isForgotten
-    ? `every key outlived its retention of ${retentionMs} ms, and may rightly have executed again; start the target with a longer one (contract.retentionMs)`
+    ? `every key outlived its retention of ${retentionMs} ms, so a second execution was allowed; start the target ` +
+        "with a longer one (contract.retentionMs)"
     : otherwise;
 }
 
@@ -63,7 +64,7 @@ function attemptsOf(operations: readonly OperationRecord[]): readonly Recorded[]
   return only !== undefined && others.length === 0 ? only.attempts : operations.flatMap(({ attempts }) => attempts);
 }
 
-/** References whose requests may rightly get the answer of another that was sent with their key. */
+/** Markers whose requests may correctly get the response of another request with the same key. */
 export const mayShowOthers = oncePerHistory(({ contract, groups }): ReadonlySet<string> => {
   if (refusesOtherPayloads(contract) && separatesEverything(contract, groups)) return new Set();
   const byKey = new Map<string, { groups: number; readonly references: Set<string> }>();
@@ -81,8 +82,8 @@ export const mayShowOthers = oncePerHistory(({ contract, groups }): ReadonlySet<
 });
 
 /**
- * Where the contract is silent on other payloads under a used key, each of them may be a request of its own, unless it was
- * refused.
+ * If the contract says nothing about different payloads with one key, each one that was not refused may be a separate
+ * request.
  */
 function requestsOf(contract: Contract, operations: readonly OperationRecord[]): number {
   if (operations.length === 1 && takesOnePayload(contract)) return 1;

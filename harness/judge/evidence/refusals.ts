@@ -8,8 +8,9 @@ export function refusalNotes(history: History): readonly string[] {
 }
 
 /**
- * The database refused a write, and every client got a success. The target repeated the write or went on without it, or the
- * write belonged to a background job, so that the operation itself was never struck. From outside these look the same.
+ * The database refused a write, but every client got a success. The target repeated the write or continued without it,
+ * or the write belonged to a background job, so that the fault missed the operation. These cases look the same from
+ * outside.
  */
 function unnoticed(history: History, refusals: readonly FaultWindow[]): readonly string[] {
   const found = refusals.filter((window) => meanwhile(history, window).every((one) => isSuccess(history, one)));

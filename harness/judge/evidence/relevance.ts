@@ -1,11 +1,14 @@
 /**
- * Without books an answer is all there is to see of an execution. Where every execution is answered alike, and no replay
- * says that it is one, a target without any keys looks like the best of them.
+ * Without ground truth, only the response shows an execution. If all executions get the same response and replays are
+ * not marked, a target that ignores keys looks like a correct one.
  */
 import type { History } from "../../model/run/history.ts";
 import { endpointOf, isMarkedReplay, isSuccess } from "./responses.ts";
 
-/** Do answers tell a replay from another execution? Null: there was nothing to compare, or there are books that do. */
+/**
+ * Do responses distinguish a replay from a second execution? Null: there was nothing to compare, or the ground truth
+ * shows it.
+ */
 export function tellsReplays(history: History): boolean | null {
   const { effects } = history.run.books;
   const downstream = history.run.books.downstream || history.run.dependencies !== undefined;

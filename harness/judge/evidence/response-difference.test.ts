@@ -44,7 +44,7 @@ describe("of two bodies it names the first place in which they differ, and shows
       "nothing but the spelling",
       '{"id":1,"at":2}',
       '{"at": 2, "id": 1}',
-      "body: the same JSON in other bytes",
+      "body: the same JSON, serialized differently",
       '{"id":1,"at":2}',
       '{"at": 2, "id": 1}',
     ],
@@ -67,7 +67,7 @@ describe("of two bodies it names the first place in which they differ, and shows
   });
 });
 
-test("an answer in another spelling is no other answer, and one with another status or value is", () => {
+test("a response in another spelling is no other response, and one with another status or value is", () => {
   expect(otherResponse(answered('{"id":1}'), answered('{ "id": 1.0 }'), strict)).toBeNull();
   expect(otherResponse(answered('{"id":1}'), answered('{ "id": 2 }'), strict)).toMatchObject({ what: "body at /id" });
   expect(otherResponse(answered("1"), { ...answered("1"), status: 200 }, strict)).toMatchObject({ what: "status" });

@@ -1,7 +1,6 @@
 /**
- * Two answers held against each other. That bytes differ breaks a promise of verbatim replays and nothing else: that
- * two answers come from two executions, or from two records, only shows in what they say. A store that keeps JSON as a
- * value gives it back in another spelling.
+ * Compares two responses. Different bytes break only a promise of verbatim replays. Only different content shows two
+ * executions or two records, because a store that keeps JSON as a value may serialize it differently.
  */
 
 import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
@@ -9,20 +8,20 @@ import { type Contract, matchesAny, matchesByCode } from "../../model/target/con
 import { type Body, EXCERPT_CHARACTERS, type Responded, sameBody } from "../../model/target/operation.ts";
 
 export interface Difference {
-  /** Continues "another …": `status`, `body at /amount`, `header location`. */
+  /** Continues "a different …": `status`, `body at /amount`, `header location`. */
   readonly what: string;
   readonly expected: string;
   readonly actual: string;
 }
 
-/** The first difference of two answers in status, body or the headers named, as words; null when equal. */
+/** The first difference of two responses in status, body or the headers named, as words; null when equal. */
 export function difference(
   first: Responded,
   later: Responded,
   contract: Contract,
   headers: readonly string[],
 ): Difference | null {
-  // Of two attempts in flight together the replay's answer may be received first, so either one may be the replay.
+  // If two attempts overlap, the replay may arrive first. So either response may be the replay.
   const { statuses } = contract.replay;
   if (first.status !== later.status && !matchesAny(statuses, later) && !matchesAny(statuses, first)) {
     return { what: "status", expected: String(first.status), actual: String(later.status) };
@@ -54,31 +53,31 @@ function isGarbled({ digest, text }: Body, readable: Body): boolean {
 /** The start of JSON, XML, or HTML. */
 const MARKUP_START = /^\s*[{[<]/;
 
-/** The same where it shows that the answers are two, and not one in two spellings. */
+/** Like `difference`, but ignores bodies that differ only in their serialization. */
 export function otherResponse(first: Responded, later: Responded, contract: Contract): Difference | null {
   const found = difference(first, later, contract, []);
   return found === null || found.what === "status" || sayOther(first.body, later.body) ? found : null;
 }
 
-/** Certainly another JSON value or, where they are no JSON, another text. */
+/** True if the bodies are certainly different JSON values, or different texts if they are not JSON. */
 export function sayOther(one: Body, other: Body): boolean {
-  // Of long bodies only the beginning was recorded, and what differs in it may be the spelling.
+  // Only the start of a long body is recorded, and it may differ only in its serialization.
   const isWhole = one.digest === undefined && other.digest === undefined;
   return !sameBody(one, other) && isWhole && plainText(one.text) !== plainText(other.text);
 }
 
-/** Certainly one JSON value or, where they are no JSON, one text. */
+/** True if the bodies are certainly the same JSON value, or the same text if they are not JSON. */
 export function saySame(one: Body, other: Body): boolean {
   const isWhole = one.digest === undefined && other.digest === undefined;
   return sameBody(one, other) || (isWhole && plainText(one.text) === plainText(other.text));
 }
 
-/** Equal for two spellings of one JSON value; a text that is no JSON stands for itself. */
+/** Equal for two serializations of one JSON value. Returns other text unchanged. */
 export function plainText(text: string): string {
   return plainest(parseJson(text)) ?? text;
 }
 
-/** JSON in the one spelling; undefined of what is none, or nested too deep to be written. */
+/** Canonical JSON. Undefined if the value is not JSON or is nested too deeply. */
 function plainest(value: unknown): string | undefined {
   try {
     return JSON.stringify(value, (_, inner: unknown) => (isMap(inner) ? sorted(inner) : inner));
@@ -95,7 +94,7 @@ function isMap(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Where two bodies with different bytes differ first, and what stands there in each. */
+/** The first place at which two bodies differ, and what each has there. */
 export function bodyDifference({ text: one }: Body, { text: other }: Body): Difference {
   const shown = aroundDifference(one, other);
   const [first, second] = [parseJson(one), parseJson(other)];
@@ -104,7 +103,7 @@ export function bodyDifference({ text: one }: Body, { text: other }: Body): Diff
     return { what: `body from byte ${bytesOf(one.slice(0, commonCharacters(one, other)))} on`, ...shown };
   }
   const pointer = firstPointer(first, second);
-  if (pointer === null) return { what: "body: the same JSON in other bytes", ...shown };
+  if (pointer === null) return { what: "body: the same JSON, serialized differently", ...shown };
   const what = pointer === "" ? "body" : `body at ${pointer}`;
   if (Math.max(one.length, other.length) <= EXCERPT_CHARACTERS) return { what, ...shown };
   return { what, ...aroundDifference(textAt(first, pointer), textAt(second, pointer)) };
@@ -129,7 +128,7 @@ function textAt(document: unknown, pointer: string): string {
   return JSON.stringify(valueAt(document, pointer)) ?? "nothing";
 }
 
-/** How much of both is shown before they part. */
+/** How many characters are shown before the first difference. */
 const SHOWN_BEFORE = 40;
 
 /** Both texts, or of long ones the part in which they begin to differ. */

@@ -1,7 +1,7 @@
 /**
- * What an answer means under a contract. The same status means different things in different situations
- * (409 is "wait" at one publisher and "other payload" at the next), so each question is a function of its
- * own and an invariant asks the one that its situation allows.
+ * What a response means under a contract. The same status has different meanings: 409 is "in progress" in one API and
+ * "different payload" in another. So each question has its own function, and an invariant calls the one that fits its
+ * situation.
  */
 
 import type { EndpointFacts } from "../../model/run/event.ts";
@@ -11,7 +11,7 @@ import { type Contract, matchesAny, matchesPromise } from "../../model/target/co
 import { type Meaning, meaningOf } from "../../model/target/meaning.ts";
 import { describe, type Responded } from "../../model/target/operation.ts";
 
-/** A recorded attempt that got an answer. */
+/** A recorded attempt that got a response. */
 export type Answered = Recorded & { readonly outcome: Responded };
 
 export function hasResponse(recorded: Recorded): recorded is Answered {
@@ -20,11 +20,11 @@ export function hasResponse(recorded: Recorded): recorded is Answered {
 
 export function endpointOf(history: History, recorded: Recorded): EndpointFacts {
   const facts = history.run.endpoints[recorded.attempt.endpoint];
-  if (facts === undefined) throw new Error(`the history has no facts of endpoint ${recorded.attempt.endpoint}`);
+  if (facts === undefined) throw new Error(`the history does not describe the endpoint ${recorded.attempt.endpoint}`);
   return facts;
 }
 
-/** What the attempt's answer means. An attempt without an answer means nothing. */
+/** What the attempt's response means. An attempt without a response means nothing. */
 function meaningIn(history: History, recorded: Answered): Meaning {
   return meaningOf(history.contract, endpointOf(history, recorded), recorded.outcome);
 }
@@ -48,7 +48,7 @@ export function isServerError(recorded: Recorded): recorded is Answered {
   return hasResponse(recorded) && recorded.outcome.status >= 500;
 }
 
-/** Is it what the contract promises to a key that is none, or to a request without one? Whatever its status, it refuses. */
+/** Is this the promised response to a malformed or missing key? It is a refusal, whatever its status. */
 export function isKeyRefused({ key }: Contract, { attempt, outcome }: Recorded): boolean {
   if (outcome.kind !== "responded") return false;
   return (
@@ -61,15 +61,15 @@ function isPromisedBy(answers: Contract["key"]["missing"], outcome: Responded): 
   return typeof answers !== "string" && matchesAny(answers, outcome);
 }
 
-/** Statuses by which a login, a rate limit, or a gateway answers in the place of the key layer. */
+/** Statuses that a login, a rate limit, or a gateway sends instead of the idempotency layer. */
 const TURNED_AWAY: readonly number[] = [401, 429, 502, 503, 504];
 
-/** Was it turned away before, or instead of, any look at its key? */
+/** Was it refused before its key was checked? */
 export function isTurnedAway(recorded: Recorded): recorded is Answered {
   return hasResponse(recorded) && TURNED_AWAY.includes(recorded.outcome.status);
 }
 
-/** Was it refused, by its status or by a body that says so under the status of a success? */
+/** Was it refused, either by its status or by an error body with a success status? */
 export function isRejected(history: History, recorded: Recorded): recorded is Answered {
   const hasSucceeded: boolean = isSuccess(history, recorded);
   if (!hasResponse(recorded) || hasSucceeded) return false;
@@ -84,14 +84,14 @@ export function isValidationError(history: History, recorded: Recorded): recorde
   return hasResponse(recorded) && meaningIn(history, recorded).refused;
 }
 
-/** Does the answer say of itself that it is a stored one? Null where the contract has no such marker. */
-export function isMarkedReplay(contract: Contract, answered: Answered): boolean | null {
+/** Is the response marked as a replay? Null if the contract names no replay header. */
+export function isMarkedReplay(contract: Contract, responded: Answered): boolean | null {
   const { marker } = contract.replay;
   if (marker === null) return null;
-  return answered.outcome.headers[marker.header.toLowerCase()]?.toLowerCase() === marker.value.toLowerCase();
+  return responded.outcome.headers[marker.header.toLowerCase()]?.toLowerCase() === marker.value.toLowerCase();
 }
 
-/** The earliest acknowledged answer of a group, by the time it was received. */
+/** The earliest acknowledged response of a group, by the time it was received. */
 export function firstSuccess(history: History, attempts: readonly Recorded[]): Answered | null {
   let first: Answered | null = null;
   for (const recorded of attempts) {
@@ -101,8 +101,8 @@ export function firstSuccess(history: History, attempts: readonly Recorded[]): A
 }
 
 /**
- * The attempts of a group that certainly fall within the retention of its first one: received and answered
- * before the earliest moment at which its record may be forgotten. All of them where retention is undocumented.
+ * The attempts of a group that are certainly within the retention of its first one: they finished before the record can
+ * have expired. All attempts if the retention is undocumented.
  */
 export function withinRetention(
   contract: Contract,
@@ -114,16 +114,16 @@ export function withinRetention(
   const earlyEnd = end - Math.min(UNANSWERED_WORK_MS, contract.retentionMs / 4) * 1000;
   const isWithin = ({ completedAt, invokedAt, outcome }: Recorded): boolean =>
     (completedAt === Infinity ? invokedAt : completedAt) < (outcome.kind === "indeterminate" ? earlyEnd : end);
-  // Mostly all of them are, and then nothing is looked at.
+  // Fast path: usually all of them are.
   return (group.lastAt ?? Infinity) < earlyEnd ? group.attempts : group.attempts.filter(isWithin);
 }
 
-/** Does a key stand for a new operation when its retention is over, and for nothing else? */
+/** Must an expired key always start a new operation? */
 export function isAlwaysNewAgain({ afterRetention }: Contract): boolean {
   return afterRetention !== "undocumented" && afterRetention.every((one) => one === "new");
 }
 
-/** An attempt as a proof sentence names it: `a12 (201)`. */
+/** Formats an attempt for a message: `a12 (201)`. */
 export function name(recorded: Recorded): string {
   return `${recorded.attempt.id} (${describe(recorded.outcome)})`;
 }

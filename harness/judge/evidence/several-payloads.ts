@@ -6,7 +6,7 @@ import { withinRetention } from "./responses.ts";
 
 export interface SeveralPayloads {
   readonly group: KeyGroup;
-  /** References of those that the books hold effects of. */
+  /** The markers of the payloads that have effects. */
   readonly executed: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * The situation in which a violation happened, in the words by which a publisher can document a harm. A documented limit
- * covers only its own situation: a service that may execute twice after a crash may not do so for two plain duplicates.
+ * Classifies the situation of a violation, in the terms of documented limits. A limit covers only its own situation: a
+ * service that may execute twice after a crash may not do so for two plain duplicates.
  */
 
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
@@ -37,7 +37,7 @@ function wasFired({ from, until, replica, operation }: FaultWindow, { attempt, i
   return isThere && from <= completedAt && until >= invokedAt;
 }
 
-/** What struck the store itself after one attempt is felt by the next, however much later that comes. */
+/** A fault of the store between two attempts affects the second one, however much later it comes. */
 function liesBetween({ from, until, replica, operation }: FaultWindow, attempts: readonly Recorded[]): boolean {
   const isOfStore = replica === null && operation === null;
   return (

@@ -1,6 +1,6 @@
 /**
- * What a machine that stands still for a moment does to a target that keeps every promise: its own limits run out, and
- * its answer says so. Everything in a lab shares one machine, which need not be idle.
+ * A short stall of the machine makes even a correct target hit its own timeouts and respond with errors. All parts of a
+ * test environment share one machine, which may be busy.
  */
 
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -22,12 +22,12 @@ import { endpointOf, isConflict, isServerError, isTurnedAway } from "./responses
 
 type Times = Pick<Recorded, "invokedAt" | "completedAt">;
 
-/** The same, and it was told to come back: the new holder of its key may still carry its operation out. */
+/** The attempt outlived its lease and got "in progress". The new holder of its key may still execute the operation. */
 export function hasLeftItsKey(contract: Contract, recorded: Recorded): boolean {
   return hasOutlivedLease(contract, recorded) && isConflict(contract, recorded);
 }
 
-/** Told after so long that somebody else is to blame, it may be the processor, which was not waited for any longer. */
+/** A gateway error that came late enough to be the target's timeout for its call to the processor. */
 export function mayHaveMissedProcessor(history: History, recorded: Recorded): boolean {
   return (
     isServerError(recorded) &&
@@ -37,9 +37,7 @@ export function mayHaveMissedProcessor(history: History, recorded: Recorded): bo
   );
 }
 
-/**
- * So long after it was sent may a request have begun: as long as the slowest answer took that nothing was to hold up.
- */
+/** The longest delay before a request may have started: the duration of the slowest plain, fault-free response. */
 export const delayMicros = oncePerHistory((history): Micros => {
   const faults = faultReach(history);
   let longest = 0;
@@ -60,7 +58,7 @@ export function mayBeOfBusyMachine({ busy }: History, recorded: Recorded): boole
   return overlaps.reduce((sum, micros) => sum + micros, 0) >= tookMicros(recorded) * BUSY_SHARE;
 }
 
-/** The answer may only have been late. Attempts that waited for the same key say nothing about the machine. */
+/** The response may only have been late. Attempts that waited for the same key say nothing about the machine. */
 export function mayBeSlowness(history: History, recorded: Recorded): boolean {
   const own = operationIdentity(history.contract, recorded.attempt);
   const microsMin = Math.max(SLOW_MS * 1000, tookMicros(recorded) * SLOW_SHARE);
@@ -101,7 +99,7 @@ const slowest = oncePerHistory((history): ReadonlyMap<number, readonly Slowest[]
   return byPeriod;
 });
 
-/** How long it took beyond the time that it was asked to take. Zero: that is not known. */
+/** How much longer it took than the delay that Idemproof requested. Zero: unknown. */
 function unaskedMicros(history: History, recorded: Recorded): Micros {
   const { condition } = recorded.attempt;
   if (condition === null) return tookMicros(recorded);

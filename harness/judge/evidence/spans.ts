@@ -1,14 +1,14 @@
-/** Spans of time in which something was at work, and what they touch. Found by sorting, never pair by pair. */
+/** Time spans and their overlaps. Uses sorting and binary search, and never compares all pairs. */
 import type { Recorded } from "../../model/run/history.ts";
 import type { Micros } from "../../model/target/operation.ts";
 
-/** Both ends belong to it: at equal times of the clock the order is unknown. */
+/** Both ends are inclusive, because the order of events with equal times is unknown. */
 export interface Span {
   readonly from: Micros;
   readonly until: Micros;
 }
 
-/** Sorted, and apart from each other. Only such spans can be asked. */
+/** Sorted and without overlaps. `lastTouching` needs that. */
 export type Spans = readonly Span[];
 
 export function spansOf(spans: readonly Span[]): Spans {
@@ -26,7 +26,7 @@ function isSorted(spans: readonly Span[]): boolean {
   return spans.every(({ from }, index) => index === 0 || from >= (spans[index - 1]?.from ?? from));
 }
 
-/** The last of the spans that touches the attempt's own, or null. */
+/** The last span that overlaps the attempt, or null. */
 export function lastTouching(
   spans: Spans,
   { invokedAt, completedAt }: Pick<Recorded, "invokedAt" | "completedAt">,

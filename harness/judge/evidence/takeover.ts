@@ -1,6 +1,6 @@
 /**
- * Takeovers in a history: the holder of a key was paused, killed, or held up in one of its phases, others were
- * told to wait, and later one of them was served, so the lease had been taken from the holder.
+ * Finds takeovers in a history. The holder of a key was paused, killed, or stalled at a phase. Other attempts got "in
+ * progress", and later one of them succeeded, so it had taken over the lease.
  */
 
 import type { Effect } from "../../model/run/event.ts";
@@ -14,17 +14,17 @@ export interface Takeover {
   readonly group: KeyGroup;
   readonly window: FaultWindow;
   readonly kind: HeldUp;
-  /** In flight where the fault struck when it struck; one of them had the key. */
+  /** The attempts that the fault hit in flight. One of them held the key. */
   readonly holders: readonly Recorded[];
   /** The first success that another attempt got meanwhile. */
   readonly taker: Answered;
   /** All successes of the taker's request meanwhile, the taker's first. */
   readonly successes: readonly Answered[];
-  /** The last reading of the effects during a pause and after the taker's answer. */
+  /** The last reading of the effects during a pause and after the taker's response. */
   readonly observed: Reading | null;
 }
 
-/** What becomes of a holder. A paused or delayed one wakes up, the others never do. */
+/** What happens to a holder. A paused or delayed one resumes, and the others never do. */
 type HeldUp = "paused" | "killed" | "hung" | "delayed";
 
 function kindOf({ fault }: FaultWindow): HeldUp | null {
@@ -42,7 +42,7 @@ function kindOf({ fault }: FaultWindow): HeldUp | null {
   }
 }
 
-/** A reading of the books that did read the effects. */
+/** A snapshot that includes the effects. */
 interface Reading {
   readonly at: Micros;
   readonly effects: ReadonlyMap<string, readonly Effect[]>;
@@ -59,8 +59,8 @@ export function takeoversOf(history: History): readonly Takeover[] {
 }
 
 /**
- * Killed holders whose keys were served before any lease of theirs can have ended: they left nothing to take over. So it
- * is where claim and effect are one transaction, which the database ends with its client.
+ * True if the keys of all killed holders were served before their leases can have ended, so that no takeover was
+ * needed. That happens if claim and effect are one transaction, which the database rolls back when its client dies.
  */
 export function leaveNothing(history: History): boolean {
   const { contract, faults } = history;
@@ -78,7 +78,7 @@ export function leaveNothing(history: History): boolean {
   return isSeen;
 }
 
-/** Where a fault finds holders: on a replica, or, of one operation alone, in a phase. */
+/** Where a fault hits holders: a replica (number), or a phase of one operation (string). */
 type Place = number | string;
 
 /** In order of time. */
@@ -107,7 +107,7 @@ function placeOf(window: FaultWindow): Place | null {
   }
 }
 
-/** At each of the attempt's places the first fault that struck while it was in flight. */
+/** For each of the attempt's places, the first fault that fired while it was in flight. */
 function windowsOver(
   places: ReadonlyMap<Place, readonly FaultWindow[]>,
   { attempt, invokedAt, completedAt }: Recorded,
@@ -139,9 +139,9 @@ function takeoverIn(
   const request = requestOf(contract, taker.attempt);
   const isSame = ({ attempt }: Recorded): boolean => requestOf(contract, attempt) === request;
   const holders = attempts.filter((one) => isSame(one) && wasStopped(window, one));
-  // Where one status means both, it cannot mean another payload to a key that had only one.
+  // If the key had only one payload, an ambiguous status cannot mean a mismatch.
   const isOne = group.attempts.every(isSame);
-  // Told to wait before the taker was even sent, by one that was not stopped: the key was held.
+  // Proof that the key was held: a running attempt got "in progress" before the taker was sent.
   const isEvidence = (one: Recorded): boolean =>
     one.completedAt < taker.invokedAt &&
     isSame(one) &&
@@ -156,12 +156,12 @@ function takeoverIn(
   return { group, window, kind, holders, taker, successes, observed };
 }
 
-/** A paused replica serves no request until it goes on; elsewhere only the holders themselves are held up. */
+/** A paused replica serves no request until it resumes. Other faults stall only the holders. */
 function isHeldUp(window: FaultWindow, kind: HeldUp, one: Recorded): boolean {
   return kind === "paused" ? one.attempt.replica === window.replica : wasStopped(window, one);
 }
 
-/** In flight where the fault struck. Whatever such an attempt answers when it wakes up, it may have had the key. */
+/** True if the fault hit the attempt in flight. It may have held the key, whatever it responds when it resumes. */
 function wasStopped({ replica, operation, fault, from }: FaultWindow, one: Recorded): boolean {
   const isThere = fault === "hang" || fault === "delay" ? one.attempt.operation === operation : true;
   return (
@@ -178,7 +178,7 @@ function lastObserved(readings: readonly Reading[], taker: Answered, { until }: 
   return last !== undefined && last.at > taker.completedAt ? last : null;
 }
 
-/** Everything that was sent with the key, and the pause, lie within retention: nothing may have been forgotten. */
+/** True if the pause and all attempts with the key are within retention, so that the key cannot have expired. */
 export function isRemembered({ contract }: History, { group, window }: Takeover): boolean {
   const [first] = group.attempts;
   if (first === undefined || contract.retentionMs === "undocumented") return true;

@@ -1,7 +1,7 @@
 /**
- * Keys that are told to wait again and again (429 or 503 with `Retry-After`), although their clients do. A limit of rate or
- * load does that to every key for a while. If new keys are served meanwhile, and no key that was told to wait ever gets
- * anything else, the target has stored the refusal as the answer to these keys.
+ * Finds keys that are throttled again and again (429 or 503 with `Retry-After`), although their clients wait. A rate or
+ * load limit does that to every key for a while. But if new keys succeed meanwhile and no throttled key ever gets
+ * another response, the target has stored the refusal as the response for these keys.
  */
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import { isFinal, isThrottled } from "../../model/run/retry-policy.ts";
@@ -9,14 +9,14 @@ import { THROTTLED_TRIES_MIN } from "../../model/run/tolerances.ts";
 import { oncePerHistory } from "./once.ts";
 import { isSuccess, withinRetention } from "./responses.ts";
 
-/** Was it told to wait by a limit that ends? Then the answer says nothing of its key. */
+/** Was it throttled by a temporary limit? Then the response says nothing about its key. */
 export function isThrottledForAWhile(history: History, { attempt, outcome }: Recorded): boolean {
   if (!isThrottled(outcome)) return false;
-  return ![...throttledForGood(history)].some(({ operation }) => operation === attempt.operation);
+  return ![...throttledPermanently(history)].some(({ operation }) => operation === attempt.operation);
 }
 
-/** The operations whose keys keep their refusal. */
-export const throttledForGood = oncePerHistory((history): ReadonlySet<OperationRecord> => {
+/** The operations whose keys stay throttled permanently. */
+export const throttledPermanently = oncePerHistory((history): ReadonlySet<OperationRecord> => {
   const throttled = history.operations.filter(({ attempts }) => attempts.some(({ outcome }) => isThrottled(outcome)));
   const isServedLater = throttled.some((operation) => {
     // A stored 429 is forgotten after the retention.
@@ -31,7 +31,7 @@ export const throttledForGood = oncePerHistory((history): ReadonlySet<OperationR
   return new Set(stuck.filter((operation) => areOthersServed(history, operation)));
 });
 
-/** Was a new key served after this one had been told to wait, and come back? */
+/** Did a new key succeed after this one had been throttled twice? */
 function areOthersServed(history: History, { attempts }: OperationRecord): boolean {
   const second = attempts.filter(({ outcome }) => isThrottled(outcome))[1];
   if (second === undefined) return false;

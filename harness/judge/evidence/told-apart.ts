@@ -1,7 +1,7 @@
 /**
- * Values that look like the plain one, such as 10.4 beside 10, or "Book" beside "book". A target may rightly take the
- * two for one value, if it rounds numbers or trims texts before it does anything else. It tells them apart if a request
- * of its own with the other value left that value in the answer or in the books.
+ * Values that are similar to the plain one, such as 10.4 for 10, or "Book" for "book". A target may treat both as one
+ * value if it rounds numbers or trims texts first. It distinguishes them if a separate request with the similar value
+ * left that value in its response or in the database.
  */
 
 import { fieldIn, isPattern } from "../../core/field.ts";
@@ -16,15 +16,15 @@ import type { VariationName } from "../../model/target/payload-variation.ts";
 import { oncePerHistory } from "./once.ts";
 import { hasResponse, isSuccess } from "./responses.ts";
 
-/** No service that takes these for the plain value executes what its client asked for. */
+/** These variations always change the request. No correct service treats them as the plain value. */
 const NEVER_EQUAL: readonly VariationName[] = ["sign", "scale", "size"];
 
-/** Is it a value that the harness made up, which the target may refuse, or fail at, whatever becomes of its key? */
+/** Did Idemproof generate this value? The target may refuse it or fail on it, regardless of its key. */
 export function isVariation(attempt: Attempt): boolean {
   return variationOf(attempt.payload) !== null || isForOtherEndpoint(attempt) || hasSpoiledItem(attempt);
 }
 
-/** True for all payloads that are no variations. */
+/** Does the target distinguish this payload from the plain one? Always true if it is not a variation. */
 export function isToldApart(history: History, { attempt }: Recorded): boolean {
   const variation = variationOf(attempt.payload);
   if (variation === null || NEVER_EQUAL.includes(variation) || history.contract.fingerprint === "raw") return true;
@@ -86,7 +86,7 @@ function isLong({ payload }: Attempt): boolean {
   return ["long", "very-long"].includes(variationOf(payload) ?? "");
 }
 
-/** Null unless the target accepted none of the texts that would have made its answers long. */
+/** Null unless the target accepted none of the texts that would have made its responses long. */
 export function withoutLongResponses(history: History): Verdict | null {
   const { attempts } = history;
   const isTried = attempts.length > 0 && attempts.every(({ attempt }) => isLong(attempt));
@@ -94,7 +94,8 @@ export function withoutLongResponses(history: History): Verdict | null {
   return {
     result: "skip",
     reason:
-      "the target refused the long texts that would have made its answers long; name a request with a large answer (operations.<name>.large)",
+      "the target refused the long texts that would have made its responses large; name a request with a large " +
+      "response (operations.<name>.large)",
     excused: true,
   };
 }

@@ -1,6 +1,6 @@
 /**
- * What operations leave behind when they take effect: rows in the target's own books and, where their handler calls the
- * processor, charges in that one's. Of a target that names no books the charges are all there is to see.
+ * What an operation leaves when it takes effect: rows in the target's database, and charges at the processor if its
+ * handler calls it. If the target file names no ground truth, only the charges are visible.
  */
 
 import type { Downstream, History, Recorded } from "../../model/run/history.ts";
@@ -9,11 +9,14 @@ import { endpointOf } from "./responses.ts";
 
 export interface Held {
   readonly what: "effect" | "charge";
-  readonly where: "the books" | "the processor's books";
+  readonly where: "the database" | "the processor's records";
   readonly count: number;
 }
 
-/** How much of these references each book holds that is known, and in which what these attempts did is to be seen. */
+/**
+ * Counts the effects and the charges of these markers. Includes only sources that are known and show what these
+ * attempts did.
+ */
 export function heldOf(history: History, attempts: readonly Recorded[], references: Iterable<string>): readonly Held[] {
   const { effects, downstream } = history;
   let [rows, charges, isCertain] = [0, 0, true];
@@ -23,16 +26,16 @@ export function heldOf(history: History, attempts: readonly Recorded[], referenc
     if (downstream.known) charges += chargesOf(downstream.value.get(reference));
   }
   const held: Held[] = [];
-  if (effects.known) held.push({ what: "effect", where: "the books", count: rows });
+  if (effects.known) held.push({ what: "effect", where: "the database", count: rows });
   if (downstream.known && isCertain && attempts.every((one) => endpointOf(history, one).isDownstream)) {
-    held.push({ what: "charge", where: "the processor's books", count: charges });
+    held.push({ what: "charge", where: "the processor's records", count: charges });
   }
   return held;
 }
 
 /**
- * False: a call without a tie may be its charge, or it has none and may do without. Or it used the provider key of another
- * operation, which has a violation of its own.
+ * False if an unattributed call may be its charge, or if it has no charge and needs none. Also false if it used the
+ * provider key of another operation, which is a separate violation.
  */
 export function areChargesCertain(history: History, attempts: readonly Recorded[], reference: string): boolean {
   if (history.outbound === null || !history.downstream.known) return true;
@@ -45,7 +48,7 @@ export function areChargesCertain(history: History, attempts: readonly Recorded[
   );
 }
 
-/** Declined ones are none. */
+/** Declined charges do not count. */
 export function chargesOf(downstream: Downstream | undefined): number {
   return downstream?.charges.filter(({ status }) => status === "succeeded").length ?? 0;
 }

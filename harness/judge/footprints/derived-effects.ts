@@ -21,7 +21,7 @@ export function derivedEffects(
     const acknowledged = acknowledgementsByReference(history).get(use.reference)?.witnesses.length ?? 0;
     const proved = use.isPlain ? executionsOf(main, writeOf(main, use.writes)) : provedOfOthers(use, mains);
     const possible = use.isPlain ? possibleOfPlain(use, main) : possibleOfOthers(use, own);
-    // What the writes leave open is decided for the target.
+    // If the writes are ambiguous, the count that favours the target is used.
     const count = Math.max(proved, Math.min(acknowledged, possible));
     const effect = { operation: use.reference, columns: { "written to": main.name } };
     if (count > 0) effects.set(use.reference, Array(count).fill(effect));

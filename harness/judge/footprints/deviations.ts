@@ -66,7 +66,10 @@ function isMissing(part: Part, { writes, isAcknowledged, hasOwnKey }: WrittenUse
   return main === undefined || writeOf(main, writes) === undefined || !areTogether(part, main);
 }
 
-/** The writes that can fail a run, in the form in which totals are compared. `omitted`: the history's effects stand for it. */
+/**
+ * The writes that can fail a run, in the form in which totals are compared. `omitted`: a write that the history's
+ * effects already cover.
+ */
 export function comparedWrites(
   use: WrittenUse,
   footprint: Footprint,
@@ -89,7 +92,7 @@ export function comparedWrites(
   });
 }
 
-/** With the names that the target file has there already. */
+/** The line for the target file, including the names that it already lists. */
 export function lineFor(list: "count" | "ignore", rules: TableRules, name: string): string {
   const names = [...new Set([...rules[list], name])];
   return `tables.${list}: [${names.map((one) => (/^[\w.]+$/.test(one) ? one : JSON.stringify(one))).join(", ")}]`;

@@ -21,7 +21,7 @@ export interface Measure extends Pick<Write, "table" | "column" | "kind"> {
 
 /** One sample could be the exception. */
 const SAMPLES_MIN = 2;
-/** These speak against a verdict, so one sample is enough. All samples must have any other trait. */
+/** These traits prevent a verdict, so one sample is enough. All samples must have any other trait. */
 const CAUTIONS: readonly Trait[] = ["late", "request", "key"];
 
 /** `samples`: those of one operation. Null: there are too few. */
@@ -80,7 +80,7 @@ export function unusualRowsOf(measure: Measure, write: Write | undefined): numbe
   );
 }
 
-/** An unusual row is no effect, and it may take a usual one back. */
+/** An unusual row is not an effect, and it may reverse a usual row. */
 export function settledAmountOf(measure: Measure, write: Write | undefined): number {
   const unusual = unusualRowsOf(measure, write);
   return unusual === 0 ? amountOf(measure, write) : Math.max(0, amountOf(measure, write) - 2 * unusual);

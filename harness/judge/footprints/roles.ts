@@ -133,7 +133,8 @@ function canBeMain(measure: Facts, all: readonly Measure[]): boolean {
   if (sense === "log" || traits.has("request")) return false;
   if (kind === "sum") return sense !== "maybe-log" && isQuantity(measure) && !(isPerAttempt && isWrittenByRefused);
   if (!isPerAttempt) return sense !== "maybe-log" || all.every((one) => one.table === table);
-  // The service has no protection at all, or this is its log. With a write that retries leave alone, it has protection.
+  // Either the service has no idempotency at all, or this is its log. A write that retries do not repeat shows
+  // idempotency.
   const isUnprotected = all.every((one) => one.isPerAttempt || one.table === table);
   return isUnprotected && sense !== "maybe-log" && !isWrittenByRefused && (traits.has("marker") || traits.has("link"));
 }

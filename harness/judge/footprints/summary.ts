@@ -23,7 +23,7 @@ export function summaryOf(
     // A run that can only warn has watched nothing that could fail it.
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
     omitted: unjudged.map(
-      (name) => `tables.count: ${name} was not judged, because fault-free operations do not all write the same to it`,
+      (name) => `tables.count: ${name} was not checked, because fault-free operations do not all write the same to it`,
     ),
     footprints: all.map(({ operation, part }) => ({
       operation,

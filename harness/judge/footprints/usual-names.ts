@@ -1,4 +1,4 @@
-/** What the usual names of tables and columns say. A name alone never makes a write an effect. */
+/** Classifies tables and columns by their usual names. A name alone never makes a write an effect. */
 import { baseNameOf } from "../../model/run/writes.ts";
 
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);

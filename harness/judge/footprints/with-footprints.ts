@@ -88,7 +88,7 @@ interface Learned {
   readonly footprints: ReadonlyMap<string, Footprint>;
   readonly showsEffects: boolean;
   readonly rules: TableRules;
-  /** Gets those of the scenario. */
+  /** Output: the scenario's deviations are added here. */
   readonly deviations: Deviation[];
 }
 

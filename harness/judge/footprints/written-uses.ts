@@ -1,4 +1,4 @@
-/** The operations of a scenario, each with what it wrote and with whether the samples are a measure for it. */
+/** The operations of a scenario, each with its writes and with whether it can be compared with the samples. */
 import { requestShape } from "../../model/run/footprint.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Sample, Write } from "../../model/run/writes.ts";

@@ -21,9 +21,9 @@ test("an acknowledged operation without an effect is lost, shown by its first ac
     violations: [
       {
         harm: "lost",
-        message: "op was acknowledged by a2 (201), and the books hold 0 effects of it",
+        message: "op got a success response in a2 (201), but Idemproof found 0 effects of it in the database",
         expected: "1 effect",
-        actual: "0 effects in the books",
+        actual: "0 effects in the database",
         key: "key",
         attempts: ["a2"],
       },
@@ -35,7 +35,7 @@ test("an acknowledged operation that calls the processor has a charge there", ()
   const sketch = (endpoint = "charge") => new HistorySketch().attempt({ endpoint }, 0, 5).books([effect("op")]);
   expect(check(sketch().account([{ result: "failed" }]))).toMatchObject({
     result: "fail",
-    violations: [{ expected: "1 charge", actual: "0 charges in the processor's books" }],
+    violations: [{ expected: "1 charge", actual: "0 charges in the processor's records" }],
   });
   expect(check(sketch().account([{ result: "declined" }])).result).toBe("fail");
   expect(check(sketch().account([{ result: "charged" }])).result).toBe("pass");
@@ -43,7 +43,7 @@ test("an acknowledged operation that calls the processor has a charge there", ()
   expect(check(sketch()).result).toBe("pass");
 });
 
-test("of a target that names no books the processor's say what was lost", () => {
+test("without ground truth, the processor's records show what was lost", () => {
   const sketch = (endpoint: string) => new HistorySketch().withoutGroundTruth().attempt({ endpoint }, 0, 5).books([]);
   expect(check(sketch("charge").account([{ result: "failed" }]))).toMatchObject({
     result: "fail",
@@ -53,13 +53,13 @@ test("of a target that names no books the processor's say what was lost", () => 
   expect(check(sketch("create").account([]))).toMatchObject({ result: "skip", excused: true });
 });
 
-test("an effect for each acknowledged operation is right; more of them are another invariant's matter", () => {
+test("one effect for each acknowledged operation passes; another invariant checks extra effects", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 5).attempt({}, 10, 15);
   expect(check(sketch().books([effect("op")]))).toEqual({ result: "pass", checked: 1 });
   expect(check(sketch().books([effect("op"), effect("op")]))).toEqual({ result: "pass", checked: 1 });
 });
 
-test("operations that share a reference need an effect each, as far as they were acknowledged", () => {
+test("operations that share a marker need an effect each, as far as they were acknowledged", () => {
   const sketch = (second = answer(201)) =>
     new HistorySketch()
       .attempt({ operation: "one", key: "1", reference: "same" }, 0, 5)
@@ -72,7 +72,7 @@ test("operations that share a reference need an effect each, as far as they were
   expect(check(sketch(lost).books([effect("same")])).result).toBe("pass");
 });
 
-test("operations that the contract may take for one need one effect together", () => {
+test("operations that the contract may treat as one need only one effect", () => {
   const sketch = (scope: Contract["scope"], bobsKey = "key") =>
     new HistorySketch()
       .contract({ scope })
@@ -86,7 +86,7 @@ test("operations that the contract may take for one need one effect together", (
   expect(check(sketch({ ...separate, caller: "undocumented" }, "another")).result).toBe("fail");
 });
 
-test("where only the key counts, or a mismatch is undocumented, another payload may get the first one's answer", () => {
+test("if only the key counts, or a mismatch is undocumented, another payload may get the first response", () => {
   const both = (changes: Parameters<HistorySketch["contract"]>[0]): HistorySketch =>
     new HistorySketch()
       .contract(changes)
@@ -98,7 +98,7 @@ test("where only the key counts, or a mismatch is undocumented, another payload 
   expect(check(both({}).books([effect("first")])).result).toBe("fail");
 });
 
-test("requests that differ in their reference alone may be one, where their key may be", () => {
+test("requests that differ in their marker alone may be one, where their key may be", () => {
   const scope = { caller: "undocumented", endpoint: ["separate"], query: ["separate"] } as Contract["scope"];
   const sketch = (changes: Partial<Contract>) =>
     new HistorySketch()
@@ -110,7 +110,7 @@ test("requests that differ in their reference alone may be one, where their key 
   expect(check(sketch({})).result).toBe("fail");
 });
 
-test("after its retention a key may stand for its first operation still, where it need not be new", () => {
+test("after its retention, a key may still belong to its first operation if the contract allows that", () => {
   const sketch = (afterRetention: Contract["afterRetention"], at = 400) =>
     new HistorySketch()
       .contract({ retentionMs: 100, afterRetention })
@@ -120,11 +120,11 @@ test("after its retention a key may stand for its first operation still, where i
   expect(check(sketch(["kept"])).result).toBe("pass");
   expect(check(sketch("undocumented")).result).toBe("pass");
   expect(check(sketch(["new"])).result).toBe("fail");
-  // Its end is told by another clock.
+  // A different clock decides when it ends.
   expect(check(sketch(["new"], 355)).result).toBe("pass");
 });
 
-test("a request whose reference was changed may have taken effect under another name", () => {
+test("a request whose marker was changed may have taken effect under another name", () => {
   const sketch = new HistorySketch()
     .attempt({}, 0, 5, lost)
     .attempt({ payload: { kind: "changed", field: "/reference" } }, 6, 20)
@@ -132,7 +132,7 @@ test("a request whose reference was changed may have taken effect under another 
   expect(check(sketch).result).toBe("skip");
 });
 
-test("what was not acknowledged may be missing", () => {
+test("an operation that was not acknowledged may have no effect", () => {
   const sketch = new HistorySketch()
     .attempt({ operation: "lost", key: "1" }, 0, 5, lost)
     .attempt({ operation: "failed", key: "2" }, 0, 5, answer(503))
@@ -140,12 +140,12 @@ test("what was not acknowledged may be missing", () => {
     .attempt({ operation: "open", key: "4" }, 0, null);
   expect(check(sketch.books([]))).toEqual({
     result: "skip",
-    reason: "no operation was acknowledged",
+    reason: "no operation got a success response",
     excused: false,
   });
 });
 
-test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
+test("it is skipped without ground truth, and inconclusive if the database never stopped changing", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20);
   expect(check(sketch().withoutGroundTruth())).toMatchObject({ result: "skip", excused: true });
   expect(check(sketch().books([], { quiet: false })).result).toBe("inconclusive");

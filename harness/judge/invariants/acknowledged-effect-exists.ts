@@ -1,6 +1,6 @@
 /**
- * Finds lost operations: the client was told of a success that the books do not hold, or that the processor, where
- * one had to be called for it, knows nothing of.
+ * Finds lost operations: the client got a success, but the database has no effect, or the processor has no charge
+ * although the operation needs one.
  */
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
@@ -12,7 +12,7 @@ import { heldOf } from "../evidence/took-effect.ts";
 export const acknowledgedEffectExists = {
   id: "acknowledged-effect-exists",
   level: "must",
-  statement: "An operation that was answered with a success took effect",
+  statement: "If a request got a success response, its operation took effect",
 
   check(history: History) {
     const { effects } = history;
@@ -29,13 +29,15 @@ export const acknowledgedEffectExists = {
       violations.push(
         violation(witnesses, {
           harm: "lost",
-          message: `${reference} was acknowledged by ${witnesses.map(name).join(", ")}, and ${where} hold ${counted(count, what)} of it`,
+          message:
+            `${reference} got a success response in ${witnesses.map(name).join(", ")}, but Idemproof found ` +
+            `${counted(count, what)} of it in ${where}`,
           expected: counted(witnesses.length, what),
           actual: `${counted(count, what)} in ${where}`,
         }),
       );
     }
     if (checked === 0 && !effects.known) return withoutGroundTruth(effects);
-    return verdictOf(checked, violations, "no operation was acknowledged");
+    return verdictOf(checked, violations, "no operation got a success response");
   },
 } as const satisfies Invariant;

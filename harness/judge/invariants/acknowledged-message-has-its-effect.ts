@@ -8,7 +8,7 @@ import { acknowledgedEffectExists } from "./acknowledged-effect-exists.ts";
 export const acknowledgedMessageHasItsEffect = {
   id: "acknowledged-message-has-its-effect",
   level: "must",
-  statement: "A message that was acknowledged has taken effect",
+  statement: "If the receiver acknowledged a message, the message took effect",
 
   check(history: History) {
     if (!history.run.isReceiver) return unnamed("deliveries");

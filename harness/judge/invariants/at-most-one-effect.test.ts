@@ -19,12 +19,12 @@ test("two effects of one operation are a violation that names the attempts", () 
   });
 });
 
-test("where every key outlived its retention there is nothing to look at, and that is the reason", () => {
+test("if every key outlived its retention, the skip says so", () => {
   const sketch = new HistorySketch().contract({ retentionMs: 100 }).attempt({}, 0, 20).attempt({}, 200, 220);
   expect(atMostOneEffect.check(sketch.books([effect("op")]).build())).toEqual({
     result: "skip",
     reason:
-      "every key outlived its retention of 100 ms, and may rightly have executed again; start the target with a longer one (contract.retentionMs)",
+      "every key outlived its retention of 100 ms, so a second execution was allowed; start the target with a longer one (contract.retentionMs)",
     excused: false,
   });
 });
@@ -38,7 +38,7 @@ test("one effect, or none, is right", () => {
   expect(atMostOneEffect.check(history)).toEqual({ result: "pass", checked: 2 });
 });
 
-test("two payloads under one key take effect once, where the contract says what becomes of the second", () => {
+test("two payloads with one key take effect once, if the contract covers the second", () => {
   const sketch = (contract: Partial<Contract>) =>
     new HistorySketch()
       .contract(contract)
@@ -49,14 +49,14 @@ test("two payloads under one key take effect once, where the contract says what 
   expect(atMostOneEffect.check(sketch({}))).toMatchObject({
     result: "fail",
     checked: 3,
-    violations: [{ key: "key", attempts: ["a1", "a2"], expected: "at most 1 effect under the key" }],
+    violations: [{ key: "key", attempts: ["a1", "a2"], expected: "at most 1 effect for the key" }],
   });
   expect(atMostOneEffect.check(sketch({ mismatch: "undocumented", fingerprint: "none" })).result).toBe("fail");
   expect(atMostOneEffect.check(sketch({ mismatch: "undocumented" })).result).toBe("pass");
   expect(atMostOneEffect.check(sketch({ fingerprint: "undocumented" })).result).toBe("pass");
 });
 
-test("one payload that took effect twice is told once, though another was sent under its key", () => {
+test("a payload that took effect twice is reported once, even if its key had another payload too", () => {
   const history = new HistorySketch()
     .attempt({ operation: "one" }, 0, 20)
     .attempt({ operation: "two", payload: { kind: "other" } }, 30, 40, answer(422))
@@ -67,7 +67,7 @@ test("one payload that took effect twice is told once, though another was sent u
   });
 });
 
-test("operations that share a reference on purpose take effect once each", () => {
+test("operations that share a marker on purpose take effect once each", () => {
   const twice = new HistorySketch()
     .attempt({ operation: "one", key: "1", reference: "same" }, 0, 20)
     .attempt({ operation: "two", key: "2", reference: "same" }, 0, 20);
@@ -123,7 +123,7 @@ test("a second effect whose retry came after the retention is inconclusive, and 
     .build();
   expect(atMostOneEffect.check(history)).toEqual({
     result: "inconclusive",
-    reason: expect.stringMatching(/^2 effects of op, and a2 \(201\) came after the retention of 100 ms/),
+    reason: expect.stringMatching(/^2 effects of op, but a2 \(201\) came after the retention of 100 ms/),
   });
 });
 
@@ -140,7 +140,7 @@ test.each([
   expect(atMostOneEffect.check(history).result).toBe(result);
 });
 
-test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
+test("it is skipped without ground truth, and inconclusive if the database never stopped changing", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20);
   expect(atMostOneEffect.check(sketch().withoutGroundTruth().build()).result).toBe("skip");
   expect(atMostOneEffect.check(sketch().books([], { quiet: false }).build()).result).toBe("inconclusive");

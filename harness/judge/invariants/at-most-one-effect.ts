@@ -1,4 +1,4 @@
-/** The promise itself: however often a client retries, the operation takes effect at most once. */
+/** The core promise: however often a client retries, the operation takes effect at most once. */
 import { counted } from "../../core/counted.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
@@ -21,7 +21,7 @@ import { severalPayloads } from "../evidence/several-payloads.ts";
 export const atMostOneEffect = {
   id: "at-most-one-effect",
   level: "must",
-  statement: "An operation takes effect at most once, however often it is attempted",
+  statement: "An operation takes effect at most once, however often the client sends it",
 
   check(history: History) {
     if (!history.effects.known) return withoutGroundTruth(history.effects);
@@ -37,13 +37,13 @@ export const atMostOneEffect = {
           harm: "twice",
           message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
           expected: `at most ${counted(requests, "effect")}`,
-          actual: `${found} effects in the books`,
+          actual: `${found} effects in the database`,
         }),
       );
     }
     for (const { group, executed } of severalPayloads(history)) {
       checked += 1;
-      // Several effects of one of them alone were told above.
+      // The loop above has already reported several effects of a single payload.
       const found = executed.reduce((sum, reference) => sum + (effects.get(reference)?.length ?? 0), 0);
       if (executed.length > 1) violations.push(perKey(history, group, executed, found));
     }
@@ -51,17 +51,20 @@ export const atMostOneEffect = {
       ({ reference, requests }) => (effects.get(reference)?.length ?? 0) > requests,
     );
     if (violations.length === 0 && late !== undefined) return retriedTooLate(history, late);
-    return verdictOf(checked, violations, nothingRemembered(history, "no operation was attempted"));
+    return verdictOf(checked, violations, nothingRemembered(history, "no operation was sent"));
   },
 } as const satisfies Invariant;
 
-/** A target that forgot the key is right to execute the operation again, and one that did not know it is wrong. */
+/** After the retention, a second execution is correct. So it is unknown whether the target would have kept the key. */
 function retriedTooLate({ contract, effects }: History, { reference, attempts }: ReferenceUse): Verdict {
   const found = effects.known ? effects.value.get(reference)?.length : 0;
   const last = attempts.at(-1);
   return {
     result: "inconclusive",
-    reason: `${found} effects of ${reference}, and ${last === undefined ? "a retry" : name(last)} came after the retention of ${contract.retentionMs} ms, when a second effect is right: run it again on a machine that is less busy, or start the target with a longer retention and set \`contract.retentionMs\``,
+    reason:
+      `${found} effects of ${reference}, but ${last === undefined ? "a retry" : name(last)} came after the ` +
+      `retention of ${contract.retentionMs} ms, when a second effect is allowed: run again on a less busy machine, ` +
+      "or start the target with a longer retention and set `contract.retentionMs`",
   };
 }
 
@@ -74,14 +77,16 @@ function perKey(
   return violation(attempts, {
     harm: "twice",
     message: `${found} effects of ${references.join(" and ")}, which were all sent with the key ${key}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
-    expected: "at most 1 effect under the key",
-    actual: `${found} effects in the books`,
+    expected: "at most 1 effect for the key",
+    actual: `${found} effects in the database`,
   });
 }
 
 const NAMED_MAX = 8;
 
-/** In their order, those that can have taken effect before those that were told that they have not. */
+/**
+ * Picks the attempts that most likely took effect: successes, then unknown outcomes, then refusals. Keeps their order.
+ */
 function mostRelevant(history: History, attempts: readonly Recorded[]): readonly Recorded[] {
   const rankOf = (one: Recorded): number => {
     if (isSuccess(history, one)) return 0;

@@ -11,7 +11,7 @@ const check = (sketch: HistorySketch) => atomicRecordAndEffect.check(sketch.buil
 const record = (state: string, key = "key") => ({ key, state });
 const held = [effect("op")];
 
-test("an effect beside an unfinished record is a violation that says when the books were read", () => {
+test("an effect with an unfinished record is a violation that says when the database was read", () => {
   const sketch = new HistorySketch()
     .attempt({}, 0, 10, answer(500))
     .attempt({}, 20, 30)
@@ -22,7 +22,7 @@ test("an effect beside an unfinished record is a violation that says when the bo
     violations: [
       {
         message:
-          "a2 (201): the books, read 20 ms after the last answer to key key, held 1 effect and an unfinished record",
+          "a2 (201): 20 ms after the last response for key key, the database held 1 effect and an unfinished record",
         expected: "a completed record",
         actual: "1 effect, record in_progress",
         key: "key",
@@ -47,7 +47,7 @@ test("an effect without any record is a violation where another key's record was
     result: "fail",
     violations: [{ actual: "no record" }],
   });
-  // A reading without any record of ours, or with strangers' only, may have looked in the wrong place.
+  // A snapshot without any record of this run may come from a wrong query.
   expect(check(sketch()).result).toBe("skip");
   expect(check(sketch(record("completed", "stranger"))).result).toBe("skip");
 });
@@ -61,7 +61,7 @@ test("without a documented retention a record that is gone may have been forgott
   expect(check(sketch).result).toBe("skip");
 });
 
-test("both together, or neither, is right, and one key is accused once", () => {
+test("effect and record together, or neither, pass; each key is reported once", () => {
   const sketch = (...records: { key: string; state: string }[]) =>
     new HistorySketch().attempt({}, 0, 10).observed(20, held, records).observed(30, held, records);
   expect(check(sketch(record("completed")))).toEqual({ result: "pass", checked: 2 });
@@ -76,7 +76,7 @@ test("a stored rejection is a completed record without an effect, and right", ()
   expect(check(sketch).result).toBe("skip");
 });
 
-test("the effect of a changed payload may bear another reference", () => {
+test("the effect of a changed payload may bear another marker", () => {
   const sketch = new HistorySketch()
     .attempt({ payload: { kind: "changed", field: "/reference" } }, 0, 10)
     .observed(20, [], [record("completed")]);
@@ -123,7 +123,7 @@ test("the store may keep a key in lower case where the contract is silent on cas
   expect(check(sketch)).toEqual({ result: "pass", checked: 1 });
 });
 
-test("without both books it is skipped and excused, without a reading it is skipped", () => {
+test("it is excused without `effects` or `records`, and skipped without a snapshot", () => {
   expect(check(new HistorySketch().withoutGroundTruth().attempt({}, 0, 10))).toEqual({
     result: "skip",
     reason: "the target file names no key records",
@@ -138,7 +138,7 @@ test("without both books it is skipped and excused, without a reading it is skip
   expect(atomicRecordAndEffect.check(history)).toMatchObject({ result: "skip", excused: false });
 });
 
-test("a reading that failed is no reading", () => {
+test("a failed snapshot is ignored", () => {
   const history = new HistorySketch()
     .attempt({}, 0, 10)
     .observed(20, held, [record("in_progress")])
@@ -184,7 +184,7 @@ test("once the lease is over another process may be repairing what is read", () 
   expect(check(torn(100)).result).toBe("skip");
 });
 
-test("after a success nobody has anything left to resume, however long ago the lease was over", () => {
+test("after a success nothing is left to resume, however long ago the lease expired", () => {
   const sketch = (at: number) =>
     new HistorySketch()
       .contract({ leaseMs: 100 })
@@ -201,11 +201,11 @@ test("attempts made after the reading do not keep it from being judged", () => {
   expect(check(sketch.attempt({}, 30, 40, lost)).result).toBe("fail");
 });
 
-test("the last quiet reading is a reading too, whatever was in flight", () => {
+test("the final snapshot is judged, whatever was in flight", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 10, lost);
   expect(check(sketch().books(held, { records: [record("in_progress")] }))).toMatchObject({
     result: "fail",
-    violations: [{ message: expect.stringContaining("read when nothing moved any more") }],
+    violations: [{ message: expect.stringContaining("after all writes had stopped") }],
   });
   expect(check(sketch().books(held, { records: [record("in_progress")], quiet: false })).result).toBe("skip");
   expect(check(sketch().books(held, { records: [record("completed")] }))).toEqual({ result: "pass", checked: 1 });
@@ -230,7 +230,7 @@ test("a completed record of what the processor charged, without an effect, is a 
   ).toBe("skip");
 });
 
-test("an effect that comes a moment after the answer is no torn one, unless it never comes", () => {
+test("an effect may appear shortly after the response, but it must appear", () => {
   const sketch = (...effects: Effect[]) =>
     new HistorySketch()
       .attempt({}, 0, 20)
@@ -252,7 +252,7 @@ test("all records are gone while their effects stay: a violation where another r
   expect(atomicRecordAndEffect.check(sketch()).result).toBe("skip");
 });
 
-test("of a record that was there before, it is said that it was forgotten", () => {
+test("the message says if a record existed earlier and was deleted", () => {
   const both = [effect("op"), effect("other")];
   const forgotten = new HistorySketch()
     .attempt({}, 0, 20)
@@ -260,7 +260,7 @@ test("of a record that was there before, it is said that it was forgotten", () =
     .observed(60, both, [record("completed"), record("completed", "other")])
     .observed(200, both, [record("completed", "other")]);
   expect(check(forgotten)).toMatchObject({
-    violations: [{ message: expect.stringMatching(/no record any more, though its retention is not over$/) }],
+    violations: [{ message: expect.stringMatching(/no record any more, although its retention had not expired$/) }],
   });
 });
 

@@ -1,7 +1,6 @@
 /**
- * White box: whenever the books are read, a key's effect is there if and only if its record is completed. A
- * moment in which only one of them is there is the moment at which a crash loses or doubles the operation, and
- * right after a crash it has happened.
+ * White-box check: in every database snapshot, a key has its effect if and only if its record is completed. If only one
+ * of the two exists, a crash at that moment loses or duplicates the operation.
  */
 import { counted } from "../../core/counted.ts";
 import type { History, KeyGroup } from "../../model/run/history.ts";
@@ -21,7 +20,7 @@ import { name } from "../evidence/responses.ts";
 export const atomicRecordAndEffect = {
   id: "atomic-record-and-effect",
   level: "must",
-  statement: "At any moment a key's effect is in the books if and only if its record is completed",
+  statement: "The effect and the completed key record commit together: the database never has one without the other",
 
   check(history: History) {
     const { effects, records } = history.run.books;
@@ -33,10 +32,10 @@ export const atomicRecordAndEffect = {
     const hasJob = ({ endpoint }: KeyGroup): boolean => history.run.endpoints[endpoint]?.pending !== undefined;
     const subjects = subjectsOf(history).filter(({ group }) => !hasJob(group));
     if (subjects.length === 0 && history.groups.some(hasJob)) {
-      return { result: "skip", reason: "the operation finishes after its answer (pending)", excused: true };
+      return { result: "skip", reason: "the operation finishes after its response (pending)", excused: true };
     }
     const readings = readingsOf(history);
-    // Where none of them holds any record, it may be the reading that is at fault.
+    // If no snapshot has any record, the query for records may be wrong.
     const areRecordsRead = readings.some(({ states }) => states.size > 0);
     const finished = new Set<KeyGroup>();
     for (const reading of readings) {
@@ -52,12 +51,12 @@ export const atomicRecordAndEffect = {
         if (judged !== "together") accused.set(subject.group, judged);
       }
     }
-    return verdictOf(checked, [...accused.values()], "the books were never read with a finished key in them");
+    return verdictOf(checked, [...accused.values()], "no database snapshot contained a finished key");
   },
 } as const satisfies Invariant;
 
-function notNamed(books: string): Verdict {
-  return { result: "skip", reason: `the target file names no ${books}`, excused: true };
+function notNamed(source: string): Verdict {
+  return { result: "skip", reason: `the target file names no ${source}`, excused: true };
 }
 
 function isFinished({ run }: History, sight: Sight | null): boolean {
@@ -73,9 +72,9 @@ function judge(
 ): "nothing" | "together" | Violation {
   const { effects, states } = sight;
   if (states === undefined) {
-    // Where retention is unknown, the record may have been forgotten.
+    // If the retention is unknown, the record may have expired.
     if (effects === 0 || subject.forgottenAt === Infinity) return "nothing";
-    const found = wasFinished ? "no record any more, though its retention is not over" : "no record";
+    const found = wasFinished ? "no record any more, although its retention had not expired" : "no record";
     return accuse(history, subject, reading, sight, found, "a completed record");
   }
   const completed = states.filter((state) => history.run.completedStates.includes(state));
@@ -88,13 +87,13 @@ function judge(
   return accuse(history, subject, reading, sight, "a completed record", "an effect");
 }
 
-/** An effect may be written a moment after the answer, and was. */
+/** The effect appeared in the last snapshot. A target may write it shortly after the response. */
 function cameLater(history: History, { references }: Subject): boolean {
   const effects = lastReading(history)?.effects;
   return references.some((reference) => (effects?.get(reference)?.length ?? 0) > 0);
 }
 
-/** A completed record of a charge is no stored refusal. */
+/** If the processor charged, the completed record cannot be a stored refusal. */
 function isCharged({ downstream }: History, { references }: Subject): boolean {
   if (!downstream.known) return false;
   return references.some((reference) =>
@@ -116,10 +115,10 @@ function accuse(
   const seen = effects === 0 ? `${record} and no effect` : `${counted(effects, "effect")} and ${record}`;
   const after = Number.isFinite(endedAt) && endedAt <= reading.at;
   const when = after
-    ? `${Math.round((reading.at - endedAt) / 1000)} ms after the last answer to key ${subject.group.key}`
-    : `when nothing moved any more`;
+    ? `${Math.round((reading.at - endedAt) / 1000)} ms after the last response for key ${subject.group.key}`
+    : "after all writes had stopped";
   return violation([witness], {
-    message: `${name(witness)}: the books, read ${when}, held ${seen}`,
+    message: `${name(witness)}: ${when}, the database held ${seen}`,
     expected,
     actual: states === undefined ? "no record" : `${counted(effects, "effect")}, record ${states.join(", ")}`,
   });

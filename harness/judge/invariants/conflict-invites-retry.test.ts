@@ -27,7 +27,7 @@ test("a conflict without the promised Retry-After is a violation", () => {
     checked: 1,
     violations: [
       {
-        message: "a1 (409) was told to wait, and not for how long",
+        message: 'a1 (409) got an "in progress" response without Retry-After',
         expected: "a Retry-After header",
         actual: "no Retry-After",
         key: "key",
@@ -62,7 +62,7 @@ test.each([
   expect(check(value)).toEqual({ result: "pass", checked: 1 });
 });
 
-test("a wait beyond the lease is not honest, one rounded up is", () => {
+test("a Retry-After beyond the lease is a violation, unless it is only rounded up", () => {
   const short = () => new HistorySketch().contract({ leaseMs: 1_500 });
   expect(check("3", short()).result).toBe("pass");
   expect(check("4", short())).toMatchObject({
@@ -77,7 +77,7 @@ test("where Retry-After is optional only one that is there is judged", () => {
   expect(check("soon", sketch()).result).toBe("fail");
 });
 
-test("nobody is invited to retry with another payload", () => {
+test("a request with a different payload needs no Retry-After", () => {
   const other = { operation: "other", payload: { kind: "other" } } as const;
   const sketch = new HistorySketch().attempt({}, 0, 20).attempt(other, 10, 15, answer(409)).build();
   expect(conflictInvitesRetry.check(sketch).result).toBe("skip");

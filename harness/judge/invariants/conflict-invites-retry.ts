@@ -1,4 +1,4 @@
-/** A client that is told to wait is told how long, in a form it can read, and not longer than a key can stay in progress. */
+/** An "in progress" response must say how long to wait, in a valid format, and not for longer than the lease. */
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -10,7 +10,7 @@ import { type Answered, name } from "../evidence/responses.ts";
 export const conflictInvitesRetry = {
   id: "conflict-invites-retry",
   level: "must",
-  statement: "A conflict answer carries an honest Retry-After, where the contract asks for one or the target sends one",
+  statement: 'An "in progress" response has a valid Retry-After, if the contract requires one or the service sends one',
 
   check(history: History) {
     const { contract } = history;
@@ -24,11 +24,11 @@ export const conflictInvitesRetry = {
       const accused = firstFault(contract, judged);
       if (accused !== null) violations.push(accused);
     }
-    return verdictOf(checked, violations, "no attempt was told that its duplicate is in flight");
+    return verdictOf(checked, violations, 'no request got an "in progress" response');
   },
 } as const satisfies Invariant;
 
-/** A request with another payload is not invited to retry, not even while the first one is in flight. */
+/** A request with a different payload needs no Retry-After, even while the first one is in flight. */
 function mayMeanOtherPayload({ mismatchInFlight }: Contract, { standsForOne }: KeyUse, conflict: Answered): boolean {
   if (standsForOne) return false;
   return mismatchInFlight === "undocumented" || matchesAny(mismatchInFlight, conflict.outcome);
@@ -40,7 +40,9 @@ function firstFault(contract: Contract, conflicts: readonly Answered[]): Violati
     const expected = value === undefined ? missing(contract) : fault(contract, value);
     if (expected === null) continue;
     return violation([conflict], {
-      message: `${name(conflict)} was told to wait, ${value === undefined ? "and not for how long" : `with Retry-After: ${value}`}`,
+      message:
+        `${name(conflict)} got an "in progress" response ` +
+        `${value === undefined ? "without Retry-After" : `with Retry-After: ${value}`}`,
       expected,
       actual: value === undefined ? "no Retry-After" : `Retry-After: ${value}`,
     });
@@ -52,7 +54,7 @@ function missing({ inFlight }: Contract): string | null {
   return inFlight.retryAfter === "required" ? "a Retry-After header" : null;
 }
 
-/** What the value should have been, or null when it is right. */
+/** Returns the expected value in words, or null if the value is valid. */
 function fault({ leaseMs }: Contract, value: string): string | null {
   if (!/^\d+$/.test(value)) return isHttpDate(value) ? null : "Retry-After as seconds or as an HTTP date";
   if (leaseMs === "undocumented") return null;

@@ -28,8 +28,8 @@ test("a conflict when the only other attempt was over is a violation", () => {
     violations: [
       {
         message:
-          "a2 (409) was told that a duplicate is in flight, and of 3 attempts with key key no other can have been",
-        expected: "an answer other than a conflict, since nothing was executing",
+          'a2 (409) got an "in progress" response, but among 3 attempts with key key, no other one can have been running',
+        expected: 'a response other than "in progress", because no request was running',
         actual: "a2 (409)",
         key: "key",
         attempts: ["a1", "a2"],
@@ -38,14 +38,14 @@ test("a conflict when the only other attempt was over is a violation", () => {
   });
 });
 
-test("another payload that is told to wait is a mismatch answered by the wrong status", () => {
+test('"in progress" for a different payload is reported as a mismatch with the wrong status', () => {
   const sketch = new HistorySketch().attempt({}, 0, 20).attempt({ payload: { kind: "other" } }, 30, 40, conflict);
   expect(check(sketch)).toMatchObject({
     result: "fail",
     violations: [
       {
         message: expect.stringContaining(
-          "a2 (409) had another payload than a1 (201) under the key key, and the mismatch was answered by 409, as a duplicate in flight is, where the contract promises 422",
+          'a2 (409) reused the key key of a1 (201) with a different payload and got 409, which means "in progress", but the contract promises 422',
         ),
         expected: "422",
         actual: "a2 (409)",
@@ -54,17 +54,17 @@ test("another payload that is told to wait is a mismatch answered by the wrong s
   });
 });
 
-test("two attempts that were both told to wait do not excuse each other", () => {
+test('two attempts that both got "in progress" do not excuse each other', () => {
   expect(check(new HistorySketch().attempt({}, 0, 20, conflict).attempt({}, 1, 21, conflict)).result).toBe("fail");
 });
 
-test("who was kept from its work for a lease may have been the holder, and is told to come back", () => {
+test('an attempt that outlived its lease may have been the holder, and may get "in progress"', () => {
   const sketch = (until: number) => new HistorySketch().contract({ leaseMs: 100 }).attempt({}, 0, until, conflict);
   expect(check(sketch(100)).result).toBe("skip");
   expect(check(sketch(99)).result).toBe("fail");
 });
 
-test("a holder that lost its lease and was told to come back had made conflicts true until then", () => {
+test("a holder that lost its lease explains the conflicts until then", () => {
   const sketch = (at: number) =>
     new HistorySketch()
       .contract({ leaseMs: 100 })
@@ -74,7 +74,7 @@ test("a holder that lost its lease and was told to come back had made conflicts 
   expect(check(sketch(201)).result).toBe("fail");
 });
 
-test("an open call to the processor may be looked into by a process that no attempt shows", () => {
+test("a background process may hold the key while a call to the processor is unresolved", () => {
   const sketch = (endpoint: string) =>
     new HistorySketch()
       .contract({ leaseMs: 100 })
@@ -84,7 +84,7 @@ test("an open call to the processor may be looked into by a process that no atte
   expect(check(sketch("create")).result).toBe("fail");
 });
 
-test("an attempt that is rejected may lock the key until its answer, and no longer", () => {
+test("an attempt that is rejected may lock the key until its response, and no longer", () => {
   const other = { operation: "other", payload: { kind: "other" } } as const;
   const during = (from: number, to: number) =>
     check(new HistorySketch().attempt({}, 0, 5).attempt(other, 10, 30, answer(422)).attempt({}, from, to, conflict));
@@ -117,7 +117,7 @@ test("an invalid request may have the key while it is judged, under a status tha
   expect(check(sketch.contract({ mismatch: [{ status: 400 }] })).result).toBe("pass");
 });
 
-test("an attempt without an answer may be executing until its lease is over", () => {
+test("an attempt without a response may be executing until its lease is over", () => {
   const sketch = (at: number) =>
     new HistorySketch()
       .contract({ leaseMs: 1000 })
@@ -130,7 +130,7 @@ test("an attempt without an answer may be executing until its lease is over", ()
   expect(check(sketch(90_000).contract({ leaseMs: "undocumented" })).result).toBe("pass");
 });
 
-test("a gateway that answers for a target does not end the target's work", () => {
+test("a gateway error does not end the target's work", () => {
   const sketch = (status: number) =>
     new HistorySketch().attempt({}, 0, 20, answer(status)).attempt({}, 50, 60, conflict);
   expect(check(sketch(504)).result).toBe("pass");
@@ -166,7 +166,7 @@ test("a status that may stand for what the contract is silent on is not judged",
   expect(check(shared.attempt({ operation: "bob's", caller: "bob" }, 30, 40, conflict)).result).toBe("skip");
 });
 
-test("a key that may be turned down after its retention may be so with any status", () => {
+test("an expired key may be refused with any status", () => {
   const late = (afterRetention: "new" | "refused") =>
     new HistorySketch()
       .contract({ retentionMs: 100, afterRetention: [afterRetention] })
@@ -176,7 +176,7 @@ test("a key that may be turned down after its retention may be so with any statu
   expect(check(late("new")).result).toBe("fail");
 });
 
-test("who lost the acknowledgement of its own claim finds the key held, until its lease is over", () => {
+test("an attempt that lost the acknowledgement of its own claim finds the key held until the lease ends", () => {
   const sketch = (at: number) =>
     new HistorySketch()
       .contract({ leaseMs: 1_000 })
@@ -187,7 +187,7 @@ test("who lost the acknowledgement of its own claim finds the key held, until it
   expect(check(sketch(5_000)).result).toBe("fail");
 });
 
-test("an answer that may be the success itself is not judged as a conflict", () => {
+test("a response that may be the success itself is not judged as a conflict", () => {
   const inFlight = { answers: [{ status: 201 }], retryAfter: "optional" as const };
   expect(check(new HistorySketch().contract({ inFlight }).attempt({}, 0, 20).attempt({}, 30, 40)).result).toBe("skip");
 });
@@ -214,7 +214,7 @@ test("the lease of a holder that was killed makes conflicts true, until lease an
   expect(killed(2_011)).toBe("fail");
 });
 
-test("where answers take long, a request may begin long after its client hung up", () => {
+test("if responses are slow, a request may begin long after its client disconnected", () => {
   const hungUp = (took: number) =>
     check(
       leased()
@@ -239,14 +239,14 @@ test("a server error under a fault may leave the key held, one without a fault m
   expect(held("other")).toBe("fail");
 });
 
-test("a processor that was not waited for any longer leaves its call open, also where no fault kept it", () => {
+test("a timeout of the processor leaves its call unresolved, even without a fault", () => {
   const sketch = (took: number) =>
     leased().attempt({ endpoint: "charge" }, 0, took, answer(503)).attempt({ endpoint: "charge" }, 500, 510, conflict);
   expect(check(sketch(250)).result).toBe("pass");
   expect(check(sketch(249)).result).toBe("fail");
 });
 
-test("a holder that was asked to take its time may do so when its client has hung up", () => {
+test("a slow holder may continue after its client has disconnected", () => {
   const sketch = (condition: "slow" | null) => {
     const history = leased().attempt({ condition }, 0, 20, lost).attempt({}, 4_000, 4_010, conflict).build();
     const create = { success: [201], invalidStatus: [400], answer: null, slowMs: 3_000 };
@@ -256,7 +256,7 @@ test("a holder that was asked to take its time may do so when its client has hun
   expect(sketch(null)).toBe("fail");
 });
 
-test("where a call may be open, who lost its key leaves it to a process that no attempt shows", () => {
+test("if a call may be unresolved, a background process may take the key from its holder", () => {
   const sketch = (endpoint: string) =>
     new HistorySketch()
       .contract({ leaseMs: 100 })

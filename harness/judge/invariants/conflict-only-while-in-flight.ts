@@ -1,4 +1,4 @@
-/** "A duplicate is in flight" is true when it is said: some other attempt may have been executing just then. */
+/** An "in progress" response must be true: another attempt with the key may have been running at that time. */
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -14,13 +14,13 @@ import { type Answered, endpointOf, isMismatch, isServerError, isSuccess, name }
 import { delayMicros, mayHaveMissedProcessor } from "../evidence/slow-machine.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
 
-/** Statuses by which a gateway answers for a target that may still be at work (RFC 9110 sections 15.6.3, 15.6.5). */
+/** A gateway sends these statuses while the target may still be running (RFC 9110 sections 15.6.3, 15.6.5). */
 const GATEWAY_STATUSES: readonly number[] = [502, 504];
 
 export const conflictOnlyWhileInFlight = {
   id: "conflict-only-while-in-flight",
   level: "must",
-  statement: "An attempt is told that its duplicate is in flight only while another attempt may be executing",
+  statement: 'A request gets an "in progress" response only while another request with its key may be running',
 
   check(history: History) {
     const silent = withoutConflicts(history.contract);
@@ -40,11 +40,11 @@ export const conflictOnlyWhileInFlight = {
       const untrue = conflicts.find((conflict) => lastTouching(executing, conflict) === null);
       if (untrue !== undefined) violations.push(accuse(history.contract, use, untrue));
     }
-    return verdictOf(checked, violations, "no attempt was told that its duplicate is in flight");
+    return verdictOf(checked, violations, 'no request got an "in progress" response');
   },
 } as const satisfies Invariant;
 
-/** Mostly the first one was at work all the time, and nothing else needs a look. */
+/** Fast path: usually the first attempt was running during all of the conflicts. */
 function isExplainedAtOnce(history: History, use: KeyUse, conflicts: readonly Answered[]): boolean {
   const [first] = use.others;
   const execution = first === undefined ? null : executionOf(history, use, first);
@@ -52,8 +52,8 @@ function isExplainedAtOnce(history: History, use: KeyUse, conflicts: readonly An
 }
 
 /**
- * After a lease its key is anybody's, and to come back is all it can be told. And where a fault lost the
- * acknowledgement of the first claim, the target may find that claim when it tries again, and take it for another's.
+ * An attempt can hold the key and still get a conflict in two cases. It outlived its lease, so another attempt may have
+ * taken the key. Or a fault lost the acknowledgement of its claim, and the target retried and found that claim.
  */
 function mayBeHolder(history: History, use: KeyUse, conflict: Answered): boolean {
   return hasOutlivedLease(history.contract, conflict) || mayHaveMetItself(history, use, conflict);
@@ -73,15 +73,15 @@ function holdOf(history: History, holder: Answered): Span {
 }
 
 /**
- * When the attempt may have been executing, at most; null where it certainly never was. A server error under a
- * fault may be that of a holder who does not know what became of his work, and rightly keeps the key for as long
- * as its lease; so does the lease of a holder who was killed. Where the outcome of a call to the processor may be
- * open, a process of the target that no attempt shows may be finding it out, as often as it takes.
+ * The longest time in which the attempt may have been running, or null if it certainly never ran. After a server error
+ * under a fault, the holder may not know its outcome and may keep the key until the lease ends. A killed holder keeps
+ * it that long too. If the outcome of a processor call may be unknown, a background process can hold the key for any
+ * time to find it out.
  */
 function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | null {
   const { outcome, invokedAt: from, completedAt } = recorded;
   if (outcome.kind === "refused") return null;
-  // It may have locked the key for a moment to find out whose it is.
+  // It may have locked the key briefly to compare the payload.
   if (isTurnedDown(history, use, recorded)) return { from, until: completedAt };
   const fault = faultReach(history).lastTouching(recorded);
   const isDone = outcome.kind === "responded" && !mayStillHold(outcome.status, fault);
@@ -89,12 +89,12 @@ function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | 
     return { from, until: completedAt };
   const { isDownstream, slowMs } = endpointOf(history, recorded);
   if (isDownstream) return { from, until: Infinity };
-  // It may have waited in a disturbed target's queue, and begun when the fault was over; not if its process was dead.
+  // It may have been queued during a fault and started afterwards, unless its process was killed.
   const beganBefore = Math.min(
     killedAt(history, recorded) ?? Infinity,
     Math.max(completedAt, fault?.until ?? completedAt) + delayMicros(history),
   );
-  // A holder who is alive and was asked to take his time may keep the key for all of it.
+  // A live holder that Idemproof made slow may keep the key for the whole delay.
   const workMicros = recorded.attempt.condition === "slow" ? (slowMs ?? 0) * 1000 : 0;
   return { from, until: beganBefore + workMicros + leaseMicros(history.contract) };
 }
@@ -115,7 +115,7 @@ function mayStillHold(status: number, fault: Span | null): boolean {
   return GATEWAY_STATUSES.includes(status) || (status >= 500 && fault !== null);
 }
 
-/** It was told that the key belongs to another request. */
+/** It got a mismatch: the key belongs to another request. */
 function isTurnedDown(history: History, { standsForOne }: KeyUse, recorded: Recorded): boolean {
   return isMismatch(history.contract, recorded) && !standsForOne && !isRefusedAsInvalid(history, recorded);
 }
@@ -131,24 +131,29 @@ function accuse(contract: Contract, use: KeyUse, conflict: Answered): Violation 
   if (before !== undefined && mismatch !== "undocumented") {
     const promised = patternsText(mismatch);
     return violation([conflict], {
-      message: `${name(conflict)} had another payload than ${name(before)} under the key ${key}, and the mismatch was answered by ${conflict.outcome.status}, as a duplicate in flight is, where the contract promises ${promised}: of ${counted(attempts.length, "attempt")} no other can have been executing`,
+      message:
+        `${name(conflict)} reused the key ${key} of ${name(before)} with a different payload and got ` +
+        `${conflict.outcome.status}, which means "in progress", but the contract promises ${promised} for a ` +
+        `mismatch; among ${counted(attempts.length, "attempt")}, no other one can have been running`,
       expected: promised,
       actual: name(conflict),
     });
   }
-  // The one that ended last before it: by then at the latest there was an answer for the key.
+  // The last attempt that ended before the conflict. The key had a response by then.
   const last = use.others.reduce<Recorded | null>((latest, one) => {
     const isBefore = one.completedAt < conflict.invokedAt;
     return isBefore && (latest === null || one.completedAt > latest.completedAt) ? one : latest;
   }, null);
   return violation([...(last === null ? [] : [last]), conflict], {
-    message: `${name(conflict)} was told that a duplicate is in flight, and of ${counted(attempts.length, "attempt")} with key ${key} no other can have been`,
-    expected: "an answer other than a conflict, since nothing was executing",
+    message:
+      `${name(conflict)} got an "in progress" response, but among ${counted(attempts.length, "attempt")} with key ` +
+      `${key}, no other one can have been running`,
+    expected: 'a response other than "in progress", because no request was running',
     actual: name(conflict),
   });
 }
 
-/** The key's first request, where this one is another of the same caller and endpoint. */
+/** The key's first request from the same caller to the same endpoint, if its payload differs from this one. */
 function otherRequest(contract: Contract, { attempts }: KeyUse, { attempt }: Answered): Recorded | undefined {
   const [first] = attempts.filter(
     ({ attempt: { caller, endpoint, query } }) =>

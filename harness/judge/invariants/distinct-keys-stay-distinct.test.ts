@@ -20,20 +20,20 @@ import { distinctKeysStayDistinct } from "./distinct-keys-stay-distinct.ts";
 
 const check = (sketch: HistorySketch) => distinctKeysStayDistinct.check(sketch.build());
 const replayed = { "idempotency-replayed": "true" };
-/** An operation with a key of its own, beside the one that is sketched. */
+/** An operation with its own key, in addition to the sketched one. */
 const beside = (outcome: Outcome, sketch: AttemptSketch = {}) =>
   new HistorySketch()
     .attempt({ operation: "first", key: "k1" }, 0, 10, answer(201, { of: "first" }))
     .attempt({ operation: "second", key: "k2", ...sketch }, 20, 30, outcome);
 
-test("a mismatch told to a key that was used for one request only is a violation", () => {
+test("a mismatch for a key that only one request used is a violation", () => {
   expect(check(beside(answer(422, { error: "mismatch" })))).toEqual({
     result: "fail",
     checked: 2,
     violations: [
       {
-        message: "a2 (422) was refused as a mismatch, and no other request ever used the key k2",
-        expected: "the answer to a key that is used for one request only",
+        message: "a2 (422) was refused as a payload mismatch, but no other request ever used the key k2",
+        expected: "no mismatch error, because only one request used the key",
         actual: '422 {"error":"mismatch"}',
         key: "k2",
         attempts: ["a2"],
@@ -42,12 +42,12 @@ test("a mismatch told to a key that was used for one request only is a violation
   });
 });
 
-test("the first answer to a key that is marked as a replay is a violation", () => {
+test("the first response to a key that is marked as a replay is a violation", () => {
   expect(check(beside(answer(201, {}, replayed)))).toMatchObject({
     violations: [{ actual: "idempotency-replayed: true", attempts: ["a2"] }],
   });
   expect(check(beside(answer(201, { of: "first" }, replayed)))).toMatchObject({
-    violations: [{ message: expect.stringMatching(/is marked as a replay: the key k1 got the same answer$/) }],
+    violations: [{ message: expect.stringMatching(/is marked as a replay: the key k1 got the same response$/) }],
   });
 });
 
@@ -55,8 +55,8 @@ test("a success that shows another operation and not its own is a violation", ()
   expect(check(beside(answer(201, { of: "first" })))).toMatchObject({
     violations: [
       {
-        message: expect.stringMatching(/was answered with first, another operation's, which was sent with the key k1$/),
-        expected: "an answer to second",
+        message: expect.stringMatching(/shows another operation, first, which was sent with the key k1$/),
+        expected: "the response for second",
         actual: '{"of":"first"}',
         attempts: ["a2"],
       },
@@ -64,7 +64,7 @@ test("a success that shows another operation and not its own is a violation", ()
   });
 });
 
-test("answers of their own are right, and so are marked replays later on", () => {
+test("responses of their own are right, and so are marked replays later on", () => {
   const sketch = beside(answer(201, { of: "second" }))
     .attempt({ operation: "first", key: "k1" }, 40, 50, answer(201, { of: "first" }, replayed))
     .attempt({ operation: "second", key: "k2" }, 40, 50, answer(201, { of: "second" }, replayed));
@@ -79,7 +79,7 @@ test.each<[string, Outcome, AttemptSketch]>([
   ["that refuses an invalid request with the same status", answer(422), { payload: { kind: "invalid" } }],
   ["that was lost", lost, {}],
   ["of a conflict", answer(409), {}],
-])("an answer %s is right, or shows nothing", (_, outcome, sketch) => {
+])("a response %s is right, or shows nothing", (_, outcome, sketch) => {
   expect(check(beside(outcome, sketch)).result).toMatch(/pass|skip/);
 });
 
@@ -94,7 +94,7 @@ test("a status for both mismatch and conflict may be a conflict", () => {
   expect(check(beside(answer(409)).contract({ mismatch: [{ status: 409 }] })).result).toBe("pass");
 });
 
-test("a first attempt beside others, or with forged headers, may rightly be marked", () => {
+test("a first attempt beside others, or with forged headers, may correctly be marked", () => {
   const marked = answer(201, {}, replayed);
   expect(check(beside(marked).attempt({ operation: "second", key: "k2" }, 25, 40)).result).toBe("pass");
   expect(check(beside(marked, { forged: true })).result).toBe("pass");
@@ -116,7 +116,7 @@ test.each<[string, AttemptSketch]>([
   ["two spellings", { body: "{ }" }],
   ["two callers", { caller: "bob" }],
   ["a malformed key", { malformed: "charset" }],
-])("a key with %s is not judged, and one key alone has none to be taken for", (_, more) => {
+])("a key with %s is not judged, and a single key cannot collide", (_, more) => {
   const sketch = beside(answer(201)).attempt({ operation: "second", key: "k2", ...more }, 40, 50, answer(422));
   expect(check(sketch)).toMatchObject({ result: "skip", excused: false });
 });
@@ -133,7 +133,7 @@ test("keys that a target may take for one are not judged", () => {
   expect(check(beside(answer(422), { key: "k1 " }).contract({ key: inBody })).result).toBe("fail");
 });
 
-test("a marked answer that came after a lease may be that of another process with the same key", () => {
+test("a marked response that came after a lease may be that of another process with the same key", () => {
   const sketch = (completedAt: number) =>
     new HistorySketch()
       .contract({ leaseMs: 100 })
@@ -143,7 +143,7 @@ test("a marked answer that came after a lease may be that of another process wit
   expect(check(sketch(100)).result).toBe("pass");
 });
 
-test("a declined charge may be answered with the status of a mismatch", () => {
+test("a declined charge may get the status of a mismatch", () => {
   const sketch = (result: "declined" | "charged") =>
     new HistorySketch()
       .attempt({ operation: "one", key: "1", endpoint: "charge" }, 0, 20, answer(422))
@@ -155,7 +155,7 @@ test("a declined charge may be answered with the status of a mismatch", () => {
   expect(distinctKeysStayDistinct.check(sketch("charged")).result).toBe("fail");
 });
 
-test("whose own commit was acknowledged to nobody may find its own answer", () => {
+test("an attempt that lost the acknowledgement of its commit may find its own response", () => {
   const marked = answer(201, {}, { "idempotency-replayed": "true" });
   const sketch = (replica: number) =>
     new HistorySketch()

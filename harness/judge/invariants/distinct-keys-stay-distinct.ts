@@ -1,4 +1,4 @@
-/** Keys that differ in length, case or their last character are different keys: none is taken for another. */
+/** Keys that differ in length, case, or their last character are different keys and must not collide. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -22,25 +22,26 @@ import {
 export const distinctKeysStayDistinct = {
   id: "distinct-keys-stay-distinct",
   level: "must",
-  statement: "A key of its own is never taken for another one",
+  statement: "Different keys never collide",
 
   check(history: History) {
     const groups = groupsWithOwnKey(history).filter(repeatsOneRequest);
     const references = new Set(history.operations.map(({ reference }) => reference));
     const violations: Violation[] = [];
     let checked = 0;
-    // With one key alone there is none that it could be taken for.
+    // A collision needs at least two keys.
     for (const group of groups.length < 2 ? [] : groups) {
       if (!group.attempts.some(hasResponse)) continue;
       checked += 1;
-      const found = mistaken(history, group) ?? unearned(history, group) ?? foreign(history, group, references);
+      const found =
+        mistaken(history, group) ?? markedWithoutReplay(history, group) ?? foreign(history, group, references);
       if (found) violations.push(found);
     }
-    return verdictOf(checked, violations, "fewer than two keys were each used for one request");
+    return verdictOf(checked, violations, "fewer than two keys were each used for a single request");
   },
 } as const satisfies Invariant;
 
-/** Attempts that differ in nothing can be neither mismatches nor spellings of one another. */
+/** True if all attempts are byte-identical, so that none can be a mismatch or another serialization. */
 function repeatsOneRequest({ kinds }: KeyGroup): boolean {
   const [first, ...others] = kinds;
   return others.every(
@@ -48,25 +49,23 @@ function repeatsOneRequest({ kinds }: KeyGroup): boolean {
   );
 }
 
-/** Told of a mismatch, though the key was never used for anything else. */
+/** Finds a mismatch response for a key that no other request used. */
 function mistaken(history: History, group: KeyGroup): Violation | null {
   const { contract } = history;
   for (const recorded of withinRetention(contract, group)) {
     if (isConflict(contract, recorded) || !isMismatch(contract, recorded)) continue;
     if (mayBeInvalid(history, recorded)) continue;
     return violation([recorded], {
-      message: `${name(recorded)} was refused as a mismatch, and no other request ever used the key ${group.key}`,
-      expected: "the answer to a key that is used for one request only",
+      message:
+        `${name(recorded)} was refused as a payload mismatch, but no other ` + `request ever used the key ${group.key}`,
+      expected: "no mismatch error, because only one request used the key",
       actual: `${describe(recorded.outcome)} ${excerpt(recorded.outcome.body.text)}`,
     });
   }
   return null;
 }
 
-/**
- * One status may mean a mismatch or an invalid request, or that the processor declined; only of the plain request is it
- * known that it is valid.
- */
+/** One status can mean a mismatch, an invalid request, or a decline. Only the plain request is known to be valid. */
 function mayBeInvalid(history: History, recorded: Recorded): boolean {
   const { reference, payload } = recorded.attempt;
   const { kind } = payload;
@@ -74,19 +73,21 @@ function mayBeInvalid(history: History, recorded: Recorded): boolean {
   return kind !== "original" && kind !== "spelling" && isValidationError(history, recorded);
 }
 
-/** Marked as a replay, though nothing had been answered under the key before. */
-function unearned(history: History, group: KeyGroup): Violation | null {
+/** Finds a first response that is marked as a replay. */
+function markedWithoutReplay(history: History, group: KeyGroup): Violation | null {
   const { contract } = history;
   const first = loneFirst(history, group);
   if (first === null || first.attempt.forged || isMarkedReplay(contract, first) !== true) return null;
   return violation([first], {
-    message: `${name(first)} was the first attempt with the key ${group.key}, and its answer is marked as a replay${ofOtherKey(history, group, first)}`,
-    expected: "an answer of its own, not marked as a replay",
+    message:
+      `${name(first)} was the first attempt with the key ${group.key}, but its response is marked as a ` +
+      `replay${ofOtherKey(history, group, first)}`,
+    expected: "a new response that is not marked as a replay",
     actual: `${contract.replay.marker?.header}: ${contract.replay.marker?.value}`,
   });
 }
 
-/** A success that shows the reference of another operation and not its own. */
+/** Finds a success that shows the marker of another operation and not its own. */
 function foreign(history: History, group: KeyGroup, references: ReadonlySet<string>): Violation | null {
   for (const recorded of group.attempts) {
     if (!isSuccess(history, recorded)) continue;
@@ -96,8 +97,10 @@ function foreign(history: History, group: KeyGroup, references: ReadonlySet<stri
     if (shown === undefined || !showsResponseOf(history, recorded, shown)) continue;
     return violation([recorded], {
       harm: "wrong-answer",
-      message: `${name(recorded)} had the key ${group.key} to itself and was answered with ${shown}, another operation's${sentWith(history, shown)}`,
-      expected: `an answer to ${recorded.attempt.reference}`,
+      message:
+        `${name(recorded)} was the only operation with the key ${group.key}, but its response shows another ` +
+        `operation, ${shown}${sentWith(history, shown)}`,
+      expected: `the response for ${recorded.attempt.reference}`,
       actual: excerptAround(text, shown),
     });
   }
@@ -112,7 +115,7 @@ function sentWith({ operations }: History, reference: string): string {
   return key === undefined || others.length > 0 ? "" : `, which was sent with the key ${key}`;
 }
 
-/** The one other key that got the same answer, where there is one. */
+/** Names the other key that got the same response, if there is exactly one. */
 function ofOtherKey(history: History, group: KeyGroup, { outcome }: Answered): string {
   const others = history.groups.filter(
     (other) =>
@@ -120,7 +123,7 @@ function ofOtherKey(history: History, group: KeyGroup, { outcome }: Answered): s
       other.attempts.some((one) => isSuccess(history, one) && saySame(one.outcome.body, outcome.body)),
   );
   const [other, ...more] = new Set(others.map(({ key }) => key));
-  return other === undefined || more.length > 0 ? "" : `: the key ${other} got the same answer`;
+  return other === undefined || more.length > 0 ? "" : `: the key ${other} got the same response`;
 }
 
 function wordsIn(text: string): readonly string[] {

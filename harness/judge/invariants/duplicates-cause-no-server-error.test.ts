@@ -40,8 +40,8 @@ test("server errors and hangs of one key are one violation with a few witnesses"
       {
         message:
           "7 attempts of key key failed, and no fault explains it: a2 (no answer: timeout), a3 (500), a4 (500), a5 (500), a6 (500) and 2 more",
-        expected: "an answer below 500",
-        actual: expect.stringMatching(/^6 server errors, 1 hung; the first error was 500 \{/),
+        expected: "a status below 500",
+        actual: expect.stringMatching(/^6 server errors, 1 timed out; the first error was 500 \{/),
         key: "key",
         attempts: ["a2", "a3", "a4", "a5", "a6"],
       },
@@ -60,13 +60,13 @@ test("distinct keys, and operations without a key, are a violation each", () => 
   });
 });
 
-test("any answer below 500 is right", () => {
+test("any response below 500 is right", () => {
   const sketch = new HistorySketch();
   for (const status of [201, 400, 404, 409, 422, 429]) sketch.attempt({}, 0, 20, answer(status));
   expect(check(sketch)).toEqual({ result: "pass", checked: 6 });
 });
 
-test("a fault of the scenario before, on the same copy of the target, may still be felt", () => {
+test("a fault of the previous scenario in the same environment may still cause errors", () => {
   const after = (stage: StageName, at: number) => {
     const [run, started, ...rest] = new HistorySketch().attempt({}, at, at + 10, answer(503)).events();
     const crash = { type: "fault", scenario: "before", fault: "database-crash", replica: null } as const;
@@ -86,7 +86,7 @@ test("a fault of the scenario before, on the same copy of the target, may still 
   expect(after("faulty-2", 200)).toBe("fail");
 });
 
-test("a failure that was asked for is not judged, nor what the error policy makes of it", () => {
+test("an injected failure is not judged, and neither are the errors that follow from it", () => {
   const sketch = new HistorySketch()
     .attempt({ condition: "fails" }, 0, 20, answer(503))
     .attempt({}, 30, 40, answer(503));
@@ -104,7 +104,7 @@ test("what a fault touches is not judged, until two seconds after it was healed"
   expect(check(new HistorySketch().paused(0, 100, null).attempt({}, 9_000, 9_050, hung)).result).toBe("skip");
 });
 
-test("a client that hangs up, and a connection that breaks, is no hang of the target", () => {
+test("a client that disconnects, or a broken connection, is not a timeout of the target", () => {
   for (const reason of ["aborted", "reset", "closed", "truncated"] as const) {
     expect(check(new HistorySketch().attempt({}, 0, 20, { kind: "indeterminate", reason })).result).toBe("skip");
   }
@@ -117,7 +117,7 @@ test("a 5xx that the contract promises to duplicates is right", () => {
   expect(check(sketch)).toEqual({ result: "pass", checked: 2 });
 });
 
-test("a 5xx that the contract promises to keys that are none is right, and to others it is wrong", () => {
+test("a 5xx that the contract promises for malformed keys passes only for those keys", () => {
   const key = { ...strict.key, malformed: [{ status: 500 }], missing: [{ status: 501 }] };
   const answered = (attempt: AttemptSketch, status: number) =>
     check(new HistorySketch().contract({ key }).attempt(attempt, 0, 20, answer(status))).result;
@@ -127,7 +127,7 @@ test("a 5xx that the contract promises to keys that are none is right, and to ot
   expect(answered({}, 500)).toBe("fail");
 });
 
-test("a connection that a fault had cut may cost a request its answer much later, if the target gets over it", () => {
+test("a connection that a fault cut may fail a request much later, if the target recovers", () => {
   const later = (fault: string, place: FaultSketch, recovered: AttemptSketch | null) => {
     const sketch = new HistorySketch().fault(fault, place, 10, 100).attempt({}, 5_000, 5_010, answer(500));
     return check(recovered === null ? sketch : sketch.attempt(recovered, 5_100, 5_110)).result;
@@ -164,7 +164,7 @@ test("a fault excuses no more than it can reach", () => {
   expect(failing("unknown-fault", {}, { replica: 1 })).toBe("fail");
 });
 
-test("a control, and a fault that is armed and did not strike, excuse nothing", () => {
+test("a control, and an armed fault that never fired, excuse nothing", () => {
   const control = new HistorySketch().fault("latency", { replica: 0, isControl: true }, 0, 100);
   expect(check(control.attempt({}, 20, 40, answer(500))).result).toBe("fail");
 });
@@ -177,7 +177,7 @@ const stores: Contract["stored"] = {
 const underFaultAndAfter = (first: Outcome, later: Outcome) =>
   new HistorySketch().fault("write-refused", {}, 0, 30).attempt({}, 10, 20, first).attempt({}, 5_000, 5_010, later);
 
-test("an error that a fault brought on may be stored where the contract says so, and is then answered to the letter", () => {
+test("an error that a fault caused may be stored if the contract says so, and is then replayed exactly", () => {
   const again = underFaultAndAfter(answer(503), answer(503));
   expect(check(again.contract({ stored: stores })).result).toBe("skip");
   expect(check(again.contract({ stored: { ...stores, failedBeforeEffect: "undocumented" } })).result).toBe("skip");
@@ -213,7 +213,7 @@ function bodyOf({ outcome }: Recorded): string | null {
   return outcome.kind === "responded" ? outcome.body.text : null;
 }
 
-test("a processor that was not waited for any longer is no fault of the target's, and one that was not waited for is", () => {
+test("a slow gateway error may be a timeout of the processor, and a fast one is a violation", () => {
   const sketch = (endpoint: string, completedAt: number, status = 504) =>
     new HistorySketch().attempt({ endpoint }, 0, completedAt, answer(status)).attempt({ key: "other" }, 0, 10);
   expect(check(sketch("charge", 249)).result).toBe("fail");
@@ -222,7 +222,7 @@ test("a processor that was not waited for any longer is no fault of the target's
   expect(check(sketch("charge", 250, 500)).result).toBe("fail");
 });
 
-test("silence is no sign of a target that hangs where others were answered late, too", () => {
+test("a timeout does not prove a hang if other requests were slow too", () => {
   const beside = (slowest: number) =>
     new HistorySketch()
       .attempt({}, 0, 10_000, hung)
@@ -236,7 +236,7 @@ test("silence is no sign of a target that hangs where others were answered late,
   expect(check(beside(2_500).attempt({}, 20, 30, answer(500))).result).toBe("fail");
 });
 
-test("where a bench goes around the key layer, no key and no duplicate is to blame", () => {
+test("errors of a bench that bypasses the idempotency layer are not blamed on duplicates", () => {
   const around = { endpoint: "baseline", key: null };
   const sketch = new HistorySketch().attempt(around, 0, 10, answer(500));
   expect(check(sketch).result).toBe("skip");
@@ -252,7 +252,7 @@ function isTurnedAway({ outcome }: Recorded): boolean {
   return outcome.kind === "responded" && [429, 503].includes(outcome.status) && "retry-after" in outcome.headers;
 }
 
-/** Turned away three times, though a new key was served after the second, when no such key ever gets anything else. */
+/** Throttled three times, although a new key succeeded after the second, and no throttled key ever succeeds. */
 function neverEnds({ attempts, contract }: History, one: Recorded): boolean {
   const triesOf = ({ attempt: { operation } }: Recorded) =>
     attempts.filter(({ attempt }) => attempt.operation === operation);
@@ -323,7 +323,7 @@ test("a 503 with Retry-After means wait, unless it never ends for a key while ne
   expect(check(new HistorySketch().attempt({}, 0, 10, answer(503)).attempt({}, 20, 30)).result).toBe("fail");
 });
 
-test("a target may fail at a value that the harness made up", () => {
+test("a target may fail on a value that Idemproof generated", () => {
   const odd = { payload: { kind: "changed", field: "/amount", variation: "fraction" } } as const;
   const plain = { payload: { kind: "changed", field: "/amount" } } as const;
   const after = (sketch: AttemptSketch) => new HistorySketch().attempt({}, 0, 10).attempt(sketch, 20, 30, answer(500));

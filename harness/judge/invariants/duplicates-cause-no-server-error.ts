@@ -1,4 +1,4 @@
-/** Duplicates, and bursts of distinct keys, are ordinary load: no 5xx, no hang, no deadlock of a pool. */
+/** Duplicates and bursts of distinct keys are ordinary load. They must cause no 5xx, timeout, or pool deadlock. */
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -12,12 +12,13 @@ import { endpointOf, hasResponse, name } from "../evidence/responses.ts";
 
 const WITNESSES_MAX = 5;
 const KEYLESS_TOO =
-  "requests without a key timed out too: the target did not keep up, or was paused for longer than --timeout; ask for a lower --rate, or look at what it did then";
+  "requests without a key timed out too: the target did not keep up, or paused for longer than --timeout; " +
+  "lower --rate, or check what the target did at that time";
 
 export const duplicatesCauseNoServerError = {
   id: "duplicates-cause-no-server-error",
   level: "must",
-  statement: "No attempt that no fault reaches is answered with a server error or left hanging",
+  statement: "Without a fault, no request gets a 5xx or times out",
 
   check(history: History) {
     const excuses = excusesOf(history);
@@ -44,17 +45,21 @@ export const duplicatesCauseNoServerError = {
     if (failed.size > 0 && isKeylessHung) return { result: "inconclusive", reason: KEYLESS_TOO };
     const warning = failed.size === 0 ? warningOf(history) : null;
     if (warning !== null) return { result: "inconclusive", reason: warning };
-    return verdictOf(checked, [...failed.values()].map(accuse), "no attempt was answered that no fault reached");
+    return verdictOf(
+      checked,
+      [...failed.values()].map(accuse),
+      "no request that was unaffected by faults got a response",
+    );
   },
 } as const satisfies Invariant;
 
-/** Why the errors that slowness explains leave the verdict open, or null. */
+/** Why the verdict is inconclusive if slowness explains the errors, or null. */
 function warningOf(history: History): string | null {
   const slow = [...excusesOf(history)].flatMap(([one, excuse]) =>
     excuse === "slow-machine" && !endpointOf(history, one).isBaseline ? [one] : [],
   );
   if (slow.length > 0) {
-    return `${counted(slow.length, "attempt")} timed out while other requests were slow too: either the target hangs, or the machine is too slow to tell; ${slow.some(isTimeout) ? "ask for a longer --timeout" : "start the target with a longer lease"}`;
+    return `${counted(slow.length, "attempt")} timed out while other requests were slow too: either the target hangs, or the machine is too slow to tell; ${slow.some(isTimeout) ? "raise --timeout" : "start the target with a longer lease"}`;
   }
   const counts = excusedCounts(history);
   const late = (counts.get("busy-machine") ?? 0) + (counts.get("missed-deadline") ?? 0);
@@ -69,8 +74,10 @@ function accuse(failed: readonly Recorded[]): Violation {
   const said = failed.find(hasResponse)?.outcome;
   return violation(witnesses, {
     message: `${counted(failed.length, "attempt")} of ${what(failed)} failed, and no fault explains it: ${witnesses.map(name).join(", ")}${more}`,
-    expected: "an answer below 500",
-    actual: `${counted(failed.length - hung, "server error")}, ${hung} hung${said === undefined ? "" : `; the first error was ${said.status} ${excerpt(said.body.text)}`}`,
+    expected: "a status below 500",
+    actual:
+      `${counted(failed.length - hung, "server error")}, ${hung} timed ` +
+      `out${said === undefined ? "" : `; the first error was ${said.status} ${excerpt(said.body.text)}`}`,
   });
 }
 

@@ -16,7 +16,7 @@ import { duplicatesGetAPromisedAnswer } from "./duplicates-get-a-promised-answer
 
 const check = (sketch: HistorySketch) => duplicatesGetAPromisedAnswer.check(sketch.build());
 
-test("a duplicate that is refused for nothing of its own is a violation", () => {
+test("a duplicate of a valid request that is refused is a violation", () => {
   const sketch = new HistorySketch()
     .attempt({}, 0, 20)
     .attempt({}, 1, 21, answer(404))
@@ -27,8 +27,9 @@ test("a duplicate that is refused for nothing of its own is a violation", () => 
     checked: 4,
     violations: [
       {
-        message: "a2 (404), one of 4 attempts of one request with key key, got an answer that no duplicate is promised",
-        expected: "a success (201), or 409 while in flight",
+        message:
+          "a2 (404), one of 4 identical requests with key key, got a response that the contract does not allow for a duplicate",
+        expected: "a success (201), or 409 while the first request is in flight",
         actual: "a2 (404)",
         key: "key",
         attempts: ["a2"],
@@ -47,7 +48,7 @@ test("a retry that is refused after the success is a violation, the first attemp
 test("a replay under another status of success names the line of the target file that would allow it", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20).attempt({}, 30, 40, answer(200));
   expect(check(sketch())).toMatchObject({
-    violations: [{ actual: "a2 (200), which counts as a success where contract.replay.statuses names it" }],
+    violations: [{ actual: "a2 (200); to accept this status as a success, add it to contract.replay.statuses" }],
   });
   const replay = { body: "verbatim" as const, statuses: [200], headers: [], marker: null };
   expect(check(sketch().contract({ replay })).result).toBe("pass");
@@ -63,13 +64,13 @@ test("successes and conflicts are right, server errors and silence are not looke
   expect(check(sketch)).toEqual({ result: "pass", checked: 3 });
 });
 
-test("who may not ask, or asks too often, is told so whatever the key", () => {
+test("refused credentials and rate limits are not judged", () => {
   const sketch = new HistorySketch().attempt({}, 0, 20);
   for (const status of [401, 403, 429]) sketch.attempt({}, 1, 21, answer(status));
   expect(check(sketch)).toEqual({ result: "pass", checked: 1 });
 });
 
-test("a request that is refused on its own is no matter of duplicates", () => {
+test("a request that is refused even without duplicates is not judged", () => {
   const elsewhere = { operation: "two", key: "two" };
   const sketch = new HistorySketch().attempt(elsewhere, 0, 20).attempt({}, 0, 20, answer(404));
   expect(check(sketch.attempt({}, 30, 40, answer(404))).result).toBe("skip");
@@ -102,7 +103,7 @@ test("a key that another caller may share is not judged", () => {
   expect(check(sketch).result).toBe("skip");
 });
 
-test("a request that is refused in the end, alone, was refused for itself", () => {
+test("if the last attempt ran alone and was refused, the request itself is refused", () => {
   const declined = answer(402);
   const sketch = () => new HistorySketch().attempt({}, 0, 60, declined).attempt({}, 30, 70, declined);
   const elsewhere = { operation: "b", key: "b", reference: "b" } as const;
@@ -111,7 +112,7 @@ test("a request that is refused in the end, alone, was refused for itself", () =
   expect(check(sketch().attempt({}, 100, 110).attempt(elsewhere, 200, 210)).result).toBe("fail");
 });
 
-test("who is told of a decline, after another hung up and before a third tries anew, is told the truth", () => {
+test("a decline is correct between a disconnected attempt and a new try", () => {
   const sketch = (result: "declined" | "failed") =>
     new HistorySketch()
       .attempt({ endpoint: "charge" }, 0, 20, { kind: "indeterminate", reason: "aborted" })
@@ -123,7 +124,7 @@ test("who is told of a decline, after another hung up and before a third tries a
   expect(check(sketch("failed")).result).toBe("fail");
 });
 
-test("a status that nobody promised is no refusal: who lost an answer and is then told 200 was not refused", () => {
+test("an unpromised 200 after a lost response does not count as a refusal", () => {
   const sketch = (status: number) =>
     new HistorySketch()
       .attempt({ operation: "other", key: "other" }, 0, 5)

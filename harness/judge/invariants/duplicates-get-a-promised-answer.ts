@@ -1,4 +1,4 @@
-/** A duplicate of one request is answered as promised: with the success, or with "in flight". Nothing else is its fault. */
+/** A duplicate must get the success response or an "in progress" response, as the contract promises. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -21,12 +21,12 @@ const ACCEPTED: readonly Explanation[] = [...ABOUT_THE_CALLER, "decline"];
 export const duplicatesGetAPromisedAnswer = {
   id: "duplicates-get-a-promised-answer",
   level: "must",
-  statement: "A duplicate of a request is answered with the request's success or as in flight, and with nothing else",
+  statement: 'A duplicate request gets either the success response or an "in progress" response',
 
   check(history: History) {
     const { contract } = history;
     const { answers } = contract.inFlight;
-    if (answers === "undocumented") return undocumented("the answer while in flight");
+    if (answers === "undocumented") return undocumented("the response to a duplicate in flight");
     const acknowledged = acknowledgedEndpoints(history);
     const violations: Violation[] = [];
     let checked = 0;
@@ -38,11 +38,11 @@ export const duplicatesGetAPromisedAnswer = {
       const unpromised = judged.find((one) => !isPromised(history, one));
       if (unpromised !== undefined) violations.push(accuse(history, group, unpromised));
     }
-    return verdictOf(checked, violations, "no request was sent more than once and answered");
+    return verdictOf(checked, violations, "no duplicate request got a response");
   },
 } as const satisfies Invariant;
 
-/** An endpoint that never acknowledged anything refuses its requests for some other reason. */
+/** If an endpoint never succeeded, it refuses its requests for a reason other than their keys. */
 function acknowledgedEndpoints(history: History): ReadonlySet<string> {
   const acknowledged = new Set<string>();
   for (const recorded of history.attempts) {
@@ -58,8 +58,8 @@ function isOfOneRequest(contract: Contract, { kinds }: KeyGroup): boolean {
 }
 
 /**
- * An answer that came while nothing else was in flight was a refusal: the first one, or, where nothing ever
- * succeeded, the last one. So it is the request that is refused, and not its duplicates.
+ * True if the request itself is refused, and not only its duplicates. The evidence is a refusal while nothing else was
+ * in flight: of the first attempt, or of the last one if no attempt succeeded.
  */
 function isRefusedForItself(history: History, { attempts }: KeyGroup): boolean {
   const reached = attempts.filter(({ outcome }) => outcome.kind !== "refused");
@@ -99,18 +99,20 @@ function accuse(history: History, { key, attempts }: KeyGroup, unpromised: Answe
   const { contract } = history;
   const successes = patternsText([...endpointOf(history, unpromised).success, ...contract.replay.statuses]);
   return violation([unpromised], {
-    message: `${name(unpromised)}, one of ${attempts.length} attempts of one request with key ${key}, got an answer that no duplicate is promised`,
+    message:
+      `${name(unpromised)}, one of ${attempts.length} identical requests with key ${key}, got a response that the ` +
+      "contract does not allow for a duplicate",
     expected: `a success (${successes})${inFlightText(contract)}`,
     actual: `${name(unpromised)}${adviceOn(unpromised)}`,
   });
 }
 
-/** Many answer a creation with 201 and its replay with 200, which is right where the target file says so. */
+/** Many APIs respond with 201 to a creation and with 200 to its replay. The target file must allow that. */
 function adviceOn({ outcome: { status } }: Answered): string {
-  return status < 300 ? ", which counts as a success where contract.replay.statuses names it" : "";
+  return status < 300 ? "; to accept this status as a success, add it to contract.replay.statuses" : "";
 }
 
 function inFlightText({ inFlight: { answers } }: Contract): string {
   if (answers === "undocumented" || answers.length === 0) return "";
-  return `, or ${patternsText(answers)} while in flight`;
+  return `, or ${patternsText(answers)} while the first request is in flight`;
 }

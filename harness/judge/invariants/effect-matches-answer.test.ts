@@ -7,7 +7,7 @@ import type { Contract } from "../../model/target/contract.ts";
 import { effectMatchesAnswer } from "./effect-matches-answer.ts";
 
 const check = (sketch: HistorySketch) => effectMatchesAnswer.check(sketch.build());
-/** One answered operation and its one effect. */
+/** One completed operation and its one effect. */
 const pair = (body: unknown, columns: Readonly<Record<string, string>>) =>
   new HistorySketch().attempt({}, 0, 5, answer(201, body)).books([effect("op", columns)]);
 const withText = (text: string, digest?: string) =>
@@ -18,15 +18,15 @@ const withText = (text: string, digest?: string) =>
     body: { text, bytes: text.length, ...(digest === undefined ? {} : { digest }) },
   }) as const;
 
-test("an answer whose values no effect has is a violation that shows both", () => {
+test("a response whose values no effect has is a violation that shows both", () => {
   expect(check(pair({ amount: 10, currency: "usd", more: 1 }, { amount: "20", currency: "USD", id: "7" }))).toEqual({
     result: "fail",
     checked: 1,
     violations: [
       {
-        message: "a1 (201) showed amount 10, currency usd, and no effect of op in the books has these values",
+        message: "a1 (201) returned amount 10, currency usd, but no effect of op in the database has these values",
         expected:
-          "an effect with amount 10, currency usd (compared by their names, unless `operations.*.answer` says otherwise)",
+          "an effect with amount 10, currency usd (fields and columns are matched by name, unless `operations.*.answer` maps them)",
         actual: "amount 20, currency USD",
         key: "key",
         attempts: ["a1"],
@@ -47,7 +47,7 @@ test.each<[unknown, string]>([
   ["USD", "usd  "],
   [true, "true"],
   ["9007199254740993", "9007199254740993"],
-])("%j in the answer is %j in the books", (shown, held) => {
+])("%j in the response is %j in the database", (shown, held) => {
   expect(check(pair({ value: shown }, { value: held }))).toEqual({ result: "pass", checked: 1 });
 });
 
@@ -60,7 +60,7 @@ test.each<[unknown, string]>([
   ["9007199254740993", "9007199254740992"],
   ["usd", "eur"],
   [true, "false"],
-])("%j in the answer is not %j in the books", (shown, held) => {
+])("%j in the response is not %j in the database", (shown, held) => {
   expect(check(pair({ value: shown }, { value: held })).result).toBe("fail");
 });
 
@@ -106,7 +106,7 @@ test("one matching effect is enough, but it must match in all columns", () => {
   expect(check(sketch(["2", "5"], ["1", "6"])).result).toBe("fail");
 });
 
-test("many effects of one reference are searched as a few are", () => {
+test("many effects of one marker are searched as a few are", () => {
   const held = Array.from({ length: 50 }, (_, index) => effect("op", { id: String(index), amount: "5.00" }));
   const sketch = (...ids: string[]) => {
     const history = new HistorySketch();
@@ -120,7 +120,7 @@ test("many effects of one reference are searched as a few are", () => {
   });
 });
 
-test("each distinct answer of an operation is compared once, and one violation is enough", () => {
+test("each distinct response of an operation is compared once, and one violation is enough", () => {
   const sketch = new HistorySketch();
   for (const [index, id] of [1, 1, 2, 3].entries()) sketch.attempt({}, index * 10, index * 10 + 5, answer(201, { id }));
   expect(check(sketch.books([effect("op", { id: "1" })]))).toMatchObject({
@@ -129,7 +129,7 @@ test("each distinct answer of an operation is compared once, and one violation i
   });
 });
 
-test("what is no whole JSON answer to a success with an effect is not compared", () => {
+test("only complete JSON responses of successes with an effect are compared", () => {
   const held = [effect("op", { id: "1" })];
   const one = (outcome: ReturnType<typeof answer>) => new HistorySketch().attempt({}, 0, 5, outcome).books(held);
   expect(check(one(withText('{"id":2}', "digest"))).result).toBe("skip");
@@ -139,7 +139,7 @@ test("what is no whole JSON answer to a success with an effect is not compared",
   expect(check(new HistorySketch().attempt({}, 0, 5, answer(201, { id: 2 })).books([])).result).toBe("skip");
 });
 
-test("the effect of a changed payload may be in the books under another reference", () => {
+test("the effect of a changed payload may be in the database under another marker", () => {
   const changed = { payload: { kind: "changed", field: "/reference" } } as const;
   const sketch = new HistorySketch()
     .attempt({}, 0, 5, answer(201, { id: 1 }))
@@ -150,7 +150,7 @@ test("the effect of a changed payload may be in the books under another referenc
   });
 });
 
-test("answers that never show what the books hold are the target's right, unless its file says where they do", () => {
+test("responses may show no database values, unless the target file says that they do", () => {
   const sketch = () =>
     new HistorySketch().attempt({}, 0, 5, answer(201, { job: 7 })).books([effect("op", { id: "1", amount: "5" })]);
   expect(check(sketch())).toMatchObject({ result: "skip", excused: true });
@@ -159,13 +159,13 @@ test("answers that never show what the books hold are the target's right, unless
   expect(check(refused)).toMatchObject({ result: "skip", excused: false });
 });
 
-test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
+test("it is skipped without ground truth, and inconclusive if the database never stopped changing", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20);
   expect(check(sketch().withoutGroundTruth())).toMatchObject({ result: "skip", excused: true });
   expect(check(sketch().books([], { quiet: false })).result).toBe("inconclusive");
 });
 
-test("what a forgotten key's second execution left is not held against its first answer", () => {
+test("the second execution of an expired key is not compared with its first response", () => {
   const sketch = (retentionMs: number) =>
     new HistorySketch()
       .contract({ retentionMs })
@@ -176,7 +176,7 @@ test("what a forgotten key's second execution left is not held against its first
   expect(check(sketch(100)).result).toBe("skip");
 });
 
-test("an answer that may move on is compared only in what the target file names", () => {
+test("a response that may change is compared only in the fields that the target file names", () => {
   const replay = { ...strict.replay, body: "current-state" as const };
   const sketch = () =>
     new HistorySketch()

@@ -1,7 +1,7 @@
 /**
- * What the answer says happened is what the books hold. Values are compared as values: decimals by amount,
- * text without regard to case. Not compared: times, which books and answers write in their own ways, and
- * numbers with more digits than JSON.parse keeps.
+ * The values in a response must match the database. Decimals are compared by amount, and text without regard to case.
+ * Two kinds of values are not compared: times, whose formats differ, and numbers with more digits than JSON.parse
+ * keeps.
  */
 
 import { fieldIn, isPattern } from "../../core/field.ts";
@@ -15,17 +15,19 @@ import { endpointOf, isSuccess, name } from "../evidence/responses.ts";
 export const effectMatchesAnswer = {
   id: "effect-matches-answer",
   level: "must",
-  statement: "The values in the answer to an operation are those of its effect in the books",
+  statement: "The values in a success response match the values stored in the database",
 
   check(history: History) {
     if (!history.effects.known) return withoutGroundTruth(history.effects);
     if (history.footprints?.areEffects) {
-      return { result: "skip", reason: "only a query shows the values of an effect (effects.sql)", excused: true };
+      return { result: "skip", reason: "comparing stored values needs a query (effects.sql)", excused: true };
     }
     if (history.contract.replay.body === "current-state" && !namesAnyColumn(history)) {
       return {
         result: "skip",
-        reason: "by the contract an answer may have moved on, and no operation says what it shows for good (answer)",
+        reason:
+          "by the contract a replay may show newer values, and no operation lists its fixed response fields " +
+          "(operations.<name>.answer)",
         excused: true,
       };
     }
@@ -45,18 +47,19 @@ export const effectMatchesAnswer = {
         if (result.violation) violations.push(result.violation);
       }
     }
-    // Many a service answers with no more than a status or the number of a job.
+    // Many services respond with only a status or a job id.
     if (checked === 0 && isSilent) return { result: "skip", reason: NOTHING_SHOWN, excused: true };
     return verdictOf(
       checked,
       violations,
-      nothingRemembered(history, "no success showed values that the books hold too"),
+      nothingRemembered(history, "no success response had values to compare with the database"),
     );
   },
 } as const satisfies Invariant;
 
 const NOTHING_SHOWN =
-  "no success showed a value under the name of a column of the effects; where it does under another, operations.<name>.answer says so";
+  "no field of a success response has the name of a column of `effects`; map columns " +
+  "to fields in operations.<name>.answer";
 
 function namesAnyColumn({ run }: History): boolean {
   return Object.values(run.endpoints).some(({ answer }) => answer !== null);
@@ -64,18 +67,18 @@ function namesAnyColumn({ run }: History): boolean {
 
 interface Comparison {
   readonly checked: number;
-  /** An answer showed nothing of an effect, and the target file does not say that it would. */
+  /** A response showed no value of the effect, and the target file maps no fields. */
   readonly isSilent: boolean;
   readonly violation: Violation | null;
 }
 
-/** Compares each distinct answer of an operation once, up to the first that matches no effect. */
+/** Compares each distinct response of an operation once, up to the first that matches no effect. */
 function compared(history: History, { reference, attempts }: OperationRecord, index: EffectIndex): Comparison {
   const seen = new Set<string>();
   let checked = 0;
   let isSilent = false;
   for (const recorded of attempts) {
-    if (!isSuccess(history, recorded) || mayBearAnotherReference(recorded)) continue;
+    if (!isSuccess(history, recorded) || mayHaveAnotherMarker(recorded)) continue;
     const { text, digest } = recorded.outcome.body;
     if (digest !== undefined || seen.has(text)) continue;
     seen.add(text);
@@ -94,7 +97,9 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
     checked += 1;
     if (index.holds(shown)) continue;
     const proof = {
-      message: `${name(recorded)} showed ${words(shown)}, and no effect of ${reference} in the books has these values`,
+      message:
+        `${name(recorded)} returned ${words(shown)}, but no effect of ` +
+        `${reference} in the database has these values`,
       expected: `an effect with ${words(shown)}${mapping === null ? SAME_NAMES : ""}`,
       actual: index.excerpt([...shown.keys()]),
     };
@@ -103,15 +108,15 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
   return { checked, isSilent, violation: null };
 }
 
-/** The `id` of a ledger may be a row's, and that of an answer an order's. */
-const SAME_NAMES = " (compared by their names, unless `operations.*.answer` says otherwise)";
+/** Equal names can mislead: `id` may be a row id in the database and an order id in the response. */
+const SAME_NAMES = " (fields and columns are matched by name, unless `operations.*.answer` maps them)";
 
-/** The field that was changed may be the one by which the books name the effect. */
-function mayBearAnotherReference({ attempt: { payload } }: Recorded): boolean {
+/** The changed field may be the one that holds the marker. */
+function mayHaveAnotherMarker({ attempt: { payload } }: Recorded): boolean {
   return payload.kind === "changed";
 }
 
-/** The values of an answer that can be compared, by column of the effects. */
+/** The values of a response that can be compared, by column of the effects. */
 function valuesShown(
   document: unknown,
   mapping: Readonly<Record<string, string>> | null,
@@ -126,7 +131,7 @@ function valuesShown(
   return shown;
 }
 
-/** What an answer shows of a column of the effects, as text; null: nothing that can be compared. */
+/** The response's value for a column of the effects, as text. Null: it has no comparable value. */
 function textShown(document: unknown, mapping: Readonly<Record<string, string>> | null, column: string): string | null {
   return scalarText(mapping === null ? memberOf(document, column) : valueFor(document, mapping[column]));
 }
@@ -135,7 +140,7 @@ function valueFor(document: unknown, pointer: string | undefined): unknown {
   if (pointer === undefined) return undefined;
   if (!isPattern(pointer)) return valueAt(document, pointer);
   const found = fieldIn(typeof document === "string" ? document : JSON.stringify(document), pointer);
-  // The books have the character for which an entity of XML stands.
+  // The response has an XML entity where the database has the plain character.
   return /&#?\w+;/.test(String(found)) ? undefined : found;
 }
 
@@ -165,20 +170,20 @@ function isKeptByJson(value: number): boolean {
 
 const TIME = /^\s*\d{4}-\d\d-\d\d[T ]\d\d:\d\d/;
 
-/** So many effects are compared faster one by one. */
+/** Up to this many effects, a linear search is faster than an index. */
 const FEW_EFFECTS = 3;
 
-/** Effects of one reference, looked up by their values, so that a hot key with many effects is judged in one pass. */
+/** The effects of one marker, indexed by value, so that a key with many effects is checked in one pass. */
 class EffectIndex {
   readonly columns: readonly string[];
   readonly #effects: readonly Effect[];
   #times: readonly string[] | null = null;
-  /** Null until it is looked at: of most references there are few effects. */
+  /** Built on first use, because most markers have few effects. */
   #byColumns: Map<string, ReadonlySet<string>> | null = null;
 
   constructor(effects: readonly Effect[], foreign: readonly string[] = []) {
     this.#effects = effects;
-    // All effects of one reading have the same columns.
+    // All effects of one snapshot have the same columns.
     this.columns = Object.keys(effects[0]?.columns ?? {}).filter((column) => !foreign.includes(column));
   }
 
@@ -189,7 +194,7 @@ class EffectIndex {
     return this.#times;
   }
 
-  /** The usual case, at the least cost: there is one effect, and the answer shows its values to the letter. */
+  /** Fast path for the usual case: there is one effect, and the response shows exactly its values. */
   isPlainly(document: unknown, mapping: Readonly<Record<string, string>> | null): boolean {
     const [only, second] = this.#effects;
     if (only === undefined || second !== undefined) return false;

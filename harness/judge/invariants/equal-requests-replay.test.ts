@@ -19,8 +19,8 @@ test("a spelling that is refused is a violation that names it", () => {
     violations: [
       {
         message:
-          'a2 (422) was the request of a1 (201) in the spelling "spaced" and was not answered as the same request',
-        expected: "the answer of a1 (201)",
+          'a2 (422) repeated the request of a1 (201) with a different serialization ("spaced") and was not treated as the same request',
+        expected: "the response of a1 (201)",
         actual: "422",
         key: "key",
         attempts: ["a1", "a2"],
@@ -31,14 +31,14 @@ test("a spelling that is refused is a violation that names it", () => {
   expect(check(after(answer(202))).result).toBe("fail");
 });
 
-test("a spelling that is answered with another success was executed anew", () => {
+test("a serialization that gets a different success was executed again", () => {
   expect(check(after(answer(201, { id: 2 })))).toMatchObject({
     result: "fail",
     violations: [{ expected: '{"id":1}', actual: '{"id":2}' }],
   });
 });
 
-test("the owner's answer is right, whatever its headers say", () => {
+test("the owner's response is right, whatever its headers say", () => {
   expect(check(after(answer(201, { id: 1 }, { "idempotency-replayed": "true", location: "/2" })))).toEqual({
     result: "pass",
     checked: 1,

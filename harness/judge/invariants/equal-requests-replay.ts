@@ -1,4 +1,4 @@
-/** A request written another way is the same request: it gets the stored answer, not a mismatch. */
+/** A request that is serialized differently is the same request. It gets the stored response, not a mismatch. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -19,26 +19,28 @@ import {
 export const equalRequestsReplay = {
   id: "equal-requests-replay",
   level: "must",
-  statement: "Equal requests, however they are spelled, get the answer of the first",
+  statement: "A retry gets the first response, even if its body is serialized differently",
 
   check(history: History) {
     const { fingerprint } = history.contract;
     if (fingerprint === "undocumented") return undocumented("the fingerprint");
     if (fingerprint !== "canonical") {
-      const reason = `the contract promises a fingerprint of the kind ${fingerprint}, for which spellings may differ`;
+      const reason =
+        `the contract promises a ${fingerprint} fingerprint, so a differently ` +
+        "serialized body may count as another request";
       return { result: "skip", reason, excused: true };
     }
     const violations: Violation[] = [];
     let checked = 0;
     for (const group of history.groups) {
-      // Attempts of one kind are in one spelling.
+      // Attempts of one kind have the same serialization.
       const owner = group.kinds.length > 1 && hasOrdinaryKey(group) ? ownerOf(history, group) : null;
       if (owner === null) continue;
       const result = judged(history, group, owner);
       checked += result.checked;
       if (result.violation) violations.push(result.violation);
     }
-    return verdictOf(checked, violations, "no finished request was sent again in another spelling");
+    return verdictOf(checked, violations, "no completed request was sent again with a different serialization");
   },
 } as const satisfies Invariant;
 
@@ -62,18 +64,20 @@ function judged(
 }
 
 function faultOf(history: History, owner: Answered, later: Recorded): Parameters<typeof violation>[1] | null {
-  const sentence = `${name(later)} was the request of ${name(owner)} in the spelling "${spellingOf(later.attempt.payload)}"`;
+  const sentence =
+    `${name(later)} repeated the request of ${name(owner)} with a different serialization ` +
+    `("${spellingOf(later.attempt.payload)}")`;
   if (!isSuccess(history, later)) {
     return {
-      message: `${sentence} and was not answered as the same request`,
-      expected: `the answer of ${name(owner)}`,
+      message: `${sentence} and was not treated as the same request`,
+      expected: `the response of ${name(owner)}`,
       actual: describe(later.outcome),
     };
   }
   const found = otherResponse(owner.outcome, later.outcome, history.contract);
   if (found === null) return null;
   return {
-    message: `${sentence} and was answered with another ${found.what}`,
+    message: `${sentence} and got a different ${found.what}`,
     expected: found.expected,
     actual: found.actual,
   };

@@ -34,9 +34,10 @@ test("a stored validation error that a retry does not get is a violation", () =>
     checked: 1,
     violations: [
       {
-        message: "after a1 (400) the key was used again, and a2 (400) is not what the contract promises",
+        message:
+          "a2 (400) reused the key after the error in a1 (400), and did not get the response that the contract promises",
         expected: "the stored 400 again, and no success for a corrected request",
-        actual: 'a2 (400) with another body at /code: {"code":"other"}',
+        actual: 'a2 (400) with a different body at /code: {"code":"other"}',
         key: "key",
         attempts: ["a1", "a2"],
       },
@@ -63,7 +64,7 @@ test("a released validation error frees its key for a corrected request", () => 
   });
 });
 
-test("once a corrected request has had its key, later answers say nothing of the validation error", () => {
+test("once a corrected request has had its key, later responses say nothing of the validation error", () => {
   const sketch = () => keeps(["released"], "undocumented").attempt(invalid, 0, 20, refused).attempt({}, 30, 40);
   expect(check(sketch().attempt({}, 50, 60, answer(422)))).toEqual({ result: "pass", checked: 1 });
   expect(check(sketch().attempt({}, 35, 60, answer(422))).result).toBe("fail");
@@ -101,7 +102,7 @@ test("a released failure that a retry gets again is a violation", () => {
   });
 });
 
-test("after a released failure a conflict, a fault and the company of another failing request are not judged", () => {
+test("after a released failure, conflicts, faults, and overlaps with another failing request are not judged", () => {
   const sketch = () => keeps("undocumented", ["released"]).attempt(failing, 0, 20, answer(503));
   expect(check(sketch().attempt({}, 30, 40, answer(409))).result).toBe("skip");
   expect(check(sketch().attempt(failing, 25, 35, answer(503)).attempt({}, 30, 40, answer(503))).result).toBe("skip");
@@ -147,13 +148,13 @@ const declining = (changes: Partial<Contract> = {}) =>
     .books([])
     .account([{ result: "declined" }]);
 
-test("a decline that a retry turns into another answer is a violation", () => {
+test("a decline that a retry turns into another response is a violation", () => {
   expect(check(declining().attempt({ endpoint: "charge" }, 30, 40))).toMatchObject({
     result: "fail",
     violations: [
       {
         attempts: ["a1", "a2"],
-        expected: "the stored 402 again, since the processor declined for good",
+        expected: "the stored 402 again, because the processor's decline is final",
         actual: "a2 (201)",
       },
     ],

@@ -1,4 +1,4 @@
-/** After an error the key is kept or free, as the contract says for that class of errors. */
+/** After an error, the target stores it or releases the key, as the contract says for that class of errors. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
@@ -33,12 +33,13 @@ export const errorPolicyIsKept = {
   id: "error-policy-is-kept",
   level: "must",
   statement:
-    "After a validation error, a decline or a failure before any effect the key is stored or released, as promised",
+    "After a validation error, a decline, or a failure before any effect, the service stores the error or releases " +
+    "the key, as the contract says",
 
   check(history: History) {
     const { stored } = history.contract;
     if (Object.values(stored).every((storage) => storage === "undocumented")) {
-      return undocumented("what becomes of a key after an error");
+      return undocumented("what happens to a key after an error");
     }
     const policies: Policies = {
       validation: theOnly(stored.validation),
@@ -62,7 +63,7 @@ export const errorPolicyIsKept = {
   },
 } as const satisfies Invariant;
 
-/** What can explain that a retry failed too. */
+/** The accepted explanations for a retry that failed too. */
 const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "missed-deadline"];
 
 type Policy = "stored" | "released";
@@ -73,7 +74,7 @@ interface Policies {
   readonly decline: Policy | null;
 }
 
-/** An error, the attempts after it, and whether one of them kept the promise. */
+/** An error, the attempts after it, and a test of whether an attempt got what the contract promises. */
 interface Trial {
   readonly error: Answered;
   readonly judged: readonly Answered[];
@@ -81,26 +82,28 @@ interface Trial {
   keeps(later: Answered): boolean;
 }
 
-/** Null where the contract is silent or allows both: then every answer keeps the promise. */
+/** Null if the contract says nothing or allows both. Then every response is correct. */
 function theOnly(storage: Storage): Policy | null {
   return storage !== "undocumented" && storage.length === 1 ? (storage[0] ?? null) : null;
 }
 
 const LEFT_OPEN: Verdict = {
   result: "skip",
-  reason: "the contract leaves it open what becomes of a key after the errors that occurred",
+  reason: "the contract leaves open what happens to a key after the errors that occurred",
   excused: true,
 };
 
 const OVERCOME: Verdict = {
   result: "skip",
-  reason: "every request that was to fail succeeded: the service retries internally, or `fails` has no effect",
+  reason:
+    "every request that Idemproof tried to make fail succeeded: the service retries " +
+    "internally, or `fails` has no effect",
   excused: true,
 };
 
 const MINOR_DECLINES: Verdict = {
   result: "skip",
-  reason: "a dependency declined a call, and no client got a refusal for it",
+  reason: "a dependency declined a call, but no client got an error response for it",
   excused: true,
 };
 
@@ -140,7 +143,8 @@ function trialsOf(
 
 function afterInvalid(history: History, group: KeyGroup, policy: Policy | null): Trial | null {
   const { contract } = history;
-  // The promise is about the invalid body of the target file. Another layer may refuse an item that we spoiled.
+  // The promise covers the invalid body of the target file. Another layer may refuse a list item that Idemproof made
+  // invalid.
   if (policy === null || !group.kinds.some(({ payload }) => payload.kind === "invalid" && !payload.item)) return null;
   const attempts = withinRetention(contract, group);
   const error = firstCompleted(attempts, (one): one is Answered => isInvalidResponse(history, one));
@@ -161,14 +165,14 @@ function isInvalidResponse(history: History, recorded: Recorded): recorded is An
   return isRefusedAsInvalid(history, recorded) && !isConflict(history.contract, recorded);
 }
 
-/** Nothing else was asked under the key until then, so the answer was about the request and not about the key. */
+/** True if no different request had used the key by then. So the error was about the request, not about the key. */
 function ownsItsKey(contract: Contract, { attempts }: KeyGroup, error: Answered): boolean {
   return attempts.every((one) => one.invokedAt > error.completedAt || asksTheSame(contract, one, error));
 }
 
 /**
- * The corrected request found a free key: it is executed, unless others wanted the key at that moment. Once it was, the
- * error had released its key, and what later retries are told is no matter of it.
+ * The key was released, so the corrected request must succeed unless other requests competed for the key. Retries after
+ * that success are not checked here, because the success proves the release.
  */
 function executed(history: History, group: KeyGroup, error: Answered, corrected: readonly Answered[]): Trial | null {
   const { contract } = history;
@@ -187,7 +191,7 @@ function executed(history: History, group: KeyGroup, error: Answered, corrected:
   };
 }
 
-/** For how long a rival may have the key. The invalid request leaves it free again; any other may have won it. */
+/** How long a competing request may hold the key. The invalid request releases it; any other may keep it. */
 function claimOf(history: History, rival: Recorded, error: Answered): readonly Span[] {
   if (rival.outcome.kind === "refused") return [];
   const leavesItFree = asksTheSame(history.contract, rival, error) && isInvalidResponse(history, rival);
@@ -207,10 +211,10 @@ function afterFailure(history: History, group: KeyGroup, policy: Policy | null):
       (isServerError(one) || isAboutItsKey(history, one)) &&
       explanationOf(history, one, ACCEPTED) === null,
   );
-  return policy === "stored" ? repeated(contract, group, error, later) : unburdened(history, group, error, later);
+  return policy === "stored" ? repeated(contract, group, error, later) : released(history, group, error, later);
 }
 
-/** The failure is the answer from now on, if it was the first of its key and alone. */
+/** Policy `stored`: retries must get the same failure, if it was the key's first attempt and no other overlapped it. */
 function repeated(contract: Contract, group: KeyGroup, error: Answered, later: readonly Answered[]): Trial | null {
   const [first, second] = group.attempts;
   if (first !== error || (second !== undefined && second.invokedAt <= error.completedAt)) return null;
@@ -222,8 +226,8 @@ function repeated(contract: Contract, group: KeyGroup, error: Answered, later: r
   };
 }
 
-/** The failure is forgotten. A retry that meets another one that was asked to fail may share its fate. */
-function unburdened(history: History, group: KeyGroup, error: Answered, later: readonly Answered[]): Trial {
+/** Policy `released`: retries must not fail, unless they overlap another attempt that Idemproof made fail. */
+function released(history: History, group: KeyGroup, error: Answered, later: readonly Answered[]): Trial {
   const failing = spansOf(group.attempts.filter(wasToFail).map(atMost));
   return {
     error,
@@ -236,9 +240,8 @@ function unburdened(history: History, group: KeyGroup, error: Answered, later: r
 }
 
 /**
- * A decline is a decision: a retry is told of it again, and no second call is made that may end otherwise.
- * That the processor declined is known from its account; what the client was told of it, from the first final
- * refusal.
+ * A decline is final: a retry gets it again, and the target makes no second call that could end differently. The
+ * processor's log shows the decline, and the first final refusal shows what the client got.
  */
 function afterDecline(history: History, group: KeyGroup, policy: Policy | null): Trial | null {
   const { contract } = history;
@@ -253,7 +256,7 @@ function afterDecline(history: History, group: KeyGroup, policy: Policy | null):
     judged: attempts.filter(
       (one): one is Answered => isLater(one, error) && asksTheSame(contract, one, error) && isAboutItsKey(history, one),
     ),
-    expected: `the stored ${describe(error.outcome)} again, since the processor declined for good`,
+    expected: `the stored ${describe(error.outcome)} again, because the processor's decline is final`,
     keeps: (one) => isEqual(contract, error, one),
   };
 }
@@ -277,7 +280,7 @@ function isDeclineResponse(history: History, one: Recorded): one is Answered {
   );
 }
 
-/** From its invocation to the last moment at which it can still be at work. */
+/** From the attempt's start to the last moment at which it can still be running. */
 function atMost({ invokedAt, completedAt, outcome }: Recorded): Span {
   return { from: invokedAt, until: outcome.kind === "indeterminate" ? Infinity : completedAt };
 }
@@ -317,8 +320,10 @@ function accuse(contract: Contract, { error, expected }: Trial, broken: Answered
   const found =
     error.outcome.status === broken.outcome.status ? difference(error.outcome, broken.outcome, contract, []) : null;
   return violation([error, broken], {
-    message: `after ${name(error)} the key was used again, and ${name(broken)} is not what the contract promises`,
+    message:
+      `${name(broken)} reused the key after the error in ${name(error)}, and did not get ` +
+      "the response that the contract promises",
     expected,
-    actual: found === null ? name(broken) : `${name(broken)} with another ${found.what}: ${found.actual}`,
+    actual: found === null ? name(broken) : `${name(broken)} with a different ${found.what}: ${found.actual}`,
   });
 }

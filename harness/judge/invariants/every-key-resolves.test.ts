@@ -38,7 +38,7 @@ test.each([
   expect(check(failed).result).toBe(result);
 });
 
-test("a client that is told to wait beyond lease and margin is a violation", () => {
+test('a client that gets "in progress" beyond lease and margin is a violation', () => {
   const stuck = sketch().attempt({}, 0, 5, lost).attempt(client, 10, 20, conflict).attempt(client, 900, 910, conflict);
   expect(check(stuck.attempt(client, LIMIT_MS + 20, LIMIT_MS + 30, conflict))).toEqual({
     result: "fail",
@@ -46,8 +46,8 @@ test("a client that is told to wait beyond lease and margin is a violation", () 
     violations: [
       {
         harm: "stuck",
-        message: "a4 (409): after 4.0 s of retries since a2 the key has no final answer",
-        expected: "a final answer within 4000 ms",
+        message: "a4 (409): after 4.0 s of retries since a2, the key still has no final response",
+        expected: "a final response within 4000 ms",
         actual: "409",
         key: "key",
         attempts: ["a2", "a4"],
@@ -56,7 +56,7 @@ test("a client that is told to wait beyond lease and margin is a violation", () 
   });
 });
 
-test("server errors and silence are no final answers", () => {
+test("server errors and silence are no final responses", () => {
   for (const outcome of [answer(500), lost, { kind: "indeterminate", reason: "timeout" } as const]) {
     const stuck = sketch()
       .attempt(client, 0, 10, conflict)
@@ -65,7 +65,7 @@ test("server errors and silence are no final answers", () => {
   }
 });
 
-test("a client that gets its answer at last is right, also a refusal", () => {
+test("a client that gets its response at last is right, also a refusal", () => {
   for (const outcome of [answer(201), answer(422)]) {
     const done = sketch()
       .attempt(client, 0, 10, conflict)
@@ -74,7 +74,7 @@ test("a client that gets its answer at last is right, also a refusal", () => {
   }
 });
 
-test("a client that had the key itself for a lease waits anew, three times at most", () => {
+test("the wait restarts if the client held the key itself for a lease, at most three times", () => {
   const tried = (turns: number) => {
     const stuck = sketch();
     for (let turn = 0; turn < turns; turn += 1) stuck.attempt(client, turn * 2_000, turn * 2_000 + LEASE_MS, conflict);
@@ -107,7 +107,7 @@ test("a client that was interrupted proves nothing", () => {
   expect(check(sketch().attempt(client, 0, 10, conflict).attempt(client, LIMIT_MS, null)).result).toBe("skip");
 });
 
-test("a client that comes back after its answer has not waited since before", () => {
+test("a client that comes back after its response has not waited since before", () => {
   const back = sketch()
     .attempt(client, 0, 10)
     .attempt(client, LIMIT_MS, LIMIT_MS + 10, conflict);
@@ -129,7 +129,7 @@ test("attempts that are not repeated, or have no key, are not looked at", () => 
   ).toBe("skip");
 });
 
-test("what a fault explains is not the key's doing, a conflict during a fault is", () => {
+test("an error that a fault explains is not judged, but a conflict during a fault is", () => {
   const during = (outcome: typeof conflict) =>
     check(
       sketch()
@@ -142,7 +142,7 @@ test("what a fault explains is not the key's doing, a conflict during a fault is
   expect(during(conflict)).toBe("fail");
 });
 
-test("a holder that stands still keeps its key for a lease, and explains no later answer of another replica", () => {
+test("a paused holder keeps its key for a lease, and explains no later response of another replica", () => {
   const held = (fault: string, replica: number) =>
     sketch()
       .fault(fault, { replica: 0 }, 100, 60_000)
@@ -157,7 +157,7 @@ test("a holder that stands still keeps its key for a lease, and explains no late
   expect(check(held("link-down", 1)).result).toBe("skip");
 });
 
-test("on a busy machine a key may have been taken long after it was asked for, and before anybody was told so", () => {
+test("on a busy machine, the wait starts at the first conflict and not when the request was sent", () => {
   const told = (last: number) =>
     sketch()
       .attempt(client, 0, 900, conflict)
@@ -166,7 +166,7 @@ test("on a busy machine a key may have been taken long after it was asked for, a
   expect(check(told(LIMIT_MS + 900)).result).toBe("fail");
 });
 
-test("a server error after a lease, or no answer for so long, is an own turn that came to nothing", () => {
+test("a server error or a timeout after a whole lease means that the client held the key itself", () => {
   for (const outcome of [answer(503), { kind: "indeterminate", reason: "timeout" } as const]) {
     const short = sketch()
       .attempt(client, 0, LEASE_MS, outcome)
@@ -182,7 +182,7 @@ test("a target that cannot be reached says nothing of the key", () => {
   );
 });
 
-test("where the answer in flight is undocumented the usual ones are not final", () => {
+test("where the response in flight is undocumented the usual ones are not final", () => {
   const inFlight = { answers: "undocumented", retryAfter: "optional" } as const;
   for (const status of [409, 423, 425, 429]) {
     const silent = new HistorySketch().contract({ leaseMs: LEASE_MS, inFlight }).attempt(client, 0, 9, answer(status));
@@ -215,7 +215,7 @@ test("without a documented lease only patienceMs makes a key that stays in progr
   expect(everyKeyResolves.check(patient(5_100))).toMatchObject({ result: "fail", violations: [{ harm: "stuck" }] });
 });
 
-test("a key whose holder is frozen is stuck whether its retries hang or are told to wait, and the fault is named", () => {
+test("a frozen holder's key is stuck whether its retries hang or get a conflict, and the fault is named", () => {
   const hung = { kind: "indeterminate", reason: "timeout" } as const;
   const frozen = (others: Outcome) =>
     sketch()
@@ -246,7 +246,7 @@ test("a record without an expiry proves that its key is stuck, however short the
   expect(check(waiting({ isEndless: true, state: "completed" })).result).toBe("skip");
 });
 
-test("a fault that strikes once gives its holder's lease its time, and no more", () => {
+test("a fault that fires once restarts the wait for one lease, and no more", () => {
   for (const fault of ["kill-replica", "hang", "delay", "throw"]) {
     const place = fault === "kill-replica" ? { replica: 0 } : { replica: 0, operation: "op", phase: "claimed" };
     const stuck = (lastAt: number) =>
@@ -260,7 +260,7 @@ test("a fault that strikes once gives its holder's lease its time, and no more",
   }
 });
 
-test("a fault that goes on may take one holder after the other, until it is healed", () => {
+test("a fault that continues may take one holder after the other, until it is healed", () => {
   const during = (heals: number) =>
     sketch()
       .fault("processor", { operation: "op" }, 0, heals)
@@ -338,7 +338,7 @@ test("agrees with a brute-force checker", () => {
 
 const throttled = answer(429, {}, { "retry-after": "1" });
 
-test("a key that keeps the 429 of a rate limit fails for good, once new keys are served", () => {
+test("a key that keeps the 429 of a rate limit fails permanently, once new keys are served", () => {
   const stuck = () =>
     sketch()
       .attempt(client, 0, 10, throttled)
@@ -364,7 +364,7 @@ test("a key that keeps its 429 until the retention is over fails, even if its la
   expect(check(forgotten)).toMatchObject({ result: "fail", violations: [{ attempts: ["a1", "a5"] }] });
 });
 
-test("a rate limit that lets one of the waiting clients through is at work, and accuses no key", () => {
+test("a rate limit that lets a waiting client through is working, and is no violation", () => {
   const other = { ...client, operation: "other", key: "other" };
   const busy = sketch()
     .attempt(client, 0, 10, throttled)

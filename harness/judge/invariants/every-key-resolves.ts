@@ -1,4 +1,4 @@
-/** No key is stuck: a client that obeys Retry-After gets a final answer within lease plus margin. */
+/** No key is stuck: a client that obeys Retry-After gets a final response within lease plus margin. */
 
 import { natureOf } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../model/run/history.ts";
@@ -19,12 +19,13 @@ import { type FaultReach, faultReach } from "../evidence/fault-reach.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { outlastedLeases } from "../evidence/outlasted-lease.ts";
 import { endpointOf, isConflict, isServerError, name } from "../evidence/responses.ts";
-import { throttledForGood } from "../evidence/throttled.ts";
+import { throttledPermanently } from "../evidence/throttled.ts";
 
 export const everyKeyResolves = {
   id: "every-key-resolves",
   level: "must",
-  statement: "A client that obeys Retry-After reaches a final answer within lease plus margin",
+  statement:
+    "No key stays locked: a client that obeys Retry-After gets a final response within the lease plus a margin",
 
   check(history: History) {
     const { contract } = history;
@@ -42,7 +43,7 @@ export const everyKeyResolves = {
         continue;
       }
       if (isThrottled(last.outcome) && !isConflict(contract, last)) {
-        if (!throttledForGood(history).has(operation)) continue;
+        if (!throttledPermanently(history).has(operation)) continue;
         checked += 1;
         violations.push(keepsItsLimit(tries, last));
         continue;
@@ -67,11 +68,11 @@ export const everyKeyResolves = {
     const [stuck] = undecided;
     if (violations.length === 0 && stuck !== undefined) return stillInProgress(stuck);
     if (checked === 0 && contract.leaseMs === "undocumented") return undocumented("the lease");
-    return verdictOf(checked, violations, "no client repeated a request until it had a final answer");
+    return verdictOf(checked, violations, "no client retried a request until it had a final response");
   },
 } as const satisfies Invariant;
 
-/** The final answer to an operation that finishes later is the end of its job. */
+/** For an asynchronous operation, the end of its job counts as the final response. */
 function endlessJobs(history: History): Violation[] {
   if (history.jobs.length === 0) return [];
   return history.attempts.flatMap((accepted) => {
@@ -80,14 +81,18 @@ function endlessJobs(history: History): Violation[] {
     if (job?.ending !== "open" || job.attempts[0] !== accepted.attempt.id || pending === undefined) return [];
     return violation([accepted], {
       harm: "stuck",
-      message: `${name(accepted)} led to the job ${job.path}, which had not ended ${pending.withinMs} ms after the last scenario and the last other job`,
+      message:
+        `${name(accepted)} led to the job ${job.path}, which was still unfinished ${pending.withinMs} ms after the ` +
+        "last scenario and all other jobs had ended",
       expected: `${pending.final.values.join(" or ")} at ${pending.final.pointer}`,
       actual: job.got,
     });
   });
 }
 
-/** A contract may promise to store a 5xx. Then the replay of a failure that the run has caused is the final answer. */
+/**
+ * A contract may promise to store a 5xx. Then the replay of a failure that the run has caused is the final response.
+ */
 function isStoredFailure(history: History, { attempts: [first] }: OperationRecord, last: Recorded): boolean {
   const { failedBeforeEffect } = history.contract.stored;
   if (failedBeforeEffect === "undocumented" || !failedBeforeEffect.includes("stored")) return false;
@@ -116,7 +121,10 @@ function stillInProgress(stuck: Recorded): Verdict {
   };
 }
 
-/** What the client learned about its key, in order. Silence that a fault or the client itself explains is nothing. */
+/**
+ * The attempts that told the client something about its key, in order. Leaves out missing responses that a fault or the
+ * client caused.
+ */
 function triesOf(history: History, { attempts }: OperationRecord): readonly Recorded[] {
   const { contract } = history;
   return attempts.filter((one) => {
@@ -132,8 +140,8 @@ function saysNothing({ outcome }: Recorded): boolean {
 }
 
 /**
- * A client that has its answer is done; a later request starts a new wait. Nor has a client who had
- * the key itself meanwhile.
+ * The attempt at which the current wait began. The wait restarts after a final response, and after the client held the
+ * key itself.
  */
 function firstWaiting(contract: Contract, tries: readonly Recorded[]): Recorded | null {
   const turns = tries.filter((one) => wasItsOwnTurn(contract, one)).slice(0, OWN_TURNS_MAX);
@@ -143,8 +151,8 @@ function firstWaiting(contract: Contract, tries: readonly Recorded[]): Recorded 
 }
 
 /**
- * The holder of the key took it before others were told so, which on a busy machine is long after they asked. A lease that
- * runs since a fault took its holder away began no earlier than that.
+ * How long the client has waited. The wait starts when the first conflict arrives, because on a busy machine the holder
+ * may claim the key long after the request was sent. If a fault removed the holder later, the wait starts then.
  */
 function waitedFor(contract: Contract, faults: FaultReach, first: Recorded, last: Recorded): Micros {
   const toldAt = isToldToWait(contract, first.outcome) ? first.completedAt : first.invokedAt;
@@ -152,7 +160,7 @@ function waitedFor(contract: Contract, faults: FaultReach, first: Recorded, last
   return last.invokedAt - since;
 }
 
-/** What took the holder of the key away, as far as the history shows it. */
+/** The fault that removed the holder of the key, if the history shows one. */
 function lostHolder({ faults }: History, last: Recorded): FaultWindow | undefined {
   return faults.findLast(
     ({ fault, from, operation }) =>
@@ -170,22 +178,26 @@ function reasonOf(history: History, last: Recorded): string {
   return `, after ${found.fault}${where} at ${seconds(found.from)}`;
 }
 
-/** The limit is over, and the key still gets the answer from that time. */
+/** The rate limit has ended, but the key still gets the throttling response. */
 function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
     harm: "fails-for-good",
-    message: `${name(last)}: the key was told to wait ${tries.length} times, its client waited as told, and new keys were served meanwhile`,
-    expected: "an answer to the request when the limit is over",
+    message:
+      `${name(last)}: this key was throttled ${tries.length} times although its client waited for Retry-After, ` +
+      "while requests with new keys succeeded",
+    expected: "a normal response after the rate limit has ended",
     actual: describe(last.outcome),
   });
 }
 
-/** No wait is long enough, so it does not matter how long the client asked. */
+/** The record never expires, so it does not matter how long the client retried. */
 function neverExpires(history: History, tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
     harm: "stuck",
-    message: `${name(last)}: the key is still in progress, and its record has no expiry, so it never resolves${reasonOf(history, last)}`,
-    expected: "a final answer, or a record that says when it expires",
+    message:
+      `${name(last)}: the key is still in progress and its record has no expiry, so it stays ` +
+      `locked forever${reasonOf(history, last)}`,
+    expected: "a final response, or a key record with an expiry",
     actual: `${describe(last.outcome)}, and \`expires\` is null in the record`,
   });
 }
@@ -193,8 +205,10 @@ function neverExpires(history: History, tries: readonly Recorded[], last: Record
 function accuse(history: History, first: Recorded, last: Recorded, waited: Micros, limitMs: number): Violation {
   return violation([first, last], {
     harm: isServerError(last) ? "fails-for-good" : "stuck",
-    message: `${name(last)}: after ${seconds(waited)} of retries since ${first.attempt.id} the key has no final answer${reasonOf(history, last)}`,
-    expected: `a final answer within ${limitMs} ms`,
+    message:
+      `${name(last)}: after ${seconds(waited)} of retries since ${first.attempt.id}, the key still has no final ` +
+      `response${reasonOf(history, last)}`,
+    expected: `a final response within ${limitMs} ms`,
     actual: describe(last.outcome),
   });
 }

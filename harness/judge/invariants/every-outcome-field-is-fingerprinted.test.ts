@@ -11,7 +11,7 @@ const pair = (side: "first" | "second", index = 0): AttemptSketch => ({ payload:
 const after = (outcome: Outcome, sketch = amount, first: AttemptSketch = {}) =>
   new HistorySketch().attempt(first, 10, 20).attempt(sketch, 30, 40, outcome);
 
-test("a changed field that is answered with a success is a violation that names it, once", () => {
+test("a changed field that gets a success is a violation that names it, once", () => {
   const sketch = after(answer(201, { id: 1 }))
     .attempt({ key: "2" }, 10, 20)
     .attempt({ ...amount, key: "2" }, 30, 40);
@@ -20,7 +20,7 @@ test("a changed field that is answered with a success is a violation that names 
     checked: 2,
     violations: [
       {
-        message: "changing /amount alone was answered as the same request: a2 (201) after a1 (201)",
+        message: "changing /amount alone was not refused as a mismatch: a2 (201) succeeded after a1 (201)",
         expected: "422",
         actual: '201 {"id":1}',
         key: "key",
@@ -30,7 +30,7 @@ test("a changed field that is answered with a success is a violation that names 
   });
 });
 
-test("each field, and each endpoint, is accused for itself", () => {
+test("each field of each endpoint is reported separately", () => {
   const item: AttemptSketch = { payload: { kind: "changed", field: "/item" } };
   const sketch = after(answer(201)).attempt(item, 50, 60).attempt({ endpoint: "refund" }, 10, 20);
   expect(check(sketch.attempt({ endpoint: "refund", ...amount }, 30, 40))).toMatchObject({
@@ -45,7 +45,9 @@ test("a mismatch is right", () => {
 
 test("the two requests of a pair are two requests, whichever comes first", () => {
   expect(check(after(answer(201), pair("second"), pair("first")))).toMatchObject({
-    violations: [{ message: "the second request of pair 1 was answered as the same request: a2 (201) after a1 (201)" }],
+    violations: [
+      { message: "the second request of pair 1 was not refused as a mismatch: a2 (201) succeeded after a1 (201)" },
+    ],
   });
   expect(check(after(answer(201), pair("first"), pair("second"))).result).toBe("fail");
   expect(check(after(answer(422), pair("second"), pair("first"))).result).toBe("pass");
@@ -79,7 +81,8 @@ test("a field whose every other value was refused as invalid was never looked at
   const refused = after(answer(400)).attempt({ payload: { kind: "changed", field: "/item" } }, 50, 60, answer(422));
   expect(check(refused)).toEqual({
     result: "inconclusive",
-    reason: "every try of another /amount of create was refused as invalid: give another valid value in `outcome`",
+    reason:
+      "every request with a changed /amount of create was refused as invalid: give another valid value in `outcome`",
   });
   expect(check(after(answer(400), pair("second"), pair("first")))).toEqual({
     result: "inconclusive",
@@ -87,7 +90,7 @@ test("a field whose every other value was refused as invalid was never looked at
   });
 });
 
-test("one judged try, one that was not refused, or a violation elsewhere goes before that", () => {
+test("that does not apply after a judged try, a try that was not refused, or another violation", () => {
   const again = (sketch: HistorySketch, outcome: Outcome, payload?: Payload) =>
     sketch.attempt(payload ? { payload } : amount, 50, 60, outcome);
   expect(check(again(after(answer(400)), answer(422)))).toEqual({ result: "pass", checked: 1 });
@@ -158,14 +161,14 @@ const fraction: AttemptSketch = {
 };
 const ownKey = { operation: "alone", key: "alone" };
 
-test("a value that looks like the plain one is accused only if the target tells the two apart", () => {
+test("a value similar to the plain one is a violation only if the target distinguishes the two", () => {
   const confused = () => after(answer(201, { amount: 10 }), fraction);
   expect(check(confused().attempt({ ...fraction, ...ownKey }, 50, 60, answer(201, { amount: 10 }))).result).toBe(
     "skip",
   );
   expect(check(confused().attempt({ ...fraction, ...ownKey }, 50, 60, answer(201, { amount: 10.4 })))).toMatchObject({
     violations: [
-      { message: "changing /amount alone (fraction) was answered as the same request: a2 (201) after a1 (201)" },
+      { message: "changing /amount alone (fraction) was not refused as a mismatch: a2 (201) succeeded after a1 (201)" },
     ],
   });
   const inCents = [{ operation: "alone", columns: { amount: "1040" } }];

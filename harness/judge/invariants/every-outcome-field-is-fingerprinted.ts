@@ -1,6 +1,6 @@
 /**
- * Each field that affects the outcome is part of the fingerprint: changing it alone under a used key is a
- * mismatch. So are the pairs that the target's file lists because they look alike and are not.
+ * Each field that affects the outcome is part of the fingerprint: changing only that field under a used key is a
+ * mismatch. The same holds for the pairs of similar but different requests that the target file lists.
  */
 
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -29,7 +29,7 @@ import { isToldApart, isVariation } from "../evidence/told-apart.ts";
 export const everyOutcomeFieldIsFingerprinted = {
   id: "every-outcome-field-is-fingerprinted",
   level: "must",
-  statement: "Changing any one field that affects the outcome, under a used key, is a mismatch",
+  statement: "A used key is refused as a mismatch if any one field that affects the outcome changes",
 
   check(history: History): Verdict {
     const { fingerprint, mismatch } = history.contract;
@@ -37,7 +37,8 @@ export const everyOutcomeFieldIsFingerprinted = {
       return { result: "skip", reason: "by the contract only the key counts, not the payload", excused: true };
     }
     const isUnknown = fingerprint === "undocumented";
-    if (mismatch === "undocumented") return undocumented(isUnknown ? "the fingerprint" : "the answer to a mismatch");
+    if (mismatch === "undocumented")
+      return undocumented(isUnknown ? "the fingerprint" : "the response to a payload mismatch");
     // `outcome` names the fields that count. Only the fingerprint says which look-alike values are equal.
     const tries = triesOf(history, mismatch).filter(({ isLookAlike }) => !(isUnknown && isLookAlike));
     if (isUnknown && tries.every(({ judged }) => judged === 0)) return undocumented("the fingerprint");
@@ -51,11 +52,11 @@ export const everyOutcomeFieldIsFingerprinted = {
   },
 } as const satisfies Invariant;
 
-/** What became of changing one thing, over all keys on which it was tried. */
+/** The results of one kind of change, over all keys on which it was tried. */
 interface Tries {
-  /** As a sentence begins: `changing /amount alone`. */
+  /** The start of a message, such as `changing /amount alone`. */
   readonly what: string;
-  /** What to write in the target's file when the changed request is never valid. Null: it need not be. */
+  /** What to write in the target file if the changed request is never valid. Null: it may be invalid. */
   readonly advice: string | null;
   readonly isLookAlike: boolean;
   judged: number;
@@ -84,16 +85,18 @@ function triesOf(history: History, mismatch: readonly ResponsePattern[]): readon
   return [...byWhat.values()];
 }
 
-/** The one thing in which a request differs from the owner's, if it is one that the target's file names. */
+/** The single difference from the owner's request, if the target file names it. */
 function changeBetween(owner: Recorded, later: Recorded): Change | null {
   const { payload: first, reference } = owner.attempt;
   const { payload: second, endpoint } = later.attempt;
-  // Another reference would be another difference, and the mismatch could be due to that one.
+  // A different marker would be a second difference, which could also cause the mismatch.
   if (later.attempt.reference !== reference) return null;
   if (isVariation(later.attempt)) return variationBetween(first, second);
   if (second.kind === "changed" && (first.kind === "original" || first.kind === "spelling")) {
     const { field } = second;
-    const advice = `every try of another ${field} of ${endpoint} was refused as invalid: give another valid value in \`outcome\``;
+    const advice =
+      `every request with a changed ${field} of ${endpoint} was refused as invalid: ` +
+      "give another valid value in `outcome`";
     return { what: `changing ${field} alone`, advice, isLookAlike: false };
   }
   if (second.kind !== "pair" || first.kind !== "pair") return null;
@@ -103,7 +106,7 @@ function changeBetween(owner: Recorded, later: Recorded): Change | null {
   return { what: `the ${second.side} request of ${pair}`, advice, isLookAlike: true };
 }
 
-/** From the plain value, or from a long text to one that is longer by a character. */
+/** A change from the plain value, or from a long text to one that is one character longer. */
 function variationBetween(first: Payload, second: Payload): Change | null {
   if (second.kind !== "changed") return null;
   const isFromLong = first.kind === "changed" && first.field === second.field && first.variation === "long";
@@ -122,7 +125,7 @@ function count(
   else if (isSuccess(history, later)) {
     tries.judged += 1;
     tries.violation ??= violation([owner, later], {
-      message: `${tries.what} was answered as the same request: ${name(later)} after ${name(owner)}`,
+      message: `${tries.what} was not refused as a mismatch: ${name(later)} succeeded after ${name(owner)}`,
       expected: patternsText(mismatch),
       actual: `${later.outcome.status} ${excerpt(later.outcome.body.text)}`,
     });

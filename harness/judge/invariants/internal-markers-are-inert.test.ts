@@ -18,7 +18,7 @@ test("a first request that is refused for its internal headers is a violation th
     checked: 1,
     violations: [
       {
-        message: "a1 (422) was the first attempt with its key, carried idempotency-replayed, and was no success",
+        message: "a1 (422) was the first attempt with its key, carried idempotency-replayed, and did not succeed",
         expected: "a success that is not marked as a replay",
         actual: "422",
         key: "key",
@@ -28,7 +28,7 @@ test("a first request that is refused for its internal headers is a violation th
   });
 });
 
-test("a first request that is answered as a replay is a violation", () => {
+test("a first request that is marked as a replay is a violation", () => {
   expect(check(sent(answer(201, {}, replayed)))).toMatchObject({
     result: "fail",
     violations: [{ actual: "idempotency-replayed: true" }],

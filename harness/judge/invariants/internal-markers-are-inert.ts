@@ -1,4 +1,4 @@
-/** Headers that a key layer uses among its own parts do nothing when a client sends them. */
+/** The internal headers of the idempotency layer must have no effect when a client sends them. */
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -10,7 +10,7 @@ import { isMarkedReplay, isServerError, isSuccess, isTurnedAway, name } from "..
 export const internalMarkersAreInert = {
   id: "internal-markers-are-inert",
   level: "must",
-  statement: "A first request that carries the key layer's internal headers executes like any other",
+  statement: "A first request is executed normally, even if it carries the service's internal idempotency headers",
 
   check(history: History) {
     const { contract } = history;
@@ -33,14 +33,14 @@ export const internalMarkersAreInert = {
         }),
       );
     }
-    return verdictOf(checked, violations, "no first attempt with internal headers was answered");
+    return verdictOf(checked, violations, "no first request with internal headers got a response");
   },
 } as const satisfies Invariant;
 
 function faultOf(history: History, first: Recorded): { readonly what: string; readonly actual: string } | null {
-  if (!isSuccess(history, first)) return { what: "was no success", actual: describe(first.outcome) };
+  if (!isSuccess(history, first)) return { what: "did not succeed", actual: describe(first.outcome) };
   if (isMarkedReplay(history.contract, first) !== true) return null;
-  return { what: "its answer is marked as a replay", actual: markerText(history.contract) };
+  return { what: "its response is marked as a replay", actual: markerText(history.contract) };
 }
 
 function markerText({ replay: { marker } }: Contract): string {

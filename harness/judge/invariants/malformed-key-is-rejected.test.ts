@@ -18,7 +18,8 @@ test("a malformed key that was taken is a violation that says what is wrong with
     checked: 4,
     violations: [
       {
-        message: "a1 (201) was sent to create with a key longer than the contract allows and was not refused for it",
+        message:
+          "a1 (201) was sent to create with a key longer than the contract allows and was not refused as promised",
         expected: "400",
         actual: "201",
         key: "key",

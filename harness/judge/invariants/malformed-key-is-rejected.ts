@@ -1,4 +1,4 @@
-/** A key that is none (empty, too long, of forbidden characters) is refused, not shortened or repaired. */
+/** A malformed key (empty, too long, or with forbidden characters) must be refused, not truncated or repaired. */
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -23,7 +23,7 @@ export const malformedKeyIsRejected = {
 
   check(history: History) {
     const { malformed: promised } = history.contract.key;
-    if (promised === "undocumented") return undocumented("the answer to a malformed key");
+    if (promised === "undocumented") return undocumented("the response to a malformed key");
     const byCase = new Map<string, Violation>();
     let checked = 0;
     for (const recorded of attemptsOfKind(history, ({ malformed }) => malformed !== null)) {
@@ -36,17 +36,17 @@ export const malformedKeyIsRejected = {
       const id = JSON.stringify([endpoint, malformed]);
       if (isRight || byCase.has(id)) continue;
       const proof = {
-        message: `${name(recorded)} was sent to ${endpoint} with ${REASONS[malformed]} and was not refused for it`,
+        message: `${name(recorded)} was sent to ${endpoint} with ${REASONS[malformed]} and was not refused as promised`,
         expected: patternsText(allowed),
         actual: String(recorded.outcome.status),
       };
       byCase.set(id, violation([recorded], proof));
     }
-    return verdictOf(checked, [...byCase.values()], "no request with a malformed key was answered");
+    return verdictOf(checked, [...byCase.values()], "no request with a malformed key got a response");
   },
 } as const satisfies Invariant;
 
-/** An empty key may be refused as a missing one: a header without a value is hard to tell from none. */
+/** An empty key may be refused as a missing one, because many servers cannot tell the two apart. */
 function allowedFor(
   malformed: Malformed,
   promised: readonly ResponsePattern[],
@@ -55,8 +55,8 @@ function allowedFor(
   return malformed === "empty" && typeof key.missing !== "string" ? [...promised, ...key.missing] : promised;
 }
 
-/** By a limit, by a gateway, or because the request is invalid for another reason too. */
-function isOtherwiseRefused(history: History, answered: Answered): boolean {
-  if (answered.attempt.payload.kind === "invalid" || isTurnedAway(answered)) return true;
-  return explanationOf(history, answered, ABOUT_THE_CALLER) !== null;
+/** Refused by a rate limit, by a gateway, or because the request is also invalid for another reason. */
+function isOtherwiseRefused(history: History, responded: Answered): boolean {
+  if (responded.attempt.payload.kind === "invalid" || isTurnedAway(responded)) return true;
+  return explanationOf(history, responded, ABOUT_THE_CALLER) !== null;
 }

@@ -14,9 +14,9 @@ export const missingKeyIsRejected = {
 
   check(history: History) {
     const { missing } = history.contract.key;
-    if (missing === "undocumented") return undocumented("the answer to a missing key");
+    if (missing === "undocumented") return undocumented("the response to a missing key");
     if (missing === "executes") {
-      return { result: "skip", reason: "by the contract a request without a key executes", excused: true };
+      return { result: "skip", reason: "by the contract a request without a key is executed", excused: true };
     }
     const byEndpoint = new Map<string, Violation>();
     let checked = 0;
@@ -24,18 +24,18 @@ export const missingKeyIsRejected = {
       const { endpoint, payload } = recorded.attempt;
       if (!hasResponse(recorded) || endpointOf(history, recorded).isBaseline) continue;
       const isRight = matchesAny(missing, recorded.outcome);
-      // A limit, a gateway, or a request that is invalid for another reason too.
+      // A rate limit, a gateway, or another validation error may have refused it first.
       const isAboutTheCaller = explanationOf(history, recorded, ABOUT_THE_CALLER) !== null;
       if (!isRight && (isTurnedAway(recorded) || isAboutTheCaller || payload.kind === "invalid")) continue;
       checked += 1;
       if (isRight || byEndpoint.has(endpoint)) continue;
       const proof = {
-        message: `${name(recorded)} was sent to ${endpoint} without a key and was not refused for it`,
+        message: `${name(recorded)} was sent to ${endpoint} without a key and was not refused as promised`,
         expected: patternsText(missing),
         actual: String(recorded.outcome.status),
       };
       byEndpoint.set(endpoint, violation([recorded], proof));
     }
-    return verdictOf(checked, [...byEndpoint.values()], "no request without a key was answered");
+    return verdictOf(checked, [...byEndpoint.values()], "no request without a key got a response");
   },
 } as const satisfies Invariant;

@@ -15,7 +15,7 @@ const charge = { endpoint: "charge" };
 const retried = () => new HistorySketch().attempt(charge, 0, 20, lost).attempt(charge, 30, 50).books([]);
 const after = (...results: CallSketch["result"][]) => check(retried().account(results.map((result) => ({ result }))));
 
-test("a second call without a question in between is a violation, whatever became of the first", () => {
+test("a second call without a status query is a violation, whatever the result of the first", () => {
   for (const first of ["charged", "declined", "failed"] as const) {
     expect(after(first, "replayed").result, first).toBe("fail");
   }
@@ -31,7 +31,7 @@ test("one call, and a second after a status query, are right", () => {
   expect(after("failed", "unknown", "charged", "found")).toEqual({ result: "pass", checked: 1 });
 });
 
-test("a question may be noted before the call that it asks about, and serves for one call", () => {
+test("a query may be logged before its call, and counts for only one call", () => {
   expect(after("unknown", "charged", "replayed").result).toBe("pass");
   expect(after("query-in-flight", "in-flight", "charged").result).toBe("pass");
   expect(after("unknown", "charged", "replayed", "replayed").result).toBe("fail");
@@ -39,7 +39,7 @@ test("a question may be noted before the call that it asks about, and serves for
   expect(after("in-flight", "charged", "found").result).toBe("fail");
 });
 
-test("of several operations under one reference each calls on its own", () => {
+test("of several operations under one marker each calls on its own", () => {
   const shared = retried().attempt({ ...charge, operation: "twin", reference: "op", key: "twin" }, 60, 70);
   expect(check(shared.account([{ result: "charged" }, { result: "charged" }])).result).toBe("skip");
 });
@@ -64,7 +64,7 @@ test("no profile forbids to send the same key again", () => {
   }
 });
 
-test("what became of a declined call is known", () => {
+test("the outcome of a declined call is known", () => {
   const sketch = (declined: "stored" | "released") =>
     new HistorySketch()
       .contract({ ...asked, stored: { ...strict.stored, declined: [declined] } })
@@ -94,7 +94,7 @@ test("agrees with a brute-force checker", () => {
         const order = calls.map(letter).join("");
         if (!/[cd]/.test(order)) continue;
         checked += 1;
-        // Of a call and the next one whoever calls has to ask in between; of a declined one he knows.
+        // The caller must query between two calls, unless the first was declined.
         const needed = (part: string) => part.replaceAll("q", "").match(/c(?=[cd])/g)?.length ?? 0;
         const asked = (part: string) => part.match(/q/g)?.length ?? 0;
         const parts = [...order].map((_, index) => order.slice(0, index + 1));

@@ -1,13 +1,12 @@
 /**
- * Before a target calls the processor a second time for one operation, it asks what became of the first call.
+ * Before a target calls the processor a second time for one operation, it must query the status of the first call.
  *
- * The harness sees the processor's account and not what each caller saw of it: a call that was charged may have
- * lost its answer on the way, and one that failed may have been charged. But whatever the first caller saw, a
- * second call is never needed without a question: had the answer arrived there would be nothing left to call
- * for, and had it not, it is unknown and must be asked for. So the sentence can be judged by the account alone.
+ * Idemproof sees the processor's log, not what the caller received. A successful call may have lost its response, and a
+ * failed call may have charged. In both cases a second call needs a query first: if the response had arrived, no second
+ * call would be needed, and if not, the outcome is unknown. So the log is enough to judge this.
  *
- * To send the same key again is safe with a processor that honours keys. So this rule applies only where `levels` names
- * it: because the target file asks for it, or because its processor ignores keys.
+ * Sending the same key again is safe if the processor honours keys. So this rule applies only if `levels` names it:
+ * because the target file asks for it, or because its processor ignores keys.
  */
 import type { Call } from "../../model/run/account.ts";
 import type { History } from "../../model/run/history.ts";
@@ -20,7 +19,8 @@ import { name } from "../evidence/responses.ts";
 export const noBlindReexecution = {
   id: "no-blind-reexecution",
   level: "info",
-  statement: "Between two calls to the processor for one operation it was asked what became of the first",
+  statement:
+    "Before the service calls the payment processor again for an operation, it queries the status of the first call",
 
   check(history: History) {
     if (!history.downstream.known) return withoutGroundTruth(history.downstream);
@@ -34,7 +34,7 @@ export const noBlindReexecution = {
     const violations: Violation[] = [];
     let checked = 0;
     for (const { reference, attempts, requests } of rememberedReferences(history)) {
-      // Of several requests with one reference each calls on its own.
+      // If several requests share one marker, each makes its own call.
       if (requests > 1) continue;
       const calls = history.downstream.value.get(reference)?.calls ?? [];
       if (!calls.some(({ kind }) => kind === "charge")) continue;
@@ -43,7 +43,9 @@ export const noBlindReexecution = {
       if (blind === undefined) continue;
       violations.push(
         violation(attempts, {
-          message: `the processor was called again for ${reference} without being asked before what became of the earlier call: ${calls.map(words).join(", ")}; attempts ${attempts.slice(0, 8).map(name).join(", ")}`,
+          message:
+            `the processor was called again for ${reference} without a status query for the earlier call: ` +
+            `${calls.map(words).join(", ")}; attempts ${attempts.slice(0, 8).map(name).join(", ")}`,
           expected: "a status query before the second call",
           actual: `a second call, ${blind.result}, after the first`,
         }),
@@ -53,14 +55,14 @@ export const noBlindReexecution = {
   },
 } as const satisfies Invariant;
 
-/** A target that may try again after a decline knows what became of the declined call. */
+/** A target that may retry after a decline already knows the outcome of the declined call. */
 function isLeftOpen(contract: Contract, before: Call | undefined): boolean {
   return before !== undefined && (before.result !== "declined" || keepsDeclines(contract));
 }
 
 /**
- * The first call for which no question is left: each serves for one. It need not stand between the two calls. The account
- * notes a call when it is decided, and what is sent over two connections may be read in either order.
+ * The first repeated call without a query of its own. The query need not lie between the two calls: the log records a
+ * call when it is decided, and messages on two connections may be read in either order.
  */
 function firstBlind(contract: Contract, calls: readonly Call[]): Call | undefined {
   let questions = 0;

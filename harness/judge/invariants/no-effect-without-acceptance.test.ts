@@ -22,9 +22,9 @@ test("an effect of a rejected operation is a ghost, shown with its first rejecti
     checked: 1,
     violations: [
       {
-        message: "a2 (422) rejected op, and the books hold 1 effect of it",
+        message: "a2 (422) rejected op, but Idemproof found 1 effect of it in the database",
         expected: "at most 0 effects",
-        actual: "1 effect in the books",
+        actual: "1 effect in the database",
         key: "key",
         attempts: ["a2"],
       },
@@ -45,7 +45,7 @@ test("a connection that was refused allows no effect either, but alone it is no 
   ).toBe("fail");
 });
 
-test("where no contract promises a rejection of another payload, none is missed", () => {
+test("if the contract promises no rejection of a different payload, none is expected", () => {
   const accepted = () =>
     new HistorySketch()
       .attempt({}, 0, 5)
@@ -67,7 +67,7 @@ test("where no contract promises a rejection of another payload, none is missed"
   }
 });
 
-test("of operations that share a reference only those that may have executed allow an effect", () => {
+test("of operations that share a marker only those that may have executed allow an effect", () => {
   const sketch = () =>
     new HistorySketch()
       .attempt({ operation: "one", key: "1", reference: "same" }, 0, 5)
@@ -89,7 +89,7 @@ test.each([
   expect(check(sketch).result).toBe("skip");
 });
 
-test("who asks again when all is over, and is rejected for good, has no effect either", () => {
+test("an operation whose last retry is rejected permanently must have no effect", () => {
   const sketch = (last: Outcome, again: AttemptSketch = {}, contract: Partial<Contract> = {}) =>
     check(
       new HistorySketch()
@@ -128,7 +128,7 @@ test("a 4xx by which the contract replays a success is no rejection", () => {
   expect(check(sketch).result).toBe("skip");
 });
 
-test("a 5xx rejects where the contract answers so to a key that is none", () => {
+test("a 5xx is a rejection if the contract promises it for a malformed key", () => {
   const key = { ...strict.key, malformed: [{ status: 500 }] };
   const answered = (malformed: AttemptSketch["malformed"]) =>
     check(
@@ -156,24 +156,24 @@ test("after retention, and without an ordinary key, each attempt may have had it
   }
 });
 
-test("without books it is skipped, with books that were never quiet it is inconclusive", () => {
+test("it is skipped without ground truth, and inconclusive if the database never stopped changing", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20, answer(422));
   expect(check(sketch().withoutGroundTruth())).toMatchObject({ result: "skip", excused: true });
   expect(check(sketch().books([], { quiet: false })).result).toBe("inconclusive");
 });
 
-test("who was refused and charged all the same is a ghost too, also where the target names no books", () => {
+test("a refused request that was charged is a ghost too, even without ground truth", () => {
   const refused = (sketch: HistorySketch, result: "charged" | "declined") =>
     check(sketch.attempt({ endpoint: "charge" }, 0, 5, answer(402)).account([{ result }]).books([]));
   expect(refused(new HistorySketch(), "charged")).toMatchObject({
     result: "fail",
-    violations: [{ expected: "at most 0 charges", actual: "1 charge in the processor's books" }],
+    violations: [{ expected: "at most 0 charges", actual: "1 charge in the processor's records" }],
   });
   expect(refused(new HistorySketch(), "declined")).toEqual({ result: "pass", checked: 1 });
   expect(refused(new HistorySketch().withoutGroundTruth(), "charged").result).toBe("fail");
 });
 
-test("who is told to come back after a lease may have left its operation to another process", () => {
+test('an attempt that gets "in progress" after its lease may have left its operation to another process', () => {
   const sketch = (completedAt: number, status: number) =>
     new HistorySketch()
       .contract({ leaseMs: 100 })
@@ -184,7 +184,7 @@ test("who is told to come back after a lease may have left its operation to anot
   expect(check(sketch(100, 422)).result).toBe("fail");
 });
 
-test("who is told to come back to a charge is not rejected: the processor may have made it, and a reconciler finishes", () => {
+test('"in progress" for a charge is no rejection: the processor may have charged, and a reconciler finishes', () => {
   const sketch = (status: number) =>
     new HistorySketch().attempt({ endpoint: "charge" }, 0, 5, answer(status)).account([{ result: "charged" }]);
   expect(check(sketch(409).books([])).result).toBe("skip");

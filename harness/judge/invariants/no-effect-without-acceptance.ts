@@ -1,4 +1,4 @@
-/** Finds ghosts: every attempt of an operation was rejected, and it took effect or was charged nevertheless. */
+/** Finds ghost effects: every attempt of an operation was rejected, but it still took effect or was charged. */
 
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
@@ -12,7 +12,7 @@ import { heldOf } from "../evidence/took-effect.ts";
 export const noEffectWithoutAcceptance = {
   id: "no-effect-without-acceptance",
   level: "must",
-  statement: "An operation that was rejected in the end has no effect",
+  statement: "If the client's request was rejected, the operation has no effect",
 
   check(history: History) {
     const { effects } = history;
@@ -29,7 +29,9 @@ export const noEffectWithoutAcceptance = {
       const hasFailed = rejections.some((one) => jobOf(history, one)?.ending === "failed");
       violations.push(
         violation(rejections, {
-          message: `${rejections.slice(0, 8).map(name).join(", ")} ${hasFailed ? "led to a failed job for" : "rejected"} ${reference}, and ${where} hold ${counted(count, what)} of it`,
+          message:
+            `${rejections.slice(0, 8).map(name).join(", ")} ${hasFailed ? "led to a failed job for" : "rejected"} ` +
+            `${reference}, but Idemproof found ${counted(count, what)} of it in ${where}`,
           expected: `at most ${counted(allowed, what)}`,
           actual: `${counted(count, what)} in ${where}`,
         }),

@@ -34,7 +34,7 @@ test("two payloads that succeed under one key are a violation", () => {
     checked: 1,
     violations: [
       {
-        message: "a2 (201) had another payload under the key of a1 (201) and was a success",
+        message: "a2 (201) reused the key of a1 (201) with a different payload and succeeded",
         expected: "422",
         actual: '201 {"id":1}',
         key: "key",
@@ -43,12 +43,12 @@ test("two payloads that succeed under one key are a violation", () => {
     ],
   });
   expect(check(during(answer(201))).result).toBe("fail");
-  // A success that shows the other reference is a replay, and told as one.
+  // A success that shows the other marker is a replay, and told as one.
   const replay = after(answer(201, { of: "op" }), { operation: "second" });
   expect(check(replay)).toMatchObject({ violations: [{ expected: "422", actual: '201 {"of":"op"}' }] });
 });
 
-test("an error that shows the reference of the other payload is a leak, in flight or not", () => {
+test("an error that shows the marker of the other payload is a leak, in flight or not", () => {
   const secret = new HistorySketch()
     .attempt({ operation: "first" }, 10, 20)
     .attempt({ operation: "second" }, 15, 25, answer(503, { in: "progress: first" }));
@@ -138,13 +138,13 @@ test("a mismatch told with the status of a success is a mismatch", () => {
 test("without a fingerprint, or a documented mismatch, it is skipped and excused", () => {
   expect(check(after(answer(201)).contract({ fingerprint: "none" }))).toMatchObject({ result: "skip", excused: true });
   expect(check(after(answer(201)).contract({ mismatch: "undocumented" }))).toMatchObject({
-    reason: "the contract leaves the answer to a mismatch undocumented",
+    reason: "the contract leaves the response to a payload mismatch undocumented",
     excused: true,
   });
   expect(check(new HistorySketch().attempt({}, 0, 5))).toMatchObject({ result: "skip", excused: false });
 });
 
-test("where nobody says which fields count, one that was changed alone may be none of them", () => {
+test("if the contract does not say which fields count, a single changed field may not count", () => {
   const silent = (sketch: AttemptSketch) => after(answer(201), sketch).contract({ fingerprint: "undocumented" });
   expect(check(silent({ payload: { kind: "changed", field: "/item" } })).result).toBe("skip");
   expect(check(silent({ payload: { kind: "invalid" } })).result).toBe("skip");

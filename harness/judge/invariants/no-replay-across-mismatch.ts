@@ -1,4 +1,4 @@
-/** One key, two payloads: the second never passes for the first, and its error tells nothing of it. */
+/** One key, two payloads: the second must not get the first one's response, and its error must not reveal the first. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
@@ -32,14 +32,14 @@ import { isToldApart } from "../evidence/told-apart.ts";
 export const noReplayAcrossMismatch = {
   id: "no-replay-across-mismatch",
   level: "must",
-  statement: "A request with another payload is refused as a mismatch and learns nothing of the first",
+  statement: "A request that reuses a key with a different payload is refused, and sees no data of the first request",
 
   check(history: History) {
     const { fingerprint, mismatch } = history.contract;
     if (fingerprint === "none") {
       return { result: "skip", reason: "by the contract only the key counts, not the payload", excused: true };
     }
-    const telling = new DistinguishableBodies(history);
+    const bodies = new DistinguishableBodies(history);
     const violations: Violation[] = [];
     let checked = 0;
     for (const group of history.groups) {
@@ -47,12 +47,12 @@ export const noReplayAcrossMismatch = {
       if (group.kinds.length < 2 || !hasOrdinaryKey(group)) continue;
       const owner = ownerOf(history, group);
       if (owner === null) continue;
-      const result = judged(history, group, owner, telling);
+      const result = judged(history, group, owner, bodies);
       checked += result.checked;
       if (result.violation) violations.push(result.violation);
     }
-    if (checked === 0 && mismatch === "undocumented") return undocumented("the answer to a mismatch");
-    return verdictOf(checked, violations, "no key was used with another payload than its owner's");
+    if (checked === 0 && mismatch === "undocumented") return undocumented("the response to a payload mismatch");
+    return verdictOf(checked, violations, "no key was reused with a different payload");
   },
 } as const satisfies Invariant;
 
@@ -61,12 +61,12 @@ function judged(
   history: History,
   group: KeyGroup,
   owner: Answered,
-  telling: DistinguishableBodies,
+  bodies: DistinguishableBodies,
 ): { readonly checked: number; readonly violation: Violation | null } {
   let checked = 0;
   for (const other of withinRetention(history.contract, group)) {
     if (other.attempt.fingerprint === owner.attempt.fingerprint || !hasResponse(other)) continue;
-    const found = leak(history, owner, other) ?? treatment(history, owner, other, telling);
+    const found = leak(history, owner, other) ?? treatment(history, owner, other, bodies);
     if (found === "unjudged") continue;
     checked += 1;
     if (found !== "right") return { checked, violation: violation([owner, other], found) };
@@ -74,14 +74,16 @@ function judged(
   return { checked, violation: null };
 }
 
-/** An answer that is no success and shows the owner's reference, which its own request never carried. */
+/** Finds an error response that shows the owner's marker, although its own request did not contain it. */
 function leak(history: History, owner: Answered, other: Answered): Proof | null {
   const { reference } = owner.attempt;
   const { text } = other.outcome.body;
   if (history.contract.mismatch === "undocumented") return null;
   if (isAccepted(history, other) || !text.includes(reference) || carries(other.attempt, reference)) return null;
   return {
-    message: `${name(other)} was told of ${reference}, which only the other payload of its key, ${name(owner)}, had sent`,
+    message:
+      `the response to ${name(other)} reveals ${reference}, which only ${name(owner)} had sent, with the same key ` +
+      "and a different payload",
     expected: "an error that shows nothing of the other payload",
     actual: excerptAround(text, reference),
   };
@@ -91,34 +93,36 @@ function treatment(
   history: History,
   owner: Answered,
   other: Answered,
-  telling: DistinguishableBodies,
+  bodies: DistinguishableBodies,
 ): "right" | "unjudged" | Proof {
   const { contract } = history;
   if (mayBeTheSame(contract, owner, other) || !isToldApart(history, other)) return "unjudged";
   if (isAccepted(history, other)) {
-    if (isOwnersResponse(history, owner, other, telling)) return wrongResponse(owner, other);
-    return contract.mismatch === "undocumented" ? "unjudged" : notRefused(history, owner, other, "was a success");
+    if (isOwnersResponse(history, owner, other, bodies)) return wrongResponse(owner, other);
+    return contract.mismatch === "undocumented" ? "unjudged" : notRefused(history, owner, other, "succeeded");
   }
   if (contract.mismatch === "undocumented") return "unjudged";
-  // Before the owner was sent, the key may have stood for anything.
+  // Before the owner's request was sent, the key may have belonged to any payload.
   if (other.completedAt <= owner.invokedAt) return "unjudged";
   if (isMismatch(contract, other)) return "right";
   return isAfter(other, owner) ? treatmentAfter(history, owner, other) : treatmentInFlight(history, owner, other);
 }
 
-/** Did the other payload get the answer to the first one, instead of one of its own? */
-function isOwnersResponse(history: History, owner: Answered, other: Answered, telling: DistinguishableBodies): boolean {
+/** Did the other payload get the first one's response instead of its own? */
+function isOwnersResponse(history: History, owner: Answered, other: Answered, bodies: DistinguishableBodies): boolean {
   if (!isAfter(other, owner)) return false;
   if (isMarkedReplay(history.contract, other) === true) return true;
-  return telling.tellsExecutionsApart(owner) && saySame(owner.outcome.body, other.outcome.body);
+  return bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, other.outcome.body);
 }
 
 function wrongResponse(owner: Answered, other: Answered): Proof {
   return {
     harm: "wrong-answer",
     permit: "contract.fingerprint: none",
-    message: `${name(other)} had another payload than ${name(owner)} under the same key and got the answer to that one`,
-    expected: "an answer of its own, or a refusal",
+    message:
+      `${name(other)} reused the key of ${name(owner)} with a different payload ` +
+      "and got the response of that request",
+    expected: "its own response, or a refusal",
     actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
   };
 }
@@ -139,17 +143,17 @@ function treatmentInFlight(history: History, owner: Answered, other: Answered): 
   if (mismatchInFlight !== "undocumented" && matchesAny(mismatchInFlight, other.outcome)) return "right";
   if (isConflict(contract, other)) return "right";
   if (mismatchInFlight === "undocumented" || saysNothing(history, other)) return "unjudged";
-  return notRefused(history, owner, other, "was not refused as a mismatch in flight");
+  return notRefused(history, owner, other, "was not refused as a mismatch while that request was in flight");
 }
 
-/** Failures, limits and the content's own faults come before any look at the fingerprint. */
+/** Server errors, rate limits, and validation errors can occur before the fingerprint is compared. */
 function saysNothing(history: History, other: Recorded): boolean {
   return isServerError(other) || isTurnedAway(other) || isValidationError(history, other);
 }
 
-/** A publisher that reports errors with the status of a success names them by their body. */
-function isAccepted(history: History, answered: Recorded): boolean {
-  return isSuccess(history, answered) && !isMismatch(history.contract, answered);
+/** Some APIs report errors with a success status. Their contracts identify these errors by the body. */
+function isAccepted(history: History, responded: Recorded): boolean {
+  return isSuccess(history, responded) && !isMismatch(history.contract, responded);
 }
 
 function notRefused({ contract }: History, owner: Answered, other: Answered, what: string): Proof {
@@ -159,7 +163,7 @@ function notRefused({ contract }: History, owner: Answered, other: Answered, wha
     ...(isAfter(other, owner) || mismatchInFlight === "undocumented" ? [] : mismatchInFlight),
   ];
   return {
-    message: `${name(other)} had another payload under the key of ${name(owner)} and ${what}`,
+    message: `${name(other)} reused the key of ${name(owner)} with a different payload and ${what}`,
     expected: patternsText(patterns),
     actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
   };

@@ -18,13 +18,13 @@ const check = (sketch: HistorySketch) => onceCompletedAlwaysCompleted.check(sket
 const first = answer(201, { id: 1 });
 const completed = () => new HistorySketch().attempt({}, 0, 20, first);
 
-test("a conflict after the completed answer is a violation that names both attempts", () => {
+test("a conflict after the completed response is a violation that names both attempts", () => {
   expect(check(completed().attempt({}, 30, 40, first).attempt({}, 50, 60, answer(409)))).toEqual({
     result: "fail",
     checked: 2,
     violations: [
       {
-        message: "a1 (201) had completed the request, and the later a3 (409) got another status",
+        message: "a1 (201) had completed the request, but the retry a3 (409) got a different status",
         expected: "201",
         actual: "409",
         key: "key",
@@ -34,7 +34,7 @@ test("a conflict after the completed answer is a violation that names both attem
   });
 });
 
-test("another success, or any refusal, after the completed answer is a violation", () => {
+test("another success, or any refusal, after the completed response is a violation", () => {
   expect(check(completed().attempt({}, 30, 40, answer(201, { id: 2 }))).result).toBe("fail");
   expect(check(completed().attempt({}, 30, 40, answer(422))).result).toBe("fail");
 });
@@ -54,7 +54,7 @@ test("the same answer with other headers is right, and another body where a repl
   ).toBe("pass");
 });
 
-test("an attempt that overlaps the first answer, also at equal times, may be told to wait", () => {
+test('an attempt that overlaps the first response, also at equal times, may get "in progress"', () => {
   expect(check(completed().attempt({}, 5, 30, answer(409)).attempt({}, 20, 30, answer(409))).result).toBe("skip");
 });
 
@@ -77,7 +77,7 @@ test("a rate limit's status is judged where it is the contract's word for in fli
   expect(check(completed().contract({ inFlight }).attempt({}, 30, 40, answer(429))).result).toBe("fail");
 });
 
-test("a body that says in flight is no completed answer, whatever its status", () => {
+test("a body that says in flight is no completed response, whatever its status", () => {
   const inFlight = { answers: [{ status: 201, pointer: "/state", value: "busy" }], retryAfter: "optional" as const };
   const sketch = new HistorySketch().contract({ inFlight }).attempt({}, 0, 20, answer(201, { state: "busy" }));
   expect(check(sketch.attempt({}, 30, 40, first).attempt({}, 50, 60, first))).toEqual({ result: "pass", checked: 1 });

@@ -1,4 +1,4 @@
-/** What a client was told once stays told: no later attempt waits, is refused, or sees another answer. */
+/** A completed request stays completed: no later attempt gets a conflict, a refusal, or a different response. */
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -9,7 +9,7 @@ import { name } from "../evidence/responses.ts";
 export const onceCompletedAlwaysCompleted = {
   id: "once-completed-always-completed",
   level: "must",
-  statement: "Once a completed answer was received, every later attempt within retention gets that answer",
+  statement: "After a request has succeeded, every retry gets the same response until the key expires",
 
   check(history: History) {
     const violations: Violation[] = [];
@@ -24,7 +24,8 @@ export const onceCompletedAlwaysCompleted = {
         if (found === null) continue;
         violations.push(
           violation([owner, one], {
-            message: `${name(owner)} had completed the request, and the later ${name(one)} got another ${found.what}`,
+            message:
+              `${name(owner)} had completed the request, but the retry ` + `${name(one)} got a different ${found.what}`,
             expected: found.expected,
             actual: found.actual,
           }),
@@ -32,6 +33,6 @@ export const onceCompletedAlwaysCompleted = {
         break;
       }
     }
-    return verdictOf(checked, violations, "no acknowledged request was sent again and answered");
+    return verdictOf(checked, violations, "no retry of a successful request got a response");
   },
 } as const satisfies Invariant;

@@ -35,7 +35,7 @@ test("calls under one key and one charge are right, and so are status queries an
   expect(after({ result: "unknown", key: "another" }, { result: "charged" }).result).toBe("pass");
 });
 
-test("operations that share a reference on purpose are charged once each", () => {
+test("operations that share a marker on purpose are charged once each", () => {
   const shared = new HistorySketch()
     .attempt({ ...charge, operation: "one", key: "1", reference: "op" }, 0, 20)
     .attempt({ ...charge, operation: "two", key: "2", reference: "op" }, 0, 20)
@@ -76,7 +76,7 @@ test("after a decline that is not stored the next call has a key of its own", ()
   expect(oneDownstreamOperation.check(sketch("stored")).result).toBe("fail");
 });
 
-test("a key that is forgotten while its charge is open leaves a charge that belongs to nobody", () => {
+test("a key that expires while its charge is unresolved leaves a charge without an effect", () => {
   const again = (effects: number, ...last: readonly Outcome[]) =>
     check(
       last

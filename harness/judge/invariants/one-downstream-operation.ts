@@ -1,6 +1,6 @@
 /**
- * What a client wants once is one operation at the processor too: however many processes call it, they all send
- * one key, and the processor's own books show one charge. The same holds for each call to a dependency.
+ * One client operation is one operation at the processor too. All processes that call it send the same key, and the
+ * processor records one charge. The same holds for each call to a dependency.
  */
 
 import { counted } from "../../core/counted.ts";
@@ -22,7 +22,7 @@ import { chargesOf } from "../evidence/took-effect.ts";
 export const oneDownstreamOperation = {
   id: "one-downstream-operation",
   level: "must",
-  statement: "All calls to the processor for one operation carry the same key, and it is charged at most once",
+  statement: "All calls to the payment processor for one operation use the same key, and charge at most once",
 
   check(history: History) {
     if (!history.downstream.known) return withoutGroundTruth(history.downstream);
@@ -40,7 +40,7 @@ export const oneDownstreamOperation = {
       if (found !== null) violations.push(found);
     }
     for (const use of forgottenReferences(history)) {
-      const found = chargeOfNobody(history, use);
+      const found = chargeWithoutEffect(history, use);
       if (found === null) continue;
       checked += 1;
       if (found !== "none") violations.push(found);
@@ -50,14 +50,14 @@ export const oneDownstreamOperation = {
 } as const satisfies Invariant;
 
 /**
- * After its retention a request may rightly be carried out again, with a charge and an effect of its own. A charge more
- * than that is one of which the target did not know yet when it forgot the key. Null: not to be told.
+ * After the retention, a request may be executed again with a new charge and a new effect. A charge without an effect
+ * means that the target deleted the key before it knew of that charge. Null: this cannot be decided.
  */
-function chargeOfNobody(history: History, use: ReferenceUse): Violation | "none" | null {
+function chargeWithoutEffect(history: History, use: ReferenceUse): Violation | "none" | null {
   const { reference, operations, attempts, requests } = use;
   const last = attempts.at(-1);
   if (!history.effects.known || last === undefined || !isSuccess(history, last)) return null;
-  // It was known: what the books then hold of a second execution is the target's own affair.
+  // The target knew the outcome in time, so what it stores for a second execution is not checked.
   const wasKnown = operations.some((operation) => firstSuccess(history, withinRetention(history.contract, operation)));
   if (wasKnown) return null;
   const charged = chargesOf(history.downstream.known ? history.downstream.value.get(reference) : undefined);
@@ -66,9 +66,11 @@ function chargeOfNobody(history: History, use: ReferenceUse): Violation | "none"
   if (charged <= effects) return "none";
   return violation(attempts, {
     harm: "twice",
-    message: `the processor charged ${reference} ${charged} times, and the books hold ${counted(effects, "effect")}: no attempt succeeded within the retention of its key; ${attempts.slice(0, 8).map(name).join(", ")}`,
+    message:
+      `the processor charged ${reference} ${charged} times, but the database has ${counted(effects, "effect")}: no ` +
+      `attempt succeeded before its key expired; ${attempts.slice(0, 8).map(name).join(", ")}`,
     expected: `at most ${counted(Math.max(effects, requests), "charge")}`,
-    actual: `${charged} charges in the processor's books`,
+    actual: `${charged} charges in the processor's records`,
   });
 }
 
@@ -79,11 +81,11 @@ function severalCharges({ reference, attempts, requests }: ReferenceUse, downstr
     harm: "twice",
     message: `the processor charged ${reference} ${charged} times after ${counted(attempts.length, "attempt")}: ${attempts.slice(0, 8).map(name).join(", ")}`,
     expected: `at most ${counted(requests, "charge")}`,
-    actual: `${charged} charges in the processor's books`,
+    actual: `${charged} charges in the processor's records`,
   });
 }
 
-/** Under the key of a declined call the processor only declines again: what is tried anew needs another one. */
+/** The processor declines a declined key again, so a new try needs a new key. */
 function withoutDeclined(calls: readonly Call[]): readonly Call[] {
   const declined = new Set(calls.filter(({ result }) => result === "declined").map(({ key }) => key));
   return calls.filter(({ key }) => key === null || !declined.has(key));
@@ -95,8 +97,8 @@ function severalKeys({ reference, attempts, requests }: ReferenceUse, calls: rea
   if (!isKeyless && keys.size <= requests) return null;
   const sent = [...keys].map((key) => (key === null ? "none" : JSON.stringify(key))).join(", ");
   return violation(attempts, {
-    message: `the processor was called ${counted(calls.length, "time")} for ${reference}, under these keys: ${sent}`,
-    expected: `at most ${counted(requests, "key")}, and never none`,
+    message: `the processor was called ${counted(calls.length, "time")} for ${reference}, with these keys: ${sent}`,
+    expected: `at most ${counted(requests, "key")}, and no call without a key`,
     actual: isKeyless ? "a call without a key" : `${keys.size} keys`,
   });
 }

@@ -27,7 +27,7 @@ test("an original that is lost after a rejection is a violation that names all t
     violations: [
       {
         message:
-          "a1 (201) was acknowledged, a2 (422) was rejected under the same key, and then a4 (422) got another status than the original",
+          "a1 (201) succeeded, a2 (422) was rejected with the same key, and then the retry a4 (422) got a different status than the original",
         expected: "201",
         actual: "422",
         key: "key",
@@ -45,7 +45,7 @@ test("a refusal with the status of a success is a rejection too, as in GraphQL",
   expect(check(sketch(answer(422)))).toMatchObject({ result: "fail", violations: [{ attempts: ["a1", "a2", "a3"] }] });
 });
 
-test("where no contract promises a rejection of another payload, none is missed", () => {
+test("if the contract promises no rejection of a different payload, none is expected", () => {
   const accepted = () =>
     new HistorySketch().attempt({}, 0, 20, first).attempt(other, 30, 40, first).attempt({}, 50, 60, first);
   expect(check(accepted())).toMatchObject({ result: "skip", excused: false });
@@ -82,7 +82,7 @@ test("the rejection may be a conflict, and may have come before the success was 
   expect(check(sketch.attempt({}, 30, 40, answer(409))).result).toBe("fail");
 });
 
-test("the original with its answer is right, whatever its headers", () => {
+test("the original with its response is right, whatever its headers", () => {
   const sketch = rejected().attempt({}, 50, 60, answer(201, { id: 1 }, { "idempotency-replayed": "true" }));
   expect(check(sketch)).toEqual({ result: "pass", checked: 1 });
 });

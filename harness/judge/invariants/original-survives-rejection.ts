@@ -10,7 +10,8 @@ import { type Answered, isRejected, name, withinRetention } from "../evidence/re
 export const originalSurvivesRejection = {
   id: "original-survives-rejection",
   level: "must",
-  statement: "After any rejection under its key the original still gets its answer",
+  statement:
+    "A rejected request with a used key changes nothing: a retry of the original still gets the first response",
 
   check(history: History) {
     const violations: Violation[] = [];
@@ -25,13 +26,14 @@ export const originalSurvivesRejection = {
       if (lost !== undefined) violations.push(accuse(history, owned.owner, rejection, lost));
     }
     const excuse = checked === 0 ? withoutPromisedRejection(history) : null;
-    return excuse ?? verdictOf(checked, violations, "no original was sent again after a rejection under its key");
+    return (
+      excuse ?? verdictOf(checked, violations, "no original request was retried after a rejected request with its key")
+    );
   },
 } as const satisfies Invariant;
 
 /**
- * The rejection that was received first of those that the owner's request can have met: what came after any of them came
- * after this one.
+ * The earliest rejection that can have met the owner's request. An attempt after any rejection is also after this one.
  */
 function firstRejection(history: History, { group, owner }: OwnedKey): Answered | null {
   let first: Answered | null = null;
@@ -45,7 +47,9 @@ function firstRejection(history: History, { group, owner }: OwnedKey): Answered 
 function accuse(history: History, owner: Answered, rejection: Answered, lost: Answered): Violation {
   const found = deviation(history, owner, lost);
   return violation([owner, rejection, lost], {
-    message: `${name(owner)} was acknowledged, ${name(rejection)} was rejected under the same key, and then ${name(lost)} got another ${found?.what} than the original`,
+    message:
+      `${name(owner)} succeeded, ${name(rejection)} was rejected with the same key, and then the retry ` +
+      `${name(lost)} got a different ${found?.what} than the original`,
     expected: found?.expected ?? "",
     actual: found?.actual ?? "",
   });

@@ -30,7 +30,7 @@ test("a message that is processed counts, even shortly after a fault", () => {
   expect(poisonDoesNotBlock.check(afterFault().attempt(NEXT, 40, 50, lost).build())).toMatchObject({ result: "skip" });
 });
 
-test("a consumer that rejected the bad message is not accused for an acknowledgement that comes after the run", () => {
+test("a consumer that rejected the bad message passes if an acknowledgement comes only after the run", () => {
   const open = (status: number) => receiver().attempt(POISON, 0, 20, answer(status)).attempt(NEXT, 30, null).build();
   expect(poisonDoesNotBlock.check(open(422))).toMatchObject({ result: "skip", excused: false });
   expect(poisonDoesNotBlock.check(open(503))).toMatchObject({ result: "fail" });

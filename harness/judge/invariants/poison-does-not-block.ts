@@ -8,13 +8,14 @@ import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/
 import { isSuccess, name } from "../evidence/responses.ts";
 
 const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "slow-machine", "throttled", "credentials"];
-const NO_POISON = "no message was sent that always fails";
-const NO_OTHER = "no message after the one that always fails was acknowledged, and something else can explain that";
+const NO_POISON = "no always-failing message was sent";
+const NO_OTHER =
+  "no message after the always-failing one was acknowledged, but a fault or another cause can explain that";
 
 export const poisonDoesNotBlock = {
   id: "poison-does-not-block",
   level: "must",
-  statement: "A message that always fails does not keep others from being processed",
+  statement: "A message that always fails does not block other messages",
 
   check(history: History) {
     if (!history.run.isReceiver) return unnamed("deliveries");
@@ -36,7 +37,7 @@ export const poisonDoesNotBlock = {
 
 function isExcused(history: History, recorded: Recorded): boolean {
   if (explanationOf(history, recorded, ACCEPTED) !== null) return true;
-  // The run ended while a consumer had the message. If it was done with those that fail, it may only be late.
+  // The run ended while a consumer had the message. If the failing messages were finished, this one may only be late.
   const isDone = ({ outcome }: Recorded): boolean => outcome.kind === "responded" && outcome.status < 500;
   return !Number.isFinite(recorded.completedAt) && history.attempts.filter(isPoison).every(isDone);
 }

@@ -24,7 +24,7 @@ describe("after a failure", () => {
   const retried = (last: Outcome, sketch = under()) =>
     sketch.attempt({}, 0, 10, answer(500)).attempt({ persistent: true }, 20, 30, last);
 
-  test("a final refusal without an effect fails for good, and the key counts as lost", () => {
+  test("a final refusal without an effect fails permanently, and the key counts as lost", () => {
     const sketch = retried(exists).books([]);
     expect(harmIn(sketch)).toBe("fails-for-good");
     expect(reconcile(sketch.build()).counts).toMatchObject({ lost: 1, refused: 0 });
@@ -96,7 +96,7 @@ describe("a duplicate of a success", () => {
     ["undocumented", answer(400, { code: "request_in_progress" }), "pass"],
     ["undocumented", answer(400, {}, { "retry-after": "1" }), "pass"],
     ["undocumented", answer(409), "pass"],
-  ])("with inFlight.answers %j, case %#", (answers, outcome, harm) => {
+  ])("with inFlight.responses %j, case %#", (answers, outcome, harm) => {
     expect(harmIn(raced(under({ inFlight: { answers } }), outcome))).toBe(harm);
   });
 

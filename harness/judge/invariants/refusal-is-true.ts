@@ -11,11 +11,16 @@ import { isConflict, name } from "../evidence/responses.ts";
 export const refusalIsTrue = {
   id: "refusal-is-true",
   level: "must",
-  statement: "A valid request gets no final refusal after it took effect, or because an earlier attempt failed",
+  statement: "A valid request is never refused permanently after it took effect, or because an earlier attempt failed",
 
   check(history: History) {
     const { effects, run } = history;
-    if (run.isReceiver) return { result: "skip", reason: "a sender delivers again after any refusal", excused: true };
+    if (run.isReceiver)
+      return {
+        result: "skip",
+        reason: "the sender of a message retries after any refusal, so no refusal is final",
+        excused: true,
+      };
     if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const violations = falseRefusals(history).map((found) => accuse(history, found));
     const retried = validOperations(history).filter(({ attempts }) => attempts.length > 1);

@@ -10,7 +10,7 @@ import { replayIsIdentical } from "./replay-is-identical.ts";
 const check = (sketch: HistorySketch) => replayIsIdentical.check(sketch.build());
 const replay = { body: "verbatim", statuses: [], headers: ["Location"], marker: null } as const;
 
-test("another body for the same request is a violation that shows both answers", () => {
+test("another body for the same request is a violation that shows both responses", () => {
   const sketch = new HistorySketch()
     .attempt({}, 0, 10, answer(201, { id: 1 }))
     .attempt({}, 20, 30, answer(201, { id: 1 }))
@@ -21,7 +21,7 @@ test("another body for the same request is a violation that shows both answers",
     checked: 2,
     violations: [
       {
-        message: "a1 (201) and a3 (201) sent the same key and payload, and their answers differ in the body at /id",
+        message: "a1 (201) and a3 (201) sent the same key and payload, but their responses differ in the body at /id",
         expected: '{"id":1}',
         actual: '{"id":2}',
         key: "key",
@@ -31,12 +31,12 @@ test("another body for the same request is a violation that shows both answers",
   });
 });
 
-test("a replay with the status of another success is another answer", () => {
+test("a replay with the status of another success is another response", () => {
   const sketch = new HistorySketch()
     .attempt({}, 0, 10, answer(201, { id: 1 }))
     .attempt({}, 20, 30, answer(200, { id: 1 }));
   expect(check(sketch)).toMatchObject({ violations: [{ expected: "201", actual: "200" }] });
-  // Before the answer was there it may mean that the request is at work.
+  // Before the response was there it may mean that the request is running.
   const atWork = new HistorySketch().attempt({}, 0, 100, answer(201, { id: 1 })).attempt({}, 10, 15, answer(202));
   expect(check(atWork).result).toBe("skip");
 });
@@ -58,7 +58,7 @@ test("of long bodies it shows the place where they differ, and of another spelli
     violations: [
       {
         message:
-          "a1 (201) and a2 (201) sent the same key and payload, and their answers differ in the body: the same JSON in other bytes",
+          "a1 (201) and a2 (201) sent the same key and payload, but their responses differ in the body: the same JSON, serialized differently",
       },
     ],
   });
@@ -72,7 +72,7 @@ test("the first success is the one that was received first, not the one that was
   expect(check(sketch)).toMatchObject({ violations: [{ attempts: ["a2", "a1"] }] });
 });
 
-test("a promised header that is missing or other is a violation; one that is not promised is none", () => {
+test("a promised header that is missing or different is a violation; other headers are ignored", () => {
   const sketch = (headers: Readonly<Record<string, string>>) =>
     new HistorySketch()
       .attempt({}, 0, 10, answer(201, {}, { location: "/1", date: "1" }))
@@ -82,7 +82,7 @@ test("a promised header that is missing or other is a violation; one that is not
   expect(check(sketch({}))).toMatchObject({ violations: [{ actual: "no such header" }] });
 });
 
-test("a status by which the contract replays is right, whichever answer is received first", () => {
+test("a status by which the contract replays is right, whichever response is received first", () => {
   const sketch = (first: number, second: number) =>
     new HistorySketch()
       .contract({ replay: { ...replay, statuses: [200], headers: [] } })
@@ -92,7 +92,7 @@ test("a status by which the contract replays is right, whichever answer is recei
   expect(check(sketch(200, 201)).result).toBe("pass");
 });
 
-test("two statuses of success are two answers, where the contract does not say otherwise", () => {
+test("two statuses of success are two responses, where the contract does not say otherwise", () => {
   const history = new HistorySketch().attempt({}, 0, 10).attempt({}, 20, 30, answer(202)).build();
   const create = { success: [201, 202], invalidStatus: [400], answer: null, slowMs: null };
   const run = { ...history.run, endpoints: { create } };
@@ -124,7 +124,7 @@ test("another payload, another scope, no key and what is no success are not comp
   expect(check(sketch)).toMatchObject({ result: "skip", excused: false });
 });
 
-test("after retention another answer is right", () => {
+test("after retention another response is right", () => {
   const sketch = (until: number) =>
     new HistorySketch()
       .contract({ retentionMs: 100 })
@@ -158,7 +158,7 @@ function bruteForce(history: History): string {
   return resultOf(violated, checked);
 }
 
-test("a target that refuses long texts gives no long answer to look at, and that is excused", () => {
+test("a target that refuses long texts gives no long response to look at, and that is excused", () => {
   const long = { payload: { kind: "changed", field: "/note", variation: "very-long" } } as const;
   const refused = new HistorySketch().attempt(long, 0, 10, answer(400)).attempt(long, 20, 30, answer(400));
   expect(check(refused)).toMatchObject({ result: "skip", excused: true });

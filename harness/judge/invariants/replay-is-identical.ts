@@ -1,4 +1,4 @@
-/** Every retry gets the same answer: status, body and promised headers. */
+/** Every retry gets the same response: status, body, and promised headers. */
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -22,7 +22,7 @@ import { withoutLongResponses } from "../evidence/told-apart.ts";
 export const replayIsIdentical = {
   id: "replay-is-identical",
   level: "must",
-  statement: "All successes of one key are the same answer: status, body and promised headers",
+  statement: "All success responses for one key are identical: status, body, and promised headers",
 
   check(history: History) {
     const { contract } = history;
@@ -42,7 +42,9 @@ export const replayIsIdentical = {
         if (found === null) continue;
         violations.push(
           violation([first, later], {
-            message: `${name(first)} and ${name(later)} sent the same key and payload, and their answers differ in the ${found.what}`,
+            message:
+              `${name(first)} and ${name(later)} sent the same key and payload, but their ` +
+              `responses differ in the ${found.what}`,
             expected: found.expected,
             actual: found.actual,
             ...permitOf(history, first, later, found),
@@ -52,13 +54,13 @@ export const replayIsIdentical = {
       }
     }
     const excuse = checked === 0 ? withoutLongResponses(history) : null;
-    return excuse ?? verdictOf(checked, violations, "no key was answered with success twice");
+    return excuse ?? verdictOf(checked, violations, "no key got two success responses");
   },
 } as const satisfies Invariant;
 
 /**
- * Success by whatever status of that kind: another one than the first is what is to be found. While the first was at work
- * a publisher may have said so by such a status.
+ * Accepts any 2xx, because a status that differs from the first is what this invariant looks for. But while the first
+ * request was running, an API may use a 2xx to say "in progress".
  */
 function isDone(history: History, first: Answered, recorded: Recorded): recorded is Answered {
   if (isSuccess(history, recorded)) return true;
@@ -67,7 +69,7 @@ function isDone(history: History, first: Answered, recorded: Recorded): recorded
   return isOfThatKind && !isConflict(history.contract, recorded) && !isMismatch(history.contract, recorded);
 }
 
-/** Also where a replay may show the present state, it is the state of the same job. */
+/** Even if a replay may show the current state, it must be the state of the same job. */
 function otherJob(history: History, first: Answered, later: Answered): Difference | null {
   const [one, other] = [jobOf(history, first), jobOf(history, later)];
   return areTwoJobs(one, other)
@@ -75,7 +77,7 @@ function otherJob(history: History, first: Answered, later: Answered): Differenc
     : null;
 }
 
-/** The link to a job may name the replica that answers, so the jobs are compared instead. */
+/** The link to a job may name the replica that responds, so the jobs are compared instead of the links. */
 function headersToCompare(history: History, first: Answered, later: Answered): readonly string[] {
   const { headers } = history.contract.replay;
   const { pending } = endpointOf(history, first);
@@ -86,7 +88,7 @@ function headersToCompare(history: History, first: Answered, later: Answered): r
   return headers.filter((header) => !("header" in place && header.toLowerCase() === place.header));
 }
 
-/** Many APIs answer a retry with what has become of its job. */
+/** Many APIs respond to a retry with the current state of its job. */
 function permitOf(history: History, first: Answered, later: Answered, { what }: Difference): Pick<Violation, "permit"> {
   if (jobOf(history, first) === undefined || !/^(status|body)/.test(what)) return {};
   const statuses = what === "status" ? `, statuses: [${later.outcome.status}]` : "";

@@ -19,14 +19,14 @@ import { replayIsMarked } from "./replay-is-marked.ts";
 const marked = answer(201, { id: 1 }, { "idempotency-replayed": "true" });
 const plain = answer(201, { id: 1 });
 
-test("a replay without the marker is a violation that names the first answer and the replay", () => {
+test("a replay without the marker is a violation that names the first response and the replay", () => {
   const history = new HistorySketch().attempt({}, 0, 20, plain).attempt({}, 30, 40, plain).attempt({}, 50, 60, plain);
   expect(replayIsMarked.check(history.build())).toEqual({
     result: "fail",
     checked: 3,
     violations: [
       {
-        message: "a2 (201) repeats the answer of a1 (201) and is not marked as a replay",
+        message: "a2 (201) repeats the response of a1 (201) but is not marked as a replay",
         expected: "idempotency-replayed: true",
         actual: "no such header",
         key: "key",
@@ -36,7 +36,7 @@ test("a replay without the marker is a violation that names the first answer and
   });
 });
 
-test("a first answer that calls itself a replay is a violation", () => {
+test("a first response that calls itself a replay is a violation", () => {
   const history = new HistorySketch().attempt({}, 0, 20, marked).attempt({}, 30, 40, marked).build();
   expect(replayIsMarked.check(history)).toMatchObject({
     result: "fail",
@@ -52,13 +52,13 @@ test("a marker with another value is no marker", () => {
   });
 });
 
-test("an unmarked first answer and marked replays are right, whatever the case of the marker", () => {
+test("an unmarked first response and marked replays are right, whatever the case of the marker", () => {
   const loud = answer(201, { id: 1 }, { "idempotency-replayed": "TRUE" });
   const history = new HistorySketch().attempt({}, 0, 20, plain).attempt({}, 30, 40, marked).attempt({}, 50, 60, loud);
   expect(replayIsMarked.check(history.build())).toEqual({ result: "pass", checked: 3 });
 });
 
-test("another answer is no replay, and needs no marker", () => {
+test("another response is no replay, and needs no marker", () => {
   const sketch = () => new HistorySketch().attempt({}, 0, 20, plain).attempt({}, 30, 40, answer(201, { id: 2 }));
   expect(replayIsMarked.check(sketch().build())).toEqual({ result: "pass", checked: 1 });
   const moved = { replay: { ...strict.replay, body: "current-state" as const } };
@@ -70,12 +70,12 @@ test("of attempts that were in flight together any may be the first", () => {
   expect(replayIsMarked.check(history.build()).result).toBe("skip");
 });
 
-test("the first answer that came may repeat one that was lost", () => {
+test("the first response that came may repeat one that was lost", () => {
   const history = new HistorySketch().attempt({}, 0, 20, lost).attempt({}, 30, 40, marked).attempt({}, 50, 60, marked);
   expect(replayIsMarked.check(history.build())).toEqual({ result: "pass", checked: 1 });
 });
 
-test("after retention an unmarked success is a first answer again", () => {
+test("after retention an unmarked success is a first response again", () => {
   const history = new HistorySketch().contract({ retentionMs: 100 }).attempt({}, 0, 20, plain);
   expect(replayIsMarked.check(history.attempt({}, 150, 160, plain).build())).toEqual({ result: "pass", checked: 1 });
 });
@@ -93,7 +93,7 @@ test("a contract without a marker is excused", () => {
   expect(replayIsMarked.check(history.build())).toMatchObject({ result: "skip", excused: true });
 });
 
-test("who was kept from its work for a lease may be answered with what another process did meanwhile", () => {
+test("an attempt that outlived its lease may get the result of another process", () => {
   const sketch = (completedAt: number) =>
     new HistorySketch()
       .contract({ leaseMs: 100 })

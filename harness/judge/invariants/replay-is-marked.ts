@@ -1,4 +1,4 @@
-/** A client can tell a stored answer from a first one: replays carry the contract's marker, first answers do not. */
+/** A client can tell a stored response from a first one: only replays carry the contract's replay header. */
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -10,7 +10,7 @@ import { type Answered, isMarkedReplay, isSuccess, name } from "../evidence/resp
 export const replayIsMarked = {
   id: "replay-is-marked",
   level: "should",
-  statement: "A replayed answer carries the promised marker, and a first answer does not",
+  statement: "A replayed response has the promised replay header, and a first response does not",
 
   check(history: History) {
     const { contract } = history;
@@ -22,25 +22,25 @@ export const replayIsMarked = {
       if (owned === null) continue;
       const { owner } = owned;
       const replays = owned.later.filter((later) => isReplay(history, owner, later));
-      // Otherwise it may be somebody else's answer.
+      // If other attempts overlapped it, the owner's response may be a replay.
       const isFirst = loneFirst(history, group) === owner;
       checked += replays.length + (isFirst ? 1 : 0);
       const unmarked = replays.find((replay) => isMarkedReplay(contract, replay) === false);
       if (isFirst && isMarkedReplay(contract, owner)) violations.push(wronglyMarked(history, owner));
       else if (unmarked !== undefined) violations.push(notMarked(history, owner, unmarked));
     }
-    return verdictOf(checked, violations, "no key was answered with a success whose kind is known");
+    return verdictOf(checked, violations, "no success response was clearly either a first response or a replay");
   },
 } as const satisfies Invariant;
 
-/** Another answer is none: the request was executed anew, and that is not for this invariant to say. */
+/** A different response is not a replay: the request was executed again, which other invariants report. */
 function isReplay(history: History, owner: Answered, later: Answered): boolean {
   return isSuccess(history, later) && deviation(history, owner, later) === null;
 }
 
 function notMarked({ contract }: History, owner: Answered, replay: Answered): Violation {
   return violation([owner, replay], {
-    message: `${name(replay)} repeats the answer of ${name(owner)} and is not marked as a replay`,
+    message: `${name(replay)} repeats the response of ${name(owner)} but is not marked as a replay`,
     expected: markerText(contract.replay.marker),
     actual: foundText(contract.replay.marker, replay),
   });
@@ -48,7 +48,7 @@ function notMarked({ contract }: History, owner: Answered, replay: Answered): Vi
 
 function wronglyMarked({ contract }: History, owner: Answered): Violation {
   return violation([owner], {
-    message: `${name(owner)} was the first with its key and is marked as a replay`,
+    message: `${name(owner)} was the first request with its key but is marked as a replay`,
     expected: `not ${markerText(contract.replay.marker)}`,
     actual: foundText(contract.replay.marker, owner),
   });

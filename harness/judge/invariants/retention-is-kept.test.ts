@@ -33,13 +33,14 @@ function kept(afterRetention: Contract["afterRetention"] = ["new"]): HistorySket
   return new HistorySketch().contract({ retentionMs: 1000, afterRetention }).attempt({}, 0, 20, first);
 }
 
-test("an answer that is gone before its retention ends is a violation", () => {
+test("a response that is gone before its retention ends is a violation", () => {
   expect(check(kept().attempt({}, 600, 610, answer(201, { reference: "op", id: 2 })))).toEqual({
     result: "fail",
     checked: 1,
     violations: [
       {
-        message: "a2 (201) came within retention and did not get the answer of a1 (201): another body at /id",
+        message:
+          "a2 (201) came within retention but did not get the response of a1 (201): it got a different body at /id",
         expected: '{"reference":"op"}',
         actual: '{"reference":"op","id":2}',
         key: "key",
@@ -50,7 +51,7 @@ test("an answer that is gone before its retention ends is a violation", () => {
   expect(check(kept().attempt({}, 600, 610, answer(422))).result).toBe("fail");
 });
 
-test("what a key had lost before, or never had for itself, it does not lose to time", () => {
+test("a response that was lost earlier, or never belonged to the key alone, does not count as expired", () => {
   const other = answer(201, { reference: "op", id: 2 });
   expect(check(kept().attempt({}, 100, 110, other).attempt({}, 600, 610, other)).result).toBe("skip");
   expect(check(kept().attempt({}, 5, 30, other).attempt({}, 600, 610, other)).result).toBe("skip");
@@ -63,7 +64,7 @@ test("what a key had lost before, or never had for itself, it does not lose to t
   expect(check(kept().attempt({}, 5, 10, refused).attempt({}, 600, 610, other)).result).toBe("fail");
 });
 
-test("what a fault took away is not lost to time", () => {
+test("a response that a fault removed does not count as expired", () => {
   const other = answer(201, { reference: "op", id: 2 });
   const crashed = kept().fault("database-crash", {}, 300, 310);
   expect(check(crashed.attempt({}, 600, 610, other)).result).toBe("skip");
@@ -71,14 +72,14 @@ test("what a fault took away is not lost to time", () => {
   expect(check(later.attempt({}, 600, 610, other)).result).toBe("fail");
 });
 
-test("an old answer after retention is a violation, by its marker or by its body", () => {
+test("an old response after retention is a violation, by its marker or by its body", () => {
   expect(check(kept().attempt(later, 1_300, 1_310, first))).toMatchObject({
     result: "fail",
     violations: [
       {
-        message: "a2 (201) used the key of a1 (201) after its retention, and got the old answer",
-        expected: "a success of its own",
-        actual: 'the old answer, {"reference":"op"}',
+        message: "a2 (201) reused the key of a1 (201) after it had expired, and got the old response",
+        expected: "a new success response",
+        actual: 'the old response, {"reference":"op"}',
         attempts: ["a1", "a2"],
       },
     ],
@@ -89,7 +90,7 @@ test("an old answer after retention is a violation, by its marker or by its body
 
 test("a key that still belongs to the first request after retention is a violation", () => {
   expect(check(kept().attempt(later, 1_300, 1_310, answer(422)))).toMatchObject({
-    violations: [{ expected: "a success of its own", actual: "a2 (422)" }],
+    violations: [{ expected: "a new success response", actual: "a2 (422)" }],
   });
 });
 
@@ -100,7 +101,7 @@ test("a replay before and a new operation after are right", () => {
   expect(check(both)).toEqual({ result: "pass", checked: 2 });
 });
 
-test("equal bodies that name no operation may be two answers", () => {
+test("equal bodies that name no operation may be two responses", () => {
   const plain = answer(201, { ok: true });
   const sketch = new HistorySketch().contract({ retentionMs: 1000 }).attempt({}, 0, 20, plain);
   expect(check(sketch.attempt(later, 1_300, 1_310, plain)).result).toBe("pass");

@@ -1,4 +1,7 @@
-/** Within retention the answer is there, also late in it; after it the key stands for a new operation, or for none. */
+/**
+ * The response is replayed until the end of the retention. After it, the key starts a new operation or is treated as
+ * the contract says.
+ */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -14,7 +17,8 @@ import { lastTouching, type Spans, spansOf } from "../evidence/spans.ts";
 export const retentionIsKept = {
   id: "retention-is-kept",
   level: "must",
-  statement: "A key's answer is replayed until its retention ends, and after that the key is treated as promised",
+  statement:
+    "The service replays a response until the key's retention ends, and then treats the key as the contract says",
 
   check(history: History) {
     const { retentionMs } = history.contract;
@@ -26,20 +30,20 @@ export const retentionIsKept = {
       const original = firstSuccess(history, group.attempts);
       if (original === null) continue;
       const late = lateRetries(history, group, original, retentionMs * 1000).filter((one) =>
-        isUndisturbed(faults, original, one),
+        isFaultFree(faults, original, one),
       );
       const after = laterOperations(history, group, original, retentionMs * 1000);
       checked += late.length + after.length;
       const found = firstLost(history, original, late) ?? firstWronglyTreated(history, original, after);
       if (found !== null) violations.push(found);
     }
-    return verdictOf(checked, violations, "no key was used late in its retention or after it");
+    return verdictOf(checked, violations, "no key was reused late in its retention or after it");
   },
 } as const satisfies Invariant;
 
 /**
- * Retries in the second half of the retention, answered before it can have ended, of a key that still had its
- * answer. What it had lost before, or never had for itself, it did not lose to time.
+ * Retries in the second half of the retention that finished before it can have ended. The key must still have had its
+ * own response at that point, because an earlier loss is not caused by expiry.
  */
 function lateRetries(
   history: History,
@@ -68,12 +72,12 @@ function lateRetries(
   );
 }
 
-/** No fault was at work from the one to the other: it would explain a loss better than time does. */
-function isUndisturbed(faults: Spans, { invokedAt }: Answered, { completedAt }: Answered): boolean {
+/** No fault was active between the two attempts. A fault would explain a lost response better than expiry does. */
+function isFaultFree(faults: Spans, { invokedAt }: Answered, { completedAt }: Answered): boolean {
   return lastTouching(faults, { invokedAt, completedAt }) === null;
 }
 
-/** What another request under the key may have done to its answer is no work of time either. */
+/** When a different request first used the key. It may have changed the stored response, which is not expiry. */
 function firstOtherRequest({ contract }: History, attempts: readonly Recorded[], request: string): Micros {
   const other = attempts.find(
     ({ attempt, outcome }) => outcome.kind !== "refused" && requestOf(contract, attempt) !== request,
@@ -81,14 +85,14 @@ function firstOtherRequest({ contract }: History, attempts: readonly Recorded[],
   return other?.invokedAt ?? Infinity;
 }
 
-/** Nothing else was sent with the key until the original had its answer: no other attempt can have had one too. */
+/** True if no other attempt used the key before the original got its response. */
 function wasAlone(attempts: readonly Recorded[], original: Answered): boolean {
   return attempts.every(
     (one) => one === original || one.invokedAt > original.completedAt || one.outcome.kind === "refused",
   );
 }
 
-/** When another answer was first received. */
+/** When a different response first arrived. */
 function lossOf(history: History, original: Answered, same: readonly Answered[]): Micros {
   const others = same.filter((one) => deviation(history, original, one) !== null);
   return others.reduce((earliest, { completedAt }) => Math.min(earliest, completedAt), Infinity);
@@ -99,7 +103,9 @@ function firstLost(history: History, original: Answered, late: readonly Answered
     const found = deviation(history, original, one);
     if (found === null) continue;
     return violation([original, one], {
-      message: `${name(one)} came within retention and did not get the answer of ${name(original)}: another ${found.what}`,
+      message:
+        `${name(one)} came within retention but did not get the response of ` +
+        `${name(original)}: it got a different ${found.what}`,
       expected: found.expected,
       actual: found.actual,
     });
@@ -107,10 +113,10 @@ function firstLost(history: History, original: Answered, late: readonly Answered
   return null;
 }
 
-/** The first answer of an operation that came when the key had been left alone for a whole retention. */
+/** The first response of an operation that used a key after it had been idle for a whole retention. */
 interface LaterOperation {
-  readonly answer: Answered;
-  /** The operation's first attempt, and no other was in flight: nothing else explains the answer. */
+  readonly response: Answered;
+  /** It is the operation's first attempt and no other was in flight, so nothing else explains the response. */
   readonly isAlone: boolean;
 }
 
@@ -122,7 +128,7 @@ function laterOperations(
 ): readonly LaterOperation[] {
   if (history.contract.afterRetention === "undocumented") return [];
   const pause = retention + AFTER_RETENTION_MS * 1000;
-  // Mostly it was never left alone for so long, and then nothing that came after the original began a use.
+  // Fast path: most keys are never idle for that long, so no new use begins after the original.
   if (!wasLeftAlone(group, pause) && original.invokedAt <= original.completedAt) return [];
   const seen = new Set([original.attempt.operation]);
   const later: LaterOperation[] = [];
@@ -136,7 +142,7 @@ function laterOperations(
   return later;
 }
 
-/** The attempts of a key, parted wherever it was certainly left alone for so long. */
+/** Splits the attempts of a key wherever it was certainly idle for `pause`. */
 function usesOf({ attempts }: KeyGroup, pause: Micros): readonly (readonly Recorded[])[] {
   const uses: Recorded[][] = [];
   let usedUntil = -Infinity;
@@ -161,62 +167,66 @@ function wasLeftAlone({ attempts }: KeyGroup, pause: Micros): boolean {
   return false;
 }
 
-/** What never answered may still have the key. */
+/** An attempt without a response may still hold the key. */
 function useEndOf({ outcome, completedAt }: Recorded): Micros {
   return outcome.kind === "responded" ? completedAt : Infinity;
 }
 
 function firstResponse(history: History, first: Recorded, uses: readonly Recorded[]): LaterOperation | null {
   const own = uses.filter(({ attempt }) => attempt.operation === first.attempt.operation);
-  const answer = own.reduce((one, other) => (other.completedAt < one.completedAt ? other : one), first);
-  const { payload, condition } = answer.attempt;
-  if (payload.kind === "invalid" || condition === "fails" || !isAboutItsKey(history, answer)) return null;
-  const others = uses.filter((one) => one !== answer && one.invokedAt <= answer.completedAt);
+  const response = own.reduce((one, other) => (other.completedAt < one.completedAt ? other : one), first);
+  const { payload, condition } = response.attempt;
+  if (payload.kind === "invalid" || condition === "fails" || !isAboutItsKey(history, response)) return null;
+  const others = uses.filter((one) => one !== response && one.invokedAt <= response.completedAt);
   if (others.some(({ attempt }) => attempt.operation !== first.attempt.operation)) return null;
-  const isAlone = others.length === 0 && !hasOutlivedLease(history.contract, answer);
-  return isAlone || isSuccess(history, answer) ? { answer, isAlone } : null;
+  const isAlone = others.length === 0 && !hasOutlivedLease(history.contract, response);
+  return isAlone || isSuccess(history, response) ? { response, isAlone } : null;
 }
 
 function firstWronglyTreated(history: History, original: Answered, later: readonly LaterOperation[]): Violation | null {
-  for (const { answer, isAlone } of later) {
-    const isOld = isOldResponse(history, original, answer, isAlone);
-    if (isPromised(history, answer, isOld)) continue;
-    return violation([original, answer], {
-      message: `${name(answer)} used the key of ${name(original)} after its retention${isOld ? ", and got the old answer" : ""}`,
+  for (const { response, isAlone } of later) {
+    const isOld = isOldResponse(history, original, response, isAlone);
+    if (isPromised(history, response, isOld)) continue;
+    return violation([original, response], {
+      message:
+        `${name(response)} reused the key of ${name(original)} after it had ` +
+        `expired${isOld ? ", and got the old response" : ""}`,
       expected: promiseText(history),
       actual: isOld
-        ? `the old answer, ${excerptAround(answer.outcome.body.text, original.attempt.reference)}`
-        : name(answer),
+        ? `the old response, ${excerptAround(response.outcome.body.text, original.attempt.reference)}`
+        : name(response),
     });
   }
   return null;
 }
 
-function isPromised(history: History, answer: Answered, isOld: boolean): boolean {
+function isPromised(history: History, response: Answered, isOld: boolean): boolean {
   const { afterRetention, mismatch } = history.contract;
-  const { status } = answer.outcome;
-  if (isSuccess(history, answer)) return afterRetention.includes(isOld ? "kept" : "new");
+  const { status } = response.outcome;
+  if (isSuccess(history, response)) return afterRetention.includes(isOld ? "kept" : "new");
   if (status < 400) return false;
-  // To the first operation's key the later one is a mismatch.
-  const isMistaken = mismatch === "undocumented" || isMismatch(history.contract, answer);
+  // If the key is kept, the later operation is a mismatch with the first.
+  const isMistaken = mismatch === "undocumented" || isMismatch(history.contract, response);
   return afterRetention.includes("refused") || (afterRetention.includes("kept") && isMistaken);
 }
 
-/** It says that it is a replay, which it has nothing of its own to be of; or it names the first operation. */
-function isOldResponse({ contract }: History, original: Answered, answer: Answered, isAlone: boolean): boolean {
-  if (isAlone && isMarkedReplay(contract, answer) === true) return true;
+/**
+ * True if the response is marked as a replay although it is the operation's first, or if it shows the first operation.
+ */
+function isOldResponse({ contract }: History, original: Answered, response: Answered, isAlone: boolean): boolean {
+  if (isAlone && isMarkedReplay(contract, response) === true) return true;
   const { reference } = original.attempt;
-  const { body } = answer.outcome;
+  const { body } = response.outcome;
   return (
-    reference !== answer.attempt.reference && saySame(body, original.outcome.body) && body.text.includes(reference)
+    reference !== response.attempt.reference && saySame(body, original.outcome.body) && body.text.includes(reference)
   );
 }
 
 function promiseText({ contract: { afterRetention } }: History): string {
   const texts = {
-    new: "a success of its own",
+    new: "a new success response",
     refused: "a refusal",
-    kept: "the first operation's, as long as the key is kept",
+    kept: "the first operation's response, while the key is still stored",
   };
   return afterRetention === "undocumented" ? "" : afterRetention.map((one) => texts[one]).join(", or ");
 }

@@ -30,17 +30,17 @@ const after = (outcome: Outcome, sketch = bob, first = answer(201, { of: "op" })
   new HistorySketch().attempt({}, 0, 10, first).attempt(sketch, 20, 30, outcome);
 const scope = (caller: Treatment) => ({ scope: { ...strict.scope, caller } });
 
-test("an answer that shows the owner's reference elsewhere is a violation that says where", () => {
+test("a response that shows the owner's marker elsewhere is a violation that says where", () => {
   expect(check(after(answer(201, { of: "op" })))).toEqual({
     result: "fail",
     checked: 1,
     violations: [
       {
         message:
-          "a2 (201) used the key of a1 (201), sent with caller alice, with caller bob and got its answer: it shows op, which only the owner had sent",
+          "a2 (201) used the key of a1 (201) (sent with caller alice) with caller bob and got the response of that request: it shows op, which only the first request had sent",
         harm: "wrong-answer",
         permit: "contract.scope.caller: [shared]",
-        expected: "an operation of its own",
+        expected: "a separate operation",
         actual: '201 {"of":"op"}',
         key: "key",
         attempts: ["a1", "a2"],
@@ -59,12 +59,12 @@ test.each<[string, AttemptSketch]>([
   expect(check(after(answer(201, { of: "second" }), sketch))).toEqual({ result: "pass", checked: 1 });
 });
 
-test("the way back from a query to none is told in words", () => {
+test("the message describes a key that is reused without its query", () => {
   const sketch = new HistorySketch()
     .attempt({ query: "q=1" }, 0, 10)
     .attempt({ operation: "second" }, 20, 30, answer(422));
   expect(check(sketch)).toMatchObject({
-    violations: [{ message: "a2 (422) used the key of a1 (201), sent with query q=1, with no query and was refused" }],
+    violations: [{ message: "a2 (422) used the key of a1 (201) (sent with query q=1) with no query and was refused" }],
   });
 });
 
@@ -72,7 +72,7 @@ test("two differences at once are not judged", () => {
   expect(check(after(answer(409), { operation: "second", caller: "bob", query: "q=1" })).result).toBe("skip");
 });
 
-test("a reference that the request carried itself may be in its answer", () => {
+test("a marker that the request carried itself may be in its response", () => {
   const sketch: AttemptSketch = { caller: "bob", operation: "second", body: '{"of":"op"}' };
   expect(check(after(answer(201, { of: "op" }), sketch)).result).toBe("pass");
   expect(check(after(answer(201, { of: "op" }), { caller: "bob", operation: "second", reference: "op" })).result).toBe(
@@ -80,7 +80,7 @@ test("a reference that the request carried itself may be in its answer", () => {
   );
 });
 
-test("a replay marker on the first answer of a scope is a violation, on later ones it is none", () => {
+test("a replay marker on the first response of a scope is a violation, on later ones it is none", () => {
   const own = (headers = {}) => answer(201, { of: "of-bob" }, headers);
   expect(check(after(own(replayed))).result).toBe("fail");
   expect(check(after(own()).attempt(bob, 40, 50, own(replayed))).result).toBe("pass");
@@ -93,7 +93,7 @@ test("a replay marker on the first answer of a scope is a violation, on later on
 const bodies = (first: unknown, second: unknown, more: AttemptSketch = { operation: "more", key: "more" }) =>
   after(answer(201, first), bob, answer(201, first)).attempt(more, 0, 10, answer(201, second));
 
-test("equal bodies are the owner's answer where bodies tell executions apart", () => {
+test("equal bodies are the owner's response where bodies tell executions apart", () => {
   expect(check(bodies({ id: 7 }, { id: 8 }))).toMatchObject({
     result: "fail",
     violations: [{ attempts: ["a1", "a2"] }],
@@ -123,7 +123,7 @@ test.each<[string, HistorySketch]>([
   expect(check(sketch).result).toBe("pass");
 });
 
-test("the error that a publisher answers to every retry is not the owner's answer", () => {
+test("the error that an API returns for every retry is not the owner's response", () => {
   const done = answer(409, { message: "done before" });
   const sketch = after(done, bob, done).attempt({ operation: "more", key: "more" }, 0, 10, answer(201, { id: 8 }));
   expect(check(sketch.contract({ replay: { ...strict.replay, statuses: [409] } })).result).not.toBe("fail");
@@ -141,7 +141,7 @@ test("a scope's only request is never told that a duplicate is in flight", () =>
     );
   expect(check(race())).toMatchObject({
     violations: [
-      { message: "a2 (409) used the key of a1 (201), sent with caller alice, with caller bob and was refused" },
+      { message: "a2 (409) used the key of a1 (201) (sent with caller alice) with caller bob and was refused" },
     ],
   });
   expect(check(race([bob, 8, 15])).result).toBe("skip");
@@ -216,12 +216,12 @@ test("where scopes are refused, a mismatch is right and a success is a violation
   expect(check(after(answer(422)).contract(silent)).result).toBe("skip");
 });
 
-test("where scopes are shared, the owner's answer is right, and a mismatch for another payload", () => {
+test("where scopes are shared, the owner's response is right, and a mismatch for another payload", () => {
   const shared = scope(["shared"]);
   const same: AttemptSketch = { caller: "bob", operation: "of-bob", reference: "op" };
   expect(check(after(answer(201, { of: "op" }), same).contract(shared))).toEqual({ result: "pass", checked: 1 });
   expect(check(after(answer(422), same).contract(shared))).toMatchObject({
-    violations: [{ expected: "the owner's answer" }],
+    violations: [{ expected: "the first request's response" }],
   });
   expect(check(after(answer(422), bob).contract(shared)).result).toBe("pass");
   expect(check(after(answer(422), bob).contract({ ...shared, mismatch: "undocumented" })).result).toBe("skip");
@@ -232,7 +232,7 @@ test("where the contract allows several treatments, each is right", () => {
   expect(check(after(answer(422)).contract(either)).result).toBe("pass");
   expect(check(after(answer(201, { of: "of-bob" })).contract(either)).result).toBe("pass");
   expect(check(after(answer(201, { of: "op" })).contract(either))).toMatchObject({
-    violations: [{ expected: "an operation of its own or a mismatch (422)" }],
+    violations: [{ expected: "a separate operation or a mismatch (422)" }],
   });
 });
 
@@ -249,7 +249,7 @@ test("where the contract is silent on all that keys were tried with, it is excus
     reason: "the contract leaves the scope of a key (caller) undocumented",
     excused: true,
   });
-  // To get the answer of another caller is harm, whatever the contract says.
+  // To get the response of another caller is harm, whatever the contract says.
   expect(check(after(answer(201, { of: "op" })).contract(scope("undocumented")))).toMatchObject({
     result: "fail",
     violations: [{ harm: "wrong-answer", permit: "contract.scope.caller: [shared]" }],

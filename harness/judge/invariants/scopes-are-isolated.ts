@@ -1,6 +1,6 @@
 /**
- * A key belongs to its caller, endpoint and query. A request with the same key elsewhere is treated as the
- * contract says, and where scopes are separate, never sees the first answer.
+ * A key belongs to its caller, endpoint, and query. A request with the same key in another scope is treated as the
+ * contract says. If scopes are separate, it never gets the first response.
  */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
@@ -36,24 +36,28 @@ const DIMENSIONS = ["caller", "endpoint", "query"] as const;
 type Dimension = (typeof DIMENSIONS)[number];
 type Allowed = Exclude<Treatment, "undocumented">[number];
 
-/** Where the contract is silent, a key may be separate or refused. To get the answer of another caller or operation is harm. */
+/**
+ * If the contract says nothing, the key may be separate or refused. Getting the response of another caller or operation
+ * is always harm.
+ */
 const WITHOUT_HARM: readonly Allowed[] = ["separate", "mismatch"];
 
 export const scopesAreIsolated = {
   id: "scopes-are-isolated",
   level: "must",
   statement:
-    "A key used by another caller, endpoint or query is treated as the contract says, and shows no other's answer",
+    "A key that is reused by another caller, or on another endpoint or query, is scoped as " +
+    "the contract says and leaks no response",
 
   check(history: History) {
     const { scope } = history.contract;
     const shared = [...groupsByKey(history).values()].filter(({ length }) => length > 1);
     const tried = dimensionsTried(shared);
-    const telling = new DistinguishableBodies(history);
+    const bodies = new DistinguishableBodies(history);
     const violations: Violation[] = [];
     let checked = 0;
     for (const pair of pairsOf(history, shared)) {
-      const result = judged(history, pair, telling);
+      const result = judged(history, pair, bodies);
       checked += result.checked;
       if (result.violation) violations.push(result.violation);
     }
@@ -64,7 +68,7 @@ export const scopesAreIsolated = {
   },
 } as const satisfies Invariant;
 
-/** In what the uses of one key differed, over all keys. */
+/** The dimensions in which the uses of any one key differed. */
 function dimensionsTried(uses: readonly (readonly KeyGroup[])[]): readonly Dimension[] {
   return DIMENSIONS.filter((dimension) =>
     uses.some((groups) => groups.some((group) => group[dimension] !== groups[0]?.[dimension])),
@@ -75,7 +79,7 @@ function ordinaryOwnerOf(history: History, group: KeyGroup): Answered | null {
   return hasOrdinaryKey(group) ? ownerOf(history, group) : null;
 }
 
-/** A key's first owner, and another group that uses the same text. */
+/** A key's first owner, and another group that uses the same key. */
 interface Pair {
   readonly owner: Answered;
   readonly first: KeyGroup;
@@ -84,7 +88,7 @@ interface Pair {
   readonly allowed: readonly Allowed[];
   /** The contract says nothing about this dimension, so that only harm is a violation. */
   readonly isSilent: boolean;
-  /** The other group's first attempt, when no attempt but the first group's can explain its answer. */
+  /** The other group's first attempt, when no attempt but the first group's can explain its response. */
   readonly lone: Recorded | null;
 }
 
@@ -144,7 +148,7 @@ function onlyDifference(one: KeyGroup, other: KeyGroup): Dimension | null {
   return dimension !== undefined && more.length === 0 ? dimension : null;
 }
 
-/** Groups that the contract may let share a key with `other` can explain its answers, as its own attempts can. */
+/** Returns the other group's first attempt, unless a third group that may share its key could explain its response. */
 function loneOf(history: History, groups: readonly KeyGroup[], first: KeyGroup, other: KeyGroup): Recorded | null {
   const lone = loneFirst(history, other);
   if (lone === null || lone.attempt.forged) return null;
@@ -165,7 +169,7 @@ function isSeparate({ scope }: Contract, one: KeyGroup, other: KeyGroup): boolea
 function judged(
   history: History,
   pair: Pair,
-  telling: DistinguishableBodies,
+  bodies: DistinguishableBodies,
 ): { readonly checked: number; readonly violation: Violation | null } {
   const { first, other, owner } = pair;
   // The retention that counts is the owner's, and it began with the first attempt of the owner's group.
@@ -179,7 +183,7 @@ function judged(
     }
     if (!isAfter(recorded, owner) && !hasMetOtherScope(history, pair, recorded)) continue;
     const found = isAccepted(history, recorded)
-      ? successFault(history, pair, recorded, telling)
+      ? successFault(history, pair, recorded, bodies)
       : errorFault(history, pair, recorded);
     if (found === "unjudged") continue;
     checked += 1;
@@ -191,24 +195,24 @@ function judged(
 }
 
 /**
- * The first of its own scope, told that its duplicate is in flight: that can only have been the other scope's request, if
- * there was one by then. Else it is somebody with another key, and none of a scope's business.
+ * True if the first attempt of a scope got "in progress" after the other scope's request was sent. Only that request
+ * can have caused it. An earlier conflict comes from another key and says nothing about scopes.
  */
-function hasMetOtherScope({ contract }: History, { allowed, first, lone }: Pair, answered: Answered): boolean {
+function hasMetOtherScope({ contract }: History, { allowed, first, lone }: Pair, responded: Answered): boolean {
   const [earliest] = first.attempts;
-  if (earliest === undefined || earliest.invokedAt > answered.completedAt) return false;
-  return answered === lone && allowed.every((one) => one === "separate") && isConflict(contract, answered);
+  if (earliest === undefined || earliest.invokedAt > responded.completedAt) return false;
+  return responded === lone && allowed.every((one) => one === "separate") && isConflict(contract, responded);
 }
 
-/** Failures, limits, and callers who may not do this at all. */
-function saysNothing(answered: Answered): boolean {
-  const { status } = answered.outcome;
-  return isServerError(answered) || isTurnedAway(answered) || status === 401 || status === 403;
+/** Server errors, rate limits, and missing permissions say nothing about scopes. */
+function saysNothing(responded: Answered): boolean {
+  const { status } = responded.outcome;
+  return isServerError(responded) || isTurnedAway(responded) || status === 401 || status === 403;
 }
 
-/** A publisher that reports errors with the status of a success names them by their body. */
-function isAccepted(history: History, answered: Recorded): boolean {
-  return isSuccess(history, answered) && !isMismatch(history.contract, answered);
+/** Some APIs report errors with a success status. Their contracts identify these errors by the body. */
+function isAccepted(history: History, responded: Recorded): boolean {
+  return isSuccess(history, responded) && !isMismatch(history.contract, responded);
 }
 
 type Fault = Pick<Proof, "message" | "actual" | "harm" | "permit">;
@@ -216,72 +220,74 @@ type Fault = Pick<Proof, "message" | "actual" | "harm" | "permit">;
 function successFault(
   history: History,
   pair: Pair,
-  answered: Answered,
-  telling: DistinguishableBodies,
+  responded: Answered,
+  bodies: DistinguishableBodies,
 ): "right" | Fault {
   if (pair.allowed.includes("shared")) return "right";
-  const actual = `${answered.outcome.status} ${excerptAround(answered.outcome.body.text, pair.owner.attempt.reference)}`;
-  const sentence = sentenceOf(pair, answered);
-  if (!pair.allowed.includes("separate")) return { message: `${sentence} and was a success`, actual };
-  const sign = signOfReplay(history, pair, answered, telling);
+  const { status, body } = responded.outcome;
+  const actual = `${status} ${excerptAround(body.text, pair.owner.attempt.reference)}`;
+  const sentence = sentenceOf(pair, responded);
+  if (!pair.allowed.includes("separate")) return { message: `${sentence} and succeeded`, actual };
+  const sign = signOfReplay(history, pair, responded, bodies);
   if (sign === null) return "right";
   const permit = `contract.scope.${isOnTwoResources(pair) ? "endpoint" : pair.dimension}: [shared]`;
-  return { message: `${sentence} and got its answer: ${sign}`, actual, harm: "wrong-answer", permit };
+  return { message: `${sentence} and got the response of that request: ${sign}`, actual, harm: "wrong-answer", permit };
 }
 
-/** Why a success is the owner's answer and not one of its own, or null. */
+/** The evidence that a success is the owner's response and not its own, or null. */
 function signOfReplay(
   history: History,
   { owner, lone, ...groups }: Pair,
-  answered: Answered,
-  telling: DistinguishableBodies,
+  responded: Answered,
+  bodies: DistinguishableBodies,
 ): string | null {
   const { reference } = owner.attempt;
-  if (showsResponseOf(history, answered, reference)) {
-    return `it shows ${reference}, which only the owner had sent`;
+  if (showsResponseOf(history, responded, reference)) {
+    return `it shows ${reference}, which only the first request had sent`;
   }
-  if (answered === lone && isMarkedReplay(history.contract, answered) === true) {
-    return "it is marked as a replay, and it was the first of its own scope";
+  if (responded === lone && isMarkedReplay(history.contract, responded) === true) {
+    return "it is marked as a replay, although it was the first request in its own scope";
   }
-  if (hasOwnEffect(history, answered)) return null;
-  if (isOnTwoResources(groups) && history.effects.known && promisesEffect(history, answered)) {
-    return "its own resource has no effect";
+  if (hasOwnEffect(history, responded)) return null;
+  if (isOnTwoResources(groups) && history.effects.known && promisesEffect(history, responded)) {
+    return "it had no effect on its own resource";
   }
-  // Some publishers answer every retry with one error, such as 409. It shows no caller's result.
+  // Some APIs respond to every retry with the same error, such as 409. It shows no caller's result.
   const isResult = owner.outcome.status < 400;
-  if (isResult && telling.tellsExecutionsApart(owner) && saySame(owner.outcome.body, answered.outcome.body)) {
-    return "the bodies are equal, and all other executions of the owner's request got different ones";
+  if (isResult && bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, responded.outcome.body)) {
+    return "the two bodies are equal, although every other execution of this request got a different body";
   }
   return null;
 }
 
-function errorFault(history: History, pair: Pair, answered: Answered): "right" | "unjudged" | Fault {
+function errorFault(history: History, pair: Pair, responded: Answered): "right" | "unjudged" | Fault {
   const { contract } = history;
   const { allowed, dimension, owner, lone } = pair;
   const mayMismatch =
     allowed.includes("mismatch") ||
-    // In a shared scope the owner's key stands for the owner's payload, and no two endpoints take the same.
+    // In a shared scope, the key belongs to the owner's payload, and two endpoints never take the same payload.
     (allowed.includes("shared") &&
-      (dimension === "endpoint" || answered.attempt.fingerprint !== owner.attempt.fingerprint));
+      (dimension === "endpoint" || responded.attempt.fingerprint !== owner.attempt.fingerprint));
   if (mayMismatch && contract.mismatch === "undocumented") return "unjudged";
-  if (mayMismatch && isMismatch(contract, answered)) return "right";
-  if (answered !== lone || answered.attempt.payload.kind === "invalid") return "unjudged";
-  const actual = `${answered.outcome.status} ${excerpt(answered.outcome.body.text)}`;
-  return { message: `${sentenceOf(pair, answered)} and was refused`, actual };
+  if (mayMismatch && isMismatch(contract, responded)) return "right";
+  if (responded !== lone || responded.attempt.payload.kind === "invalid") return "unjudged";
+  const actual = `${responded.outcome.status} ${excerpt(responded.outcome.body.text)}`;
+  return { message: `${sentenceOf(pair, responded)} and was refused`, actual };
 }
 
-function sentenceOf({ owner, first, other, dimension }: Pair, answered: Answered): string {
-  if (isOnTwoResources({ first, other })) return `${name(answered)} used the key of ${name(owner)} on another resource`;
+function sentenceOf({ owner, first, other, dimension }: Pair, responded: Answered): string {
+  if (isOnTwoResources({ first, other }))
+    return `${name(responded)} used the key of ${name(owner)} on another resource`;
   const what = dimension === "query" && other.query === "" ? "no query" : `${dimension} ${other[dimension]}`;
   const before = dimension === "query" && first.query === "" ? "without one" : `with ${dimension} ${first[dimension]}`;
-  return `${name(answered)} used the key of ${name(owner)}, sent ${before}, with ${what}`;
+  return `${name(responded)} used the key of ${name(owner)} (sent ${before}) with ${what}`;
 }
 
 function expectation({ mismatch }: Contract, { allowed }: Pair): string {
   const words = {
-    separate: "an operation of its own",
+    separate: "a separate operation",
     mismatch: mismatch === "undocumented" ? "a mismatch" : `a mismatch (${patternsText(mismatch)})`,
-    shared: "the owner's answer",
+    shared: "the first request's response",
   };
   return allowed.map((one) => words[one]).join(" or ");
 }

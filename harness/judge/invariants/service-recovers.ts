@@ -13,7 +13,7 @@ const ACCEPTED: readonly Explanation[] = ["fault", "slow-machine"];
 export const serviceRecovers = {
   id: "service-recovers",
   level: "must",
-  statement: "After the last fault of a scenario, fresh operations succeed on every replica",
+  statement: "After the last fault of a scenario, new operations succeed on every replica",
 
   check(history: History) {
     const violations: Violation[] = [];

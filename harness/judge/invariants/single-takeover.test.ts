@@ -11,7 +11,7 @@ const elsewhere = { replica: 1 };
 const taken = answer(201, { id: 1 });
 const replayed = answer(201, { id: 1 }, { "idempotency-replayed": "true" });
 
-/** Held by a1 on the paused replica, a2 told to wait, taken over by a3. */
+/** a1 holds the key on the paused replica, a2 gets "in progress", and a3 takes over. */
 function takeover(): HistorySketch {
   return new HistorySketch()
     .contract({ leaseMs: 100 })
@@ -29,9 +29,9 @@ test("two effects while the holder was paused are a violation", () => {
       {
         harm: "twice",
         message:
-          "while the holder a1 was paused its key was taken over, as a3 (201) shows, and the books then held 2 effects of op",
+          "while a1 held the key and was paused, a3 (201) took the key over, and the database then had 2 effects of op",
         expected: "at most 1 effect of op during the pause",
-        actual: "2 effects in the books",
+        actual: "2 effects in the database",
         key: "key",
         attempts: ["a1", "a3"],
       },
@@ -47,19 +47,19 @@ test("a status that also means another payload shows a held key, where the key h
   expect(check(both().attempt(other, 30, 35, answer(409)).observed(200, two)).result).toBe("skip");
 });
 
-test("two different answers while the holder was paused are a violation", () => {
+test("two different responses while the holder was paused are a violation", () => {
   expect(check(takeover().attempt(elsewhere, 151, 171, answer(201, { id: 2 })))).toMatchObject({
     result: "fail",
     violations: [{ attempts: ["a3", "a4"], expected: '{"id":1}', actual: '{"id":2}' }],
   });
 });
 
-test("one answer in two spellings is one answer", () => {
+test("one response in two spellings is one response", () => {
   const spelled = answer(201, { id: 1 }, { "idempotency-replayed": "true" });
   expect(check(takeover().attempt(elsewhere, 151, 171, respelled(spelled)))).toEqual({ result: "pass", checked: 1 });
 });
 
-test("two answers that are not marked are a violation, where this target marks its replays", () => {
+test("two responses that are not marked are a violation, where this target marks its replays", () => {
   const twice = () => takeover().attempt(elsewhere, 151, 171, taken);
   expect(check(twice())).toMatchObject({ violations: [{ attempts: ["a3", "a4"] }] });
   const never = new HistorySketch()
@@ -77,7 +77,7 @@ test("one takeover, its replays and its one effect are right", () => {
   expect(check(sketch.observed(200, [effect("op")]))).toEqual({ result: "pass", checked: 1 });
 });
 
-test("what the books held before the takeover or after the pause does not count", () => {
+test("database contents before the takeover or after the pause do not count", () => {
   expect(check(takeover().observed(160, [effect("op"), effect("op")])).result).toBe("skip");
   expect(check(takeover().observed(310, [effect("op"), effect("op")])).result).toBe("skip");
 });
@@ -90,7 +90,7 @@ test("without proof that the holder had the key there was no takeover", () => {
   expect(observed(losers)).toBe("skip");
 });
 
-test("a holder that answered in time, or was not in flight, or stood on another replica, lost nothing", () => {
+test("a holder that responded in time, was not in flight, or was on another replica lost nothing", () => {
   const observed = (sketch: HistorySketch) =>
     check(
       sketch
@@ -105,7 +105,7 @@ test("a holder that answered in time, or was not in flight, or stood on another 
   expect(observed(base().attempt({ replica: 1 }, 0, 310))).toBe("skip");
 });
 
-test("operations that share a reference on purpose take effect once each", () => {
+test("operations that share a marker on purpose take effect once each", () => {
   const sketch = takeover().attempt({ operation: "twin", reference: "op", key: "twin" }, 0, 20);
   expect(check(sketch.observed(200, [effect("op"), effect("op")])).result).toBe("pass");
 });
@@ -123,7 +123,7 @@ test("a silent contract is excused, a scenario without a pause is not", () => {
 });
 
 test("the lease of a holder that was killed or hangs is taken over once, too", () => {
-  // Who never wakes up is taken over when its lease is over, though the fault was healed before.
+  // A holder that never resumes is taken over after its lease, even if the fault was healed before.
   for (const [fault, how, heals] of [
     ["kill-replica", "killed", 30],
     ["hang", "hung", 30],
@@ -139,7 +139,7 @@ test("the lease of a holder that was killed or hangs is taken over once, too", (
     expect(check(held().attempt(elsewhere, 180, 190, replayed)), fault).toEqual({ result: "pass", checked: 1 });
     expect(check(held().attempt(elsewhere, 151, 171, answer(201, { id: 2 }))), fault).toMatchObject({
       result: "fail",
-      violations: [{ message: expect.stringContaining(`while the holder of their key was ${how}`) }],
+      violations: [{ message: expect.stringContaining(`while the request that held their key was ${how}`) }],
     });
   }
 });
@@ -156,7 +156,7 @@ test("a killed holder that leaves its key free at once leaves no lease to take o
   expect(singleTakeover.check(sketch(1_500))).toMatchObject({ result: "skip", excused: false });
 });
 
-test("a takeover whose responses cannot be compared leaves no doubt about the run", () => {
+test("a takeover whose responses cannot be compared does not make the run inconclusive", () => {
   const replay = { body: "current-state" as const, marker: null, headers: [], statuses: [] };
   expect(check(takeover().contract({ replay }))).toMatchObject({ result: "skip", excused: true });
 });

@@ -1,4 +1,4 @@
-/** Of all who wait for an expired lease one gets it. */
+/** When a lease expires, only one of the waiting requests may take the key. */
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -11,7 +11,7 @@ import { isRemembered, leaveNothing, type Takeover, takeoversOf } from "../evide
 export const singleTakeover = {
   id: "single-takeover",
   level: "must",
-  statement: "An expired lease is taken over once",
+  statement: "When a lease expires, only one request takes over the key",
 
   check(history: History) {
     const { contract } = history;
@@ -20,7 +20,7 @@ export const singleTakeover = {
     if (silent !== null) return silent;
     const marksReplays = hasMarkedReplay(history);
     const canCompare = marksReplays || contract.replay.body === "verbatim";
-    // So many effects of a reference are right.
+    // The number of effects that each marker may have.
     const requests = new Map(referenceUses(history).map((use) => [use.reference, use.requests]));
     const violations: Violation[] = [];
     let checked = 0;
@@ -36,7 +36,7 @@ export const singleTakeover = {
     if (checked === 0 && leaveNothing(history)) {
       return {
         result: "skip",
-        reason: "holders that died left their keys free at once, and no lease to take over",
+        reason: "the keys of killed requests were free at once, so there was no lease to take over",
         excused: true,
       };
     }
@@ -47,7 +47,7 @@ export const singleTakeover = {
         excused: true,
       };
     }
-    return verdictOf(checked, violations, "no lease was seen to be taken over");
+    return verdictOf(checked, violations, "no request took over an expired lease");
   },
 } as const satisfies Invariant;
 
@@ -61,17 +61,19 @@ function twoEffects(
     if (found <= allowed) continue;
     return violation([...holders.slice(0, 1), taker], {
       harm: "twice",
-      message: `while the holder ${holders[0]?.attempt.id} was paused its key was taken over, as ${name(taker)} shows, and the books then held ${found} effects of ${reference}`,
+      message:
+        `while ${holders[0]?.attempt.id} held the key and was paused, ${name(taker)} took the key over, and the ` +
+        `database then had ${found} effects of ${reference}`,
       expected: `at most ${counted(allowed, "effect")} of ${reference} during the pause`,
-      actual: `${found} effects in the books`,
+      actual: `${found} effects in the database`,
     });
   }
   return null;
 }
 
 /**
- * Two answers that say different things, or that say of themselves that they are first ones. That a marker is missing is
- * evidence only where this target does mark replays.
+ * Finds two different responses, or two that are not marked as replays. A missing replay header counts only if this
+ * target does mark replays.
  */
 function twoResponses(
   { contract }: History,
@@ -86,7 +88,13 @@ function twoResponses(
   }
   const [first, second] = successes.filter((one) => isMarkedReplay(contract, one) === false);
   if (!marksReplays || first === undefined || second === undefined) return null;
-  return accuse(kind, first, second, "one answer that is no replay", "two answers that are not marked as replays");
+  return accuse(
+    kind,
+    first,
+    second,
+    "only one response that is not a replay",
+    "two responses that are not marked as replays",
+  );
 }
 
 function hasMarkedReplay({ contract, attempts }: History): boolean {
@@ -94,6 +102,7 @@ function hasMarkedReplay({ contract, attempts }: History): boolean {
 }
 
 function accuse(kind: Takeover["kind"], one: Answered, other: Answered, expected: string, actual: string): Violation {
-  const message = `while the holder of their key was ${kind}, ${name(one)} and ${name(other)} were both executed`;
+  const message =
+    `while the request that held their key was ${kind}, ${name(one)} and ` + `${name(other)} were both executed`;
   return violation([one, other], { message, expected, actual });
 }

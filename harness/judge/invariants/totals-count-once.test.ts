@@ -14,7 +14,7 @@ test("a total that each delivery changes is a violation, although the ledger has
     violations: [
       {
         harm: "twice",
-        message: "stock of op is -2 after 2 attempts, and -1 after a single one: a1 (201), a2 (201)",
+        message: "stock of op is -2 after 2 attempts, but -1 after a single attempt: a1 (201), a2 (201)",
         expected: "stock: -1",
         actual: "stock: -2",
         attempts: ["a1", "a2"],
@@ -66,7 +66,7 @@ test("a total that differs between operations that were sent once proves nothing
   expect(totalsCountOnce.check(history)).toEqual({
     result: "inconclusive",
     reason:
-      "balance of single is 97 after a single attempt, and that of the first plain request is 99: `totals` must show what each operation adds up to by itself, not a running total",
+      "balance of single is 97 after a single attempt, but 99 for the first sample request: `totals` must return the sum of each single operation, not a running total",
   });
 });
 

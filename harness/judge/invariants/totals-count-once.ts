@@ -20,7 +20,7 @@ const NAMED_MAX = 8;
 export const totalsCountOnce = {
   id: "totals-count-once",
   level: "must",
-  statement: "What an operation adds to a total is the same after one delivery and after many",
+  statement: "An operation changes a total, such as a balance, only once, however often it is sent",
 
   check(history: History) {
     const { totals, footprints } = history;
@@ -41,7 +41,9 @@ export const totalsCountOnce = {
 function runningTotal({ reference }: ReferenceUse, { column, expected, found }: WrongTotal): Verdict {
   return {
     result: "inconclusive",
-    reason: `${column} of ${reference} is ${found} after a single attempt, and that of the first plain request is ${expected}: \`totals\` must show what each operation adds up to by itself, not a running total`,
+    reason:
+      `${column} of ${reference} is ${found} after a single attempt, but ${expected} for the first sample request: ` +
+      "`totals` must return the sum of each single operation, not a running total",
   };
 }
 
@@ -50,7 +52,9 @@ function accuse({ reference, attempts }: ReferenceUse, wrong: WrongTotal, harm: 
   const named: readonly Recorded[] = attempts.slice(0, NAMED_MAX);
   return violation(attempts, {
     harm,
-    message: `${column} of ${reference} is ${found} after ${counted(attempts.length, "attempt")}, and ${expected} after a single one: ${named.map(name).join(", ")}`,
+    message:
+      `${column} of ${reference} is ${found} after ${counted(attempts.length, "attempt")}, but ${expected} after a ` +
+      `single attempt: ${named.map(name).join(", ")}`,
     expected: `${column}: ${expected}`,
     actual: `${column}: ${found}`,
     ...(permit && { permit }),

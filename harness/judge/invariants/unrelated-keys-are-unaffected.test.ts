@@ -26,7 +26,8 @@ test("a control request that does not succeed during a pause is a violation", ()
     checked: 1,
     violations: [
       {
-        message: "a1 (503) had a key of its own on replica 1 and failed while pause-replica was at work on replica 0",
+        message:
+          "a1 (503) had an unrelated key and went to replica 1, but failed while pause-replica was active on replica 0",
         expected: "a success, as without the fault",
         actual: "503",
         key: "key",
@@ -36,7 +37,7 @@ test("a control request that does not succeed during a pause is a violation", ()
   });
 });
 
-test("a control request that is left hanging, or told to wait, is a violation", () => {
+test('a control request that times out, or gets "in progress", is a violation', () => {
   expect(check(paused().attempt(elsewhere, 150, 10_150, hung)).result).toBe("fail");
   expect(check(paused().attempt(elsewhere, 150, 160, answer(409))).result).toBe("fail");
 });
@@ -98,12 +99,12 @@ test("a fault of one operation, a kill and a cut link leave others alone too", (
 test("without a fault there is no control group", () => {
   expect(check(new HistorySketch().attempt({}, 0, 20))).toEqual({
     result: "skip",
-    reason: "no key of its own was used while a fault was at work elsewhere",
+    reason: "no request with an unrelated key was sent during a fault",
     excused: false,
   });
 });
 
-test("on a machine that stands still a request may lose its key, and the processor its caller", () => {
+test("on a stalled machine, a request may lose its key or time out at the processor", () => {
   const sketch = (endpoint: string, completedAt: number, status: number) =>
     new HistorySketch()
       .contract({ leaseMs: 300 })

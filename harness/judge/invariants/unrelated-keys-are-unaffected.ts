@@ -1,4 +1,4 @@
-/** The control group: while a fault is at work elsewhere, keys that it cannot reach are served as ever. */
+/** The control group: during a fault, requests with keys that it cannot reach must succeed as usual. */
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -16,18 +16,17 @@ const ACCEPTED: readonly Explanation[] = [
   "throttled",
   "credentials",
 ];
-const NOTHING = "no key of its own was used while a fault was at work elsewhere";
+const NOTHING = "no request with an unrelated key was sent during a fault";
 const BLOCKED: Verdict = {
   result: "skip",
-  reason: "requests waited for a lock of the request that Idemproof held up",
+  reason: "requests waited for a lock of the request that Idemproof paused",
   excused: true,
 };
 
 export const unrelatedKeysAreUnaffected = {
   id: "unrelated-keys-are-unaffected",
   level: "must",
-  statement:
-    "While a fault strikes one replica or one operation, a request under a key of its own that it does not reach succeeds",
+  statement: "A fault in one replica or one operation does not make unrelated requests with other keys fail",
 
   check(history: History) {
     if (history.faults.length === 0) return verdictOf(0, [], NOTHING);
@@ -59,7 +58,7 @@ function isPlain({ attempt: { payload, condition } }: Recorded): boolean {
   return payload.kind !== "invalid" && condition !== "fails";
 }
 
-/** An answer about the request, or the wait for one that never came. */
+/** True if the request got a response or timed out. */
 function isJudged({ outcome }: Recorded): boolean {
   return outcome.kind === "responded" || (outcome.kind === "indeterminate" && outcome.reason === "timeout");
 }
@@ -69,7 +68,9 @@ function accuse({ faults }: History, only: Recorded): Violation {
   const found = faults.find(({ from, until }) => from <= invokedAt && invokedAt <= until);
   const where = found?.replica === null || found === undefined ? "elsewhere" : `on replica ${found.replica}`;
   return violation([only], {
-    message: `${name(only)} had a key of its own on replica ${attempt.replica} and failed while ${found?.fault ?? "a fault"} was at work ${where}`,
+    message:
+      `${name(only)} had an unrelated key and went to replica ${attempt.replica}, but failed while ` +
+      `${found?.fault ?? "a fault"} was active ${where}`,
     expected: "a success, as without the fault",
     actual: describe(only.outcome),
   });

@@ -11,7 +11,7 @@ const check = (sketch: HistorySketch) => zombieIsFenced.check(sketch.build());
 const elsewhere = { replica: 1 };
 const taken = answer(201, { id: 1 });
 
-/** Held by a1 on the paused replica, a2 told to wait, taken over by a3; then a1 wakes up. */
+/** a1 holds the key on the paused replica, a2 gets "in progress", and a3 takes over. Then a1 resumes. */
 function woken(outcome: Outcome): HistorySketch {
   return new HistorySketch()
     .contract({ leaseMs: 100 })
@@ -21,14 +21,14 @@ function woken(outcome: Outcome): HistorySketch {
     .attempt(elsewhere, 150, 170, taken);
 }
 
-test("a zombie that answers with a success of its own is a violation", () => {
+test("a zombie that responds with its own success is a violation", () => {
   expect(check(woken(answer(201, { id: 2 })))).toEqual({
     result: "fail",
     checked: 1,
     violations: [
       {
         message:
-          "a1 (201) was paused and lost its key to a3 (201), and when it woke up it answered with another body at /id",
+          "a1 (201) was paused and lost its key to a3 (201), and when it resumed it responded with a different body at /id",
         expected: '{"id":1}',
         actual: '{"id":2}',
         key: "key",
@@ -38,7 +38,7 @@ test("a zombie that answers with a success of its own is a violation", () => {
   });
 });
 
-test("a zombie that takes effect after it woke up is a violation, whatever it answered", () => {
+test("a zombie that takes effect after it resumed is a violation, whatever its response", () => {
   for (const outcome of [lost, answer(409), answer(500), taken]) {
     const sketch = woken(outcome)
       .observed(200, [effect("op")])
@@ -50,12 +50,12 @@ test("a zombie that takes effect after it woke up is a violation, whatever it an
     .books([effect("op"), effect("op")]);
   expect(check(sketch)).toMatchObject({
     violations: [
-      { attempts: ["a3", "a1"], expected: "1 effect of op, as during the pause", actual: "2 effects in the books" },
+      { attempts: ["a3", "a1"], expected: "1 effect of op, as during the pause", actual: "2 effects in the database" },
     ],
   });
 });
 
-test("a zombie that answers with the taker's answer, or with an error, is fenced", () => {
+test("a zombie that returns the taker's response, or an error, is fenced", () => {
   expect(check(woken(taken))).toEqual({ result: "pass", checked: 1 });
   expect(check(woken(answer(500)))).toEqual({ result: "pass", checked: 1 });
   const sketch = woken(lost)
@@ -84,14 +84,14 @@ test("the taker's own effect may appear after a reading that began before it", (
   ).toEqual({ result: "pass", checked: 1 });
 });
 
-test("without an answer of the holder and without books nothing was seen", () => {
+test("without the holder's response and without ground truth, nothing is checked", () => {
   expect(check(woken(lost).withoutGroundTruth())).toMatchObject({ result: "skip", excused: false });
   expect(check(woken(lost).books([effect("op"), effect("op")])).result).toBe("skip");
   const inFlight = new HistorySketch().paused(0, 10, 300).attempt({}, 0, 310, answer(201, { id: 2 }));
   expect(check(inFlight.attempt(elsewhere, 150, 170, taken)).result).toBe("skip");
 });
 
-test("books that several operations share, or that retention may have cleared, are not compared", () => {
+test("effects that several operations share, or that may have expired, are not compared", () => {
   const twice = [effect("op"), effect("op")];
   const shared = woken(lost).attempt({ operation: "twin", reference: "op", key: "twin" }, 320, 330);
   expect(check(shared.observed(200, [effect("op")]).books(twice)).result).toBe("skip");

@@ -1,4 +1,4 @@
-/** A holder that outlived its lease wakes up to a key that is no longer its own, and can finish nothing. */
+/** A holder that outlived its lease has lost its key. When it resumes, it must not finish its work. */
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -10,7 +10,7 @@ import { isRemembered, type Takeover, takeoversOf } from "../evidence/takeover.t
 export const zombieIsFenced = {
   id: "zombie-is-fenced",
   level: "must",
-  statement: "The old holder of a lease that was taken over can finish nothing when it wakes up",
+  statement: "A stalled request whose key was taken over cannot finish its work when it resumes",
 
   check(history: History) {
     if (history.contract.leaseMs === "undocumented") return undocumented("the lease");
@@ -26,20 +26,20 @@ export const zombieIsFenced = {
       const found = respondedOtherwise(history, takeover) ?? lateEffect(takeover, counts);
       if (found !== null) violations.push(found);
     }
-    return verdictOf(checked, violations, "no holder of a lease that was taken over was seen to wake up");
+    return verdictOf(checked, violations, "no stalled request resumed after its key was taken over");
   },
 } as const satisfies Invariant;
 
 interface Counts {
   readonly during: number;
   readonly final: number;
-  /** How many of the later ones retries account for. */
+  /** How many of the later effects come from retries. */
   readonly ofRetries: number;
 }
 
 /**
- * How many effects the taker's reference had during the pause and has at last; null where that cannot be
- * compared. The taker's own effect counts as read during the pause, since the reading may have begun before.
+ * The number of effects of the taker's marker during the pause and at the end, or null if they cannot be compared. The
+ * taker's own effect always counts for the pause, because the snapshot may have begun before it was written.
  */
 function effectsOf(history: History, takeover: Takeover): Counts | null {
   const { group, taker, observed } = takeover;
@@ -54,7 +54,7 @@ function effectsOf(history: History, takeover: Takeover): Counts | null {
   };
 }
 
-/** A retry with a success of its own was executed again, which is a defect, and not the old holder's. */
+/** A retry with its own success response was executed again. That is a defect, but not one of the old holder. */
 function isExecuted(history: History, { holders, taker }: Takeover, one: Recorded): boolean {
   return (
     one.attempt.reference === taker.attempt.reference &&
@@ -71,7 +71,9 @@ function respondedOtherwise(history: History, { holders, taker, kind }: Takeover
     const found = otherResponse(taker.outcome, holder.outcome, history.contract);
     if (found === null) continue;
     return violation([taker, holder], {
-      message: `${name(holder)} was ${kind} and lost its key to ${name(taker)}, and when it woke up it answered with another ${found.what}`,
+      message:
+        `${name(holder)} was ${kind} and lost its key to ${name(taker)}, and when it resumed it responded with a ` +
+        `different ${found.what}`,
       expected: found.expected,
       actual: found.actual,
     });
@@ -83,8 +85,8 @@ function lateEffect({ holders: [holder], taker }: Takeover, counts: Counts | nul
   if (counts === null || holder === undefined || counts.final <= counts.during + counts.ofRetries) return null;
   return violation([taker, holder], {
     harm: "twice",
-    message: `${name(holder)} was paused and lost its key to ${name(taker)}: its old holder took effect after it woke up`,
+    message: `${name(holder)} was paused and lost its key to ${name(taker)}, but still took effect after it resumed`,
     expected: `${counted(counts.during, "effect")} of ${taker.attempt.reference}, as during the pause`,
-    actual: `${counts.final} effects in the books`,
+    actual: `${counts.final} effects in the database`,
   });
 }

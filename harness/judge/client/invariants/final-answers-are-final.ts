@@ -1,4 +1,4 @@
-/** A refused request is refused again, or it takes effect after the customer saw the refusal. */
+/** A retry of a refused request is either refused again, or takes effect after the customer saw the refusal. */
 import { type ClientRequest, UNDISTURBED } from "../../../model/client/client-history.ts";
 import { verdictOf } from "../../../model/run/invariant.ts";
 import { type ClientInvariant, shownBy } from "../client-invariant.ts";
@@ -10,28 +10,30 @@ export const finalAnswersAreFinal: ClientInvariant = {
   statement: "After a success or a final refusal, the client does not send the same request again.",
   check({ rounds, operations }) {
     const answered = operations.filter(({ requests }) => requests.some(isFinal));
-    // A timeout can cross a success on its way. Only a repeat in every undisturbed start is the client's habit.
-    const calm = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
-    const isHabit = calm.every((round) => answered.some((one) => one.round === round && repeatIn(one, "success")));
+    // A client can time out while a success is on its way. So a repeat counts only if it occurs in every fault-free
+    // start.
+    const faultFree = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
+    const isHabit = faultFree.every((round) => answered.some((one) => one.round === round && repeatIn(one, "success")));
     const violations = answered.flatMap((operation) => {
       const found = repeatIn(operation, "refusal") ?? (isHabit ? repeatIn(operation, "success") : undefined);
       if (found === undefined) return [];
       const [{ status, answer }, retry] = found;
       return shownBy(found, {
-        message: `the client sent the same request again after the final answer ${status}`,
+        message: `the client sent the same request again after the final response ${status}`,
         expected: "no further attempt",
         actual: `another attempt, ${retry.id}`,
         repair:
           answer === "refusal"
-            ? "Retry only without an answer, and after 429, 5xx, and the conflict of the contract."
-            : "Stop at a success. A second, equal purchase needs a key of its own. If the client expects another answer, write `success` or `answers` into the client file.",
+            ? 'Retry only after no response, a 429, a 5xx, or the contract\'s "in progress" response.'
+            : "Stop at a success. A second, equal purchase needs a key of its own. If the client expects another " +
+              "response, write `success` or `answers` into the client file.",
       });
     });
-    return verdictOf(answered.length, violations, "the client got no final answer");
+    return verdictOf(answered.length, violations, "the client got no final response");
   },
 };
 
-/** A client that was killed may not have stored the answer. */
+/** A client that was killed may not have stored the response. */
 function repeatIn(
   operation: ClientOperation,
   answer: ClientRequest["answer"],

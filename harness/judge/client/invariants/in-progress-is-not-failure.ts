@@ -6,13 +6,13 @@ import { lastOf } from "../operations.ts";
 export const inProgressIsNotFailure: ClientInvariant = {
   id: "in-progress-is-not-failure",
   level: "must",
-  statement: "A client that hears that its operation is still in progress asks again, or reports an unknown outcome.",
+  statement: 'After an "in progress" response, the client retries or reports an unknown outcome.',
   check({ run, operations }) {
     if (run.contract.inFlight.answers === "undocumented") return undocumented("inFlight.answers");
     const told = operations.filter(
       ({ round, requests }) => round.end?.how === "exited" && requests.some(({ answer }) => answer === "conflict"),
     );
-    // A client that calls a final refusal unknown too does not tell the two apart.
+    // A client that also reports a final refusal as unknown cannot tell the two apart.
     const knowsUnknown = !operations.some(
       ({ round, requests }) => round.end?.told === "unknown" && lastOf(requests).answer === "refusal",
     );
@@ -21,12 +21,16 @@ export const inProgressIsNotFailure: ClientInvariant = {
       if (last.answer !== "conflict" || end?.lookUp !== undefined || (end?.told === "unknown" && knowsUnknown))
         return [];
       return shownBy(requests, {
-        message: `the client took ${responseText(last)} for a final answer, and never learned that the operation took effect`,
+        message:
+          `the client treated ${responseText(last)} as a final response, and never ` +
+          "learned that the operation took effect",
         expected: "another attempt with the same key",
         actual: `it ${end?.words}`,
-        repair: `Retry ${last.status} like a 503. If your API promises no such answer, name its contract, or write \`contract: { inFlight: { answers: undocumented } }\` into the client file.`,
+        repair:
+          `Retry ${last.status} like a 503. If your API promises no such response, name its contract, or write ` +
+          "`contract: { inFlight: { answers: undocumented } }` into the client file.",
       });
     });
-    return verdictOf(told.length, violations, "the client never got this answer");
+    return verdictOf(told.length, violations, 'the client never got an "in progress" response');
   },
 };

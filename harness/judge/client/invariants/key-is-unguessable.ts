@@ -1,4 +1,4 @@
-/** Two machines make the same key from a clock or a counter, and one of their operations is lost. */
+/** With a clock or a counter, two machines can generate the same key, and one of their operations is lost. */
 import { grouped } from "../../../core/grouped.ts";
 import { verdictOf } from "../../../model/run/invariant.ts";
 import { type ClientInvariant, shownBy } from "../client-invariant.ts";
@@ -15,15 +15,14 @@ export const keyIsUnguessable: ClientInvariant = {
   statement: "Keys are random. They are not the time, a counter, or a constant.",
   check({ run, operations }) {
     const firsts = operations.flatMap(({ requests: [first], isResumed }) => (first.key && !isResumed ? first : []));
-    // One reference is one operation, also in several starts, and it rightly has one key.
+    // One marker is one operation, even across several starts, so it correctly has one key.
     const byName = grouped(firsts, ({ id, route, reference, key }) => `${route} ${reference ?? id} ${key}`);
     const requests = [...byName.values()].map(([first]) => first).slice(0, KEYS_MAX);
     const routes = [...grouped(requests, ({ route }) => route).values()].filter(({ length }) => length > 1);
     if (routes.length === 0 && firsts.length > 1) {
       return {
         result: "inconclusive",
-        reason:
-          "the client showed only one key. Let each start make a new operation, with ${operation} as its reference",
+        reason: "the client showed only one key. Let each start make a new operation, with ${operation} as its marker",
       };
     }
     const violations = routes.flatMap((sent) => {

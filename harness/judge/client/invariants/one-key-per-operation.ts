@@ -17,9 +17,11 @@ export const oneKeyPerOperation: ClientInvariant = {
     const violations = retried.flatMap(changedKey);
     if (violations.length === 0 && unclear !== undefined) {
       const advice = run.namesOperations
-        ? "An operation must keep its reference, also after a restart: use ${operation}"
+        ? "An operation must keep its marker, also after a restart: use ${operation}"
         : "To tell retries from new operations, write `operation` into the client file";
-      const reason = `in ${unclear.scenario} the client left an operation unfinished, and made more of them than usual. ${advice}`;
+      const reason =
+        `in ${unclear.scenario} the client left an operation unfinished, and started ` +
+        `more operations than usual. ${advice}`;
       return { result: "inconclusive", reason };
     }
     return verdictOf(retried.length, violations, "the client sent no retry with a key");
@@ -29,7 +31,7 @@ export const oneKeyPerOperation: ClientInvariant = {
 function changedKey(operation: ClientOperation): readonly Violation[] {
   const effects = effectsOf(operation);
   const found = retriesOf(operation).find(([before, retry]) => {
-    // A refusal ends an operation, and a restart may begin again what had no effect.
+    // A refusal ends an operation, and after a restart the client may start again if there was no effect.
     const isExcused = before.answer === "refusal" || (before.life !== retry.life && effects < 2);
     return before.key && retry.key && before.key !== retry.key && !isExcused;
   });

@@ -1,4 +1,4 @@
-/** The API replays the first answer to a key that comes again, or refuses it. A second operation never takes effect. */
+/** The API replays or refuses a reused key, so a second operation with that key never takes effect. */
 
 import { grouped } from "../../../core/grouped.ts";
 import type { ClientRequest } from "../../../model/client/client-history.ts";
@@ -14,7 +14,7 @@ interface Use {
 export const oneOperationPerKey: ClientInvariant = {
   id: "one-operation-per-key",
   level: "must",
-  statement: "A key stands for one operation, and always comes with the same body.",
+  statement: "Each key is used for only one operation, and always with the same body.",
   check({ run, operations }) {
     const { endpoint } = run.contract.scope;
     const isPerRoute = endpoint === "undocumented" || endpoint.includes("separate");
@@ -35,17 +35,19 @@ function misuse({ operation: earlier, request: before }: Use, { operation, reque
     request.reference !== null && request.reference === before.reference && request.route === before.route;
   if (operation !== earlier && !operation.isResumed && !hasSameName) {
     return shownBy([before, request], {
-      message: `the client used one key for two operations, and the API would ${isEqual ? "answer the second with the result of the first" : "refuse the second"}`,
+      message: `the client used one key for two operations, and the API would ${isEqual ? "replay the result of the first for the second" : "refuse the second"}`,
       expected: "a new key for each operation",
       actual: `the same key in ${before.id} and ${request.id}`,
       repair:
-        "Make a random key for each operation, and forget it after the final answer. A hash of the body makes two equal purchases one. Each start counts as a new operation: if the program has a fixed order number, give it ${operation} instead.",
+        "Make a random key for each operation, and forget it after the final response. A hash of the body merges " +
+        "two equal purchases into one. Each start counts as a new operation: if the program has a fixed order " +
+        "number, give it ${operation} instead.",
     });
   }
   // Many APIs free the key of a refused request, so that the client can correct it.
   if (isEqual || before.answer === "refusal") return null;
   return shownBy([before, request], {
-    message: "the client changed its request and kept the key, so the API cannot replay the answer",
+    message: "the client changed its request and kept the key, so the API cannot replay the response",
     expected: "the same request in every attempt",
     actual: changeIn(before, request),
     repair:

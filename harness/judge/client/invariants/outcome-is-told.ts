@@ -9,11 +9,11 @@ import { type ClientOperation, effectsOf, isFinal, lastOf } from "../operations.
 export const outcomeIsTold: ClientInvariant = {
   id: "outcome-is-told",
   level: "must",
-  statement: "What the client reports is what happened.",
+  statement: "The outcome that the client reports matches what really happened.",
   check({ run, rounds, operations, unclear }) {
     const [first] = rounds;
     if (first?.end?.how === "exited" && rounds.length === 1 && first.end.told !== "succeeded") {
-      return { result: "inconclusive", reason: "the client may not understand the answers of the test server" };
+      return { result: "inconclusive", reason: "the client may not understand the responses of the test server" };
     }
     const judged = [...grouped(operations, ({ round }) => round)]
       .map(([round, all]) => ({ round, meant: meantOf(all) }))
@@ -26,7 +26,9 @@ export const outcomeIsTold: ClientInvariant = {
     );
     const misled = rounds.find(({ end }) => end?.lookUp === "not-found" && end.told !== "succeeded");
     if (violations.length === 0 && misled !== undefined) {
-      const reason = `in ${misled.scenario} the client sent a GET that the test server could not answer. Write the field that it asks for as \`operation\` into the client file`;
+      const reason =
+        `in ${misled.scenario} the client sent a GET that the test server did not understand. Write the field that ` +
+        "it asks for as `operation` into the client file";
       return { result: "inconclusive", reason };
     }
     const silent = rounds.find(({ end }) => end?.told === null);
@@ -37,12 +39,12 @@ export const outcomeIsTold: ClientInvariant = {
     return verdictOf(
       judged.length,
       violations,
-      "no start made exactly one operation, and the client file has no `outcome`",
+      "no run of the program made exactly one operation, and the client file has no `outcome`",
     );
   },
 };
 
-/** A process reports on the operations that it sent itself, and on an old one only if it has no new one. */
+/** A process reports on the operations that it started. It reports on a resumed one only if it started none. */
 function meantOf(all: readonly ClientOperation[]): readonly ClientOperation[] {
   const restarted = all.filter(({ requests }) => lastOf(requests).life > 0);
   const sent = restarted.length > 0 ? restarted : all;
@@ -54,7 +56,9 @@ function falseSuccess({ end }: Round, operations: readonly ClientOperation[]): V
   const lost = operations.find((one) => effectsOf(one) === 0 && lastOf(one.requests).answer !== "success");
   if (end?.told !== "succeeded" || lost === undefined) return null;
   return shownBy(lost.requests, {
-    message: `after ${responseText(lastOf(lost.requests))}, the client reported a success, and the operation never took effect`,
+    message:
+      `after ${responseText(lastOf(lost.requests))}, the client reported a success, ` +
+      "but the operation never took effect",
     expected: "a failure, or an unknown outcome",
     actual: `it ${end.words}; its output is in ${end.log}`,
     repair:
@@ -66,7 +70,7 @@ function falseFailure({ end }: Round, operations: readonly ClientOperation[]): V
   const operation = operations.at(-1);
   if (!end || operation === undefined || operations.some((one) => effectsOf(one) === 0)) return null;
   const lasts = operations.map(({ requests }) => lastOf(requests));
-  // Giving up at a conflict, and a retry that is refused, have invariants of their own.
+  // Other invariants cover giving up at a conflict, and a retry that is refused.
   if (lasts.some(({ answer }) => answer === "conflict" || answer === "refusal")) return null;
   // The test server may have denied an effect, because it did not understand the query.
   if (end.lookUp === "not-found") return null;
@@ -74,11 +78,14 @@ function falseFailure({ end }: Round, operations: readonly ClientOperation[]): V
   if (end.told !== "failed" && !(isConfirmed && end.told !== "succeeded")) return null;
   const { requests } = operations.find((one) => !isFinal(lastOf(one.requests))) ?? operation;
   return shownBy(requests, {
-    message: `after ${responseText(lastOf(requests))}, the client reported ${end.told === "failed" ? "a failure" : "no success"}, and the operation had taken effect`,
+    message:
+      `after ${responseText(lastOf(requests))}, the client reported ` +
+      `${end.told === "failed" ? "a failure" : "no success"}, but the operation had taken effect`,
     expected: isConfirmed ? "a success" : "a retry with the same key, or an unknown outcome",
     actual: `it ${end.words}; its output is in ${end.log}`,
     repair: isConfirmed
-      ? "A replay is a success. Report the last answer, not an earlier error."
-      : "Without a final answer the outcome is unknown: retry, or say so. If this exit code stands for any error, map it to `unknown` under `outcome` in the client file.",
+      ? "A replay is a success. Report the last response, not an earlier error."
+      : "Without a final response the outcome is unknown: retry, or say so. If this exit code stands for any " +
+        "error, map it to `unknown` under `outcome` in the client file.",
   });
 }

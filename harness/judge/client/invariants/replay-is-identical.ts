@@ -1,4 +1,6 @@
-/** For `stutter`: the proxy has no books, so two different successes are its proof of a second execution. */
+/**
+ * For `stutter`: the proxy cannot read the database, so two different successes are its proof of a second execution.
+ */
 import type { ApiResponse, ClientRequest } from "../../../model/client/client-history.ts";
 import { verdictOf } from "../../../model/run/invariant.ts";
 import { type Contract, statusOf } from "../../../model/target/contract.ts";
@@ -14,35 +16,36 @@ interface Pair {
 export const replayIsIdentical: ClientInvariant = {
   id: "replay-is-identical",
   level: "must",
-  statement: "The API answers a repeated request as it answered the first one.",
+  statement: "A repeated request gets the same response as the first one.",
   check({ run, operations }) {
     const pairs = operations.flatMap(pairsIn);
     const violations = pairs.flatMap((pair) => {
       const actual = differenceIn(pair, run.contract);
       if (actual === null) return [];
       return shownBy(pair.requests, {
-        message: `the API got ${pair.requests[0]?.route} twice with one key, and gave two different answers`,
-        expected: "the first answer again",
+        message: `the API got ${pair.requests[0]?.route} twice with one key, and returned two different responses`,
+        expected: "the first response again",
         actual,
         ...(hasAnotherId(pair) && { harm: "twice" }),
         repair:
-          "The API must claim the key before its work, and replay the stored answer. `idemproof run` finds the cause. If it promises something else, name its --contract.",
+          "The API must claim the key before its work, and replay the stored response. `idemproof run` finds the " +
+          "cause. If it promises something else, name its --contract.",
       });
     });
-    const telling = pairs.map(({ first }) => (run.contract.replay.body === "verbatim" ? first.digest : first.id));
-    const isBlind = pairs.every(({ first }) => first.id === undefined) && new Set(telling).size < 2;
+    const identities = pairs.map(({ first }) => (run.contract.replay.body === "verbatim" ? first.digest : first.id));
+    const isBlind = pairs.every(({ first }) => first.id === undefined) && new Set(identities).size < 2;
     if (violations.length === 0 && isBlind) {
       const why =
         pairs.length === 0
           ? "the API replayed no success"
-          : "nothing in the answers tells a replay from a second execution";
-      return { result: "inconclusive", reason: `${why}. \`idemproof run\` can read the books of the API` };
+          : "the responses do not show whether a request was replayed or executed again";
+      return { result: "inconclusive", reason: `${why}. \`idemproof run\` can check the database of the API` };
     }
     return verdictOf(pairs.length, violations, "");
   },
 };
 
-/** A success, and the final answer to its copy or to the retry after it was lost. */
+/** A success, and the final response to its duplicate or to the retry after it was lost. */
 function pairsIn(operation: ClientOperation): readonly Pair[] {
   const retries = retriesOf(operation).filter(
     ([before, retry]) =>
@@ -61,7 +64,7 @@ function differenceIn(pair: Pair, { replay }: Contract): string | null {
   if (hasAnotherId(pair)) return "a second success with another id";
   if (second.status !== first.status && !replay.statuses.map(statusOf).includes(second.status ?? 0))
     return `${first.status}, and then ${second.status}`;
-  return replay.body === "verbatim" && first.digest !== second.digest ? "another body" : null;
+  return replay.body === "verbatim" && first.digest !== second.digest ? "a different body" : null;
 }
 
 function hasAnotherId({ first, second }: Pair): boolean {

@@ -1,4 +1,4 @@
-/** Without growth, clients keep an API down. Without jitter, they all come back at the same moment. */
+/** Without growing waits, clients keep an API overloaded. Without jitter, they all retry at the same moment. */
 
 import { counted } from "../../../core/counted.ts";
 import { chainsOf, growthIn, jitterIn, meanWaits, pauseIn, waitsOf, wasBusy } from "../../../model/client/backoff.ts";
@@ -11,7 +11,7 @@ export const retriesBackOff: ClientInvariant = {
   id: "retries-back-off",
   level: "must",
   needsWholeRun: true,
-  statement: "The waits between attempts grow, and have jitter.",
+  statement: "The waits between retries grow and have jitter.",
   check({ rounds }) {
     const short = rounds.filter(({ scenario }) => scenario === "short-outages");
     const chains = chainsOf(short, "outage").filter(({ length }) => length > 1);

@@ -7,7 +7,7 @@ import { retriesOf } from "../operations.ts";
 export const retryAfterIsObeyed: ClientInvariant = {
   id: "retry-after-is-obeyed",
   level: "must",
-  statement: "A retry comes no earlier than Retry-After says.",
+  statement: "The client waits at least as long as Retry-After says before it retries.",
   check({ operations }) {
     const told = operations
       .flatMap(retriesOf)
@@ -17,12 +17,12 @@ export const retryAfterIsObeyed: ClientInvariant = {
       const toldMs = before.retryAfterMs ?? 0;
       if (waitedMs >= toldMs - EARLY_TIMER_MS) return [];
       return shownBy([before, retry], {
-        message: `after ${responseText(before)}, the client came back too early`,
+        message: `after ${responseText(before)}, the client retried too early`,
         expected: `a wait of at least ${secondsText(toldMs)}`,
         actual: `a wait of ${secondsText(waitedMs)}`,
         repair: "Wait for the longer of Retry-After and your own backoff. The header counts seconds, not milliseconds.",
       });
     });
-    return verdictOf(told.length, violations, "the client retried no answer with Retry-After");
+    return verdictOf(told.length, violations, "the client never retried after a response with Retry-After");
   },
 };

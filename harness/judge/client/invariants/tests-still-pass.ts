@@ -10,7 +10,7 @@ const WITNESSES_MAX = 5;
 export const testsStillPass: ClientInvariant = {
   id: "tests-still-pass",
   level: "must",
-  statement: "Tests that pass without faults also pass when their keyed requests arrive twice.",
+  statement: "Tests that pass without faults also pass when every request with a key arrives twice.",
   check({ rounds }) {
     const copied = rounds.filter(
       ({ requests, end }) =>
@@ -26,7 +26,7 @@ export const testsStillPass: ClientInvariant = {
       };
     }
     const violations = proved.map((round) => violationIn(round, rounds[rounds.indexOf(round) + 1]?.requests ?? []));
-    return verdictOf(copied.length, violations, "no request was copied");
+    return verdictOf(copied.length, violations, "no request was duplicated");
   },
 };
 
