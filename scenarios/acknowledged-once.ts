@@ -1,7 +1,7 @@
 /**
- * Something fails at the end of the transaction. One client that has its success does not ask again, and another one
- * does. An operation without a failpoint there is struck by the database, which refuses each write and each commit in
- * turn: one of them is the end of the transaction.
+ * The end of the transaction fails. Of the clients that got a success, some retry and some do not. If an operation has
+ * no failpoint there, the database rejects each write and each commit in turn: one of them is the end of the
+ * transaction.
  */
 
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -12,15 +12,16 @@ import { failpoint, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 
 const PHASE = "before-commit";
-/** Each sample is one client that asks again, or one that does not. */
+/** Each sample is one client that retries, or one that does not. */
 const SAMPLES_MAX = 2;
 const REFUSED_WRITES = both(REFUSABLE_WRITES, SHORT_LEASE);
 
 const scenario: Scenario = {
   id: "acknowledged-once",
-  title: "Success before a failing commit",
+  title: "The commit fails at the end of a request",
   requirement:
-    "A success is sent only after its commit: the effect and the record exist, and a retry gets the same answer",
+    "The service sends a success only after the commit: the effect and the key record " +
+    "exist, and a retry gets the same response",
   exercises: ["acknowledged-effect-exists", "atomic-record-and-effect", "replay-is-identical"],
   faulty: true,
   isLong: true,
@@ -54,12 +55,12 @@ const scenario: Scenario = {
   },
 };
 
-/** Clients that have a success do not ask again, except some clients of the first endpoint. */
+/** Clients that got a success do not retry, except some clients of the first endpoint. */
 function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): readonly Step[] {
   return [
     ...endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, (plans) => untilResponse(plans, []), "once")),
-    // They ask again at once. Where errors are stored, the other operations take a whole retention to get their
-    // answers.
+    // These retry at once. Only one endpoint does, because a stored error delays the final response by a whole
+    // retention.
     ...endpoints
       .slice(0, 1)
       .flatMap((endpoint) =>
@@ -77,7 +78,7 @@ function untilResponse(attempts: readonly AttemptPlan[], meanwhile: readonly Ste
   return [{ do: "observe" }, ...meanwhile, { do: "persist", attempts, only: "unanswered" }, { do: "observe" }];
 }
 
-/** The books are read at once: after a lease, somebody could have taken the key over and repaired the damage. */
+/** Reads the database at once: after the lease, another request could take over the key and repair the damage. */
 function firedAndRead(attempts: readonly AttemptPlan[]): readonly Step[] {
   if (attempts.length === 0) return [];
   return [

@@ -4,12 +4,12 @@
  */
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { CALLS } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "calls-one-at-a-time",
-  title: "Calls of one operation at a time",
+  title: "Outbound calls, one operation at a time",
   requirement: "A retry or a duplicate makes no second call to a dependency",
   exercises: ["one-downstream-operation"],
   // It injects no fault, but needs an environment without the requests of other scenarios.
@@ -26,7 +26,7 @@ const scenario: Scenario = {
           const raced = { ...retried, operation: `${endpoint}-raced-${sample}` };
           return [
             { do: "send", attempts: copies(1 + replicas, retried) },
-            { do: "burst", gate: storeProxyOf(context, sample), attempts: copies(bursts[1] ?? bursts[0], raced) },
+            { do: "burst", gate: barrierOf(context, sample), attempts: copies(bursts[1] ?? bursts[0], raced) },
             { do: "persist", attempts: [raced] },
           ];
         }).flat(),

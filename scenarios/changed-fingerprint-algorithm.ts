@@ -1,7 +1,7 @@
 /**
- * A deployment changes the fingerprint algorithm, one replica after the other, and is then rolled back. So two attempts
- * of one client can meet different algorithms. Some of the keys are answered by then. Others are in flight, left by a
- * frozen holder, or held because the processor fell silent. The target must still see that the requests are the same.
+ * A deployment changes the fingerprint algorithm one replica at a time, and is then rolled back. So two attempts of one
+ * client can meet different algorithms. Some keys are completed by then. Others are in flight, left by a frozen holder,
+ * or held because the processor does not respond. The target must still see that the requests are the same.
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -18,14 +18,15 @@ import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 const FIRST = 1;
 const LATER = 0;
 const KEYS = 4;
-/** A client does not wait longer for an answer that depends on the processor. */
-const PATIENCE_MS = 450;
+/** The client's timeout for a request that waits for the processor. */
+const CLIENT_TIMEOUT_MS = 450;
 
 const scenario: Scenario = {
   id: "changed-fingerprint-algorithm",
   title: "A new fingerprint algorithm between two retries",
   requirement:
-    "A retry that meets another version of the target is still the same request, and another payload still is not",
+    "After a deployment changes the fingerprint algorithm, a retry still counts as the same " +
+    "request and a different payload does not",
   exercises: [
     "replay-is-identical",
     "once-completed-always-completed",
@@ -51,7 +52,7 @@ const scenario: Scenario = {
       numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const otherPayloads = (attempts: readonly AttemptPlan[]): readonly AttemptPlan[] =>
       endpoint.fields.length === 0 ? [] : attempts.map(withOtherPayload);
-    // Each group lives through one restart only, so that its answers are still within their retention.
+    // Each group lives through one restart only, so that its responses are still within their retention.
     const before = many("before");
     const respondedByNew = many("answered-by-new");
     const respondedByOld = many("answered-by-old");
@@ -110,7 +111,7 @@ function unfinished(
     { do: "persist", attempts: onReplica(FIRST, inFlight) },
     { do: "join" },
     ...underFaults(processorWill({ do: "stall-after" }, held), [
-      ...started(onReplica(LATER, abortedAfter(PATIENCE_MS, held))),
+      ...started(onReplica(LATER, abortedAfter(CLIENT_TIMEOUT_MS, held))),
       { do: "join" },
     ]),
     ...(context.canPause ? frozenHolder(slowly(frozen), [...frozen, ...held], slowMs) : []),

@@ -1,8 +1,8 @@
 /**
- * The processor does not say what became of a charge until retention has expired, while the target deletes old keys. A
- * key whose operation may have been executed must stay: without it, nothing would explain the charge, and the next
- * request with that key would charge again. Some clients ask again when the processor answers. Others have given up,
- * and the target has to finish their operations without them.
+ * The processor does not report the outcome of a charge until the retention has expired, while the target deletes old
+ * keys. The target must keep a key whose operation may have been executed. Otherwise it has no record of the charge,
+ * and the next request with that key charges again. Some clients retry when the processor responds. Others have given
+ * up, and the target has to finish their operations without them.
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
@@ -20,16 +20,18 @@ const RETENTION_MS_MAX = 10_000;
 const KEYS = 3;
 /** The processor stays silent this long after retention, so that the cleanup runs meanwhile. */
 const SILENT_MS = 1_000;
-/** The processor has answered by then. */
+/** The processor has responded by then. */
 const RESPONDED_MS = 300;
-/** Enough for a reconciler that waits longer after each look. */
+/** Long enough for a reconciler with backoff. */
 const RECONCILED_MS = 4_000;
-const PATIENCE_MS = 3_000;
+const CLIENT_TIMEOUT_MS = 3_000;
 
 const scenario: Scenario = {
   id: "cleanup-against-held-key",
-  title: "Cleanup of a key that is still held",
-  requirement: "A key whose operation may have been executed is kept until the outcome is known, however old it is",
+  title: "Cleanup runs while an outcome is still unknown",
+  requirement:
+    "If an operation may have been executed, the service keeps its key until the " +
+    "outcome is known, even beyond retention",
   exercises: ["every-key-resolves"],
   isBackground: true,
   isLong: true,
@@ -46,7 +48,7 @@ const scenario: Scenario = {
     return [
       ...warmUp(context, endpoint.name),
       ...underFaults(processorWill({ do: "late", ms: retentionMs + SILENT_MS }, all), [
-        { do: "start", attempts: abortedAfter(PATIENCE_MS, all) },
+        { do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS, all) },
         { do: "wait", ms: retentionMs + SILENT_MS + RESPONDED_MS },
         { do: "persist", attempts: askedAgain },
         { do: "send", attempts: askedAgain },

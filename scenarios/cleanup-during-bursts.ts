@@ -1,4 +1,4 @@
-/** The target deletes expired records while new claims stand next to them. */
+/** The target deletes expired records while new requests claim keys. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, numbered, times } from "../harness/plan/attempts.ts";
@@ -16,7 +16,7 @@ const EXPIRING_KEYS = 100;
 const scenario: Scenario = {
   id: "cleanup-during-bursts",
   title: "Cleanup during bursts",
-  requirement: "The removal of expired records never frees a key that is in use and never disturbs a race",
+  requirement: "Deleting expired keys never frees a key that is in use, and never breaks concurrent duplicates",
   exercises: ["at-most-one-effect", "duplicates-cause-no-server-error"],
   isBackground: true,
   needs: [SLOW, retentionUpTo(RETENTION_MS_MAX)],

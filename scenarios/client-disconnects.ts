@@ -1,16 +1,16 @@
-/** The client hangs up while the handler is at work and asks again later, as a client behind a timeout does. */
+/** The client disconnects while the handler is running and retries later, as it would after a timeout. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { SLOW } from "../harness/plan/needs.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const scenario: Scenario = {
   id: "client-disconnects",
-  title: "The client disconnects while the handler is at work",
-  requirement: "A request whose client hung up takes effect at most once, and a retry gets its answer",
+  title: "The client disconnects while the handler is running",
+  requirement: "If the client disconnects, the request takes effect at most once, and a retry gets its response",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"],
   isBackground: true,
   needs: [SLOW],
@@ -26,12 +26,12 @@ const scenario: Scenario = {
       (attempt, index): AttemptPlan => ({
         ...attempt,
         condition: "slow",
-        // At four moments, from soon after the start to shortly before the answer.
+        // At four moments, from soon after the start to shortly before the response.
         abortAfterMs: Math.ceil((endpoint.slowMs * (1 + (index % 4))) / 5),
       }),
     );
     return [
-      { do: "burst", gate: storeProxyOf(context, 0), attempts: aborted },
+      { do: "burst", gate: barrierOf(context, 0), attempts: aborted },
       { do: "persist", attempts },
       { do: "wait", ms: endpoint.slowMs },
       { do: "send", attempts },

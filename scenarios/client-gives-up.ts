@@ -1,8 +1,7 @@
 /**
- * The processor has decided, the target fails before it records the outcome, and the client never asks again. The
- * charge must not depend on a client that has left: however far the operation had come, the target's reconciler has to
- * finish it, as a retry would have done. Only the declined operations are requested again, to see that they stay
- * declined.
+ * The processor has charged or declined, the target fails before it records that, and the client never retries. The
+ * target's reconciler must finish the operation from any phase, as a retry would have done. Only the declined
+ * operations are sent again, to check that they stay declined.
  */
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
@@ -16,13 +15,10 @@ import { warmUp } from "../harness/plan/warm-up.ts";
 /** From the processor's decision to the commit that records it. */
 const PHASES = ["downstream-called", "outcome-recorded", "before-completion", "before-commit"];
 const RECONCILING = "reconciling";
-/**
- * After a lease has expired, a reconciler has looked at the key within this time, even one that waits longer after each
- * look.
- */
+/** A reconciler checks the key within this time after its lease has expired, even one with backoff. */
 const RECONCILED_MS = 2_500;
-/** A client does not wait longer for its first answer. The target has given up on the processor by then. */
-const PATIENCE_MS = 600;
+/** The client's timeout for its first response. The target's call to the processor has timed out by then. */
+const CLIENT_TIMEOUT_MS = 600;
 /** The processor takes this much longer than a lease, so that a retry comes in between. */
 const BEYOND_LEASE_MS = 1_000;
 const RETRIES = 4;
@@ -31,7 +27,9 @@ const BETWEEN_RETRIES_MS = 100;
 const scenario: Scenario = {
   id: "client-gives-up",
   title: "The client gives up after the downstream call",
-  requirement: "An operation that the processor has decided is finished even if no client ever asks again",
+  requirement:
+    "After the payment processor has charged or declined, the service finishes the " +
+    "operation even if the client never retries",
   exercises: ["one-downstream-operation"],
   isBackground: true,
   isLong: true,
@@ -40,7 +38,8 @@ const scenario: Scenario = {
     endpointNeed(
       "a failpoint `reconciling`",
       isReconciled,
-      `no operation that calls the lab's processor has a failpoint ${RECONCILING}, which says that the target finishes operations without their clients (operations.<name>.failpoints)`,
+      `no operation that calls the test processor has a failpoint ${RECONCILING}, which shows that the target ` +
+        "finishes abandoned operations in the background (operations.<name>.failpoints)",
     ),
     SHORT_LEASE,
   ],
@@ -77,12 +76,12 @@ function isReconciled({ isDownstream, phases }: Endpoint): boolean {
   return isDownstream && phases.includes(RECONCILING);
 }
 
-/** The retries take the key over while the processor is still at work, and fail before they ask it. */
+/** The retries take over the key while the processor is still working, and fail before they query it. */
 function failedRetries(attempt: AttemptPlan, leaseMs: number): readonly Step[] {
   return underFaults(processorWill({ do: "late", ms: leaseMs + BEYOND_LEASE_MS }, [attempt]), [
-    { do: "start", attempts: abortedAfter(PATIENCE_MS, [attempt]) },
+    { do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS, [attempt]) },
     { do: "join" },
-    { do: "wait", ms: Math.max(0, leaseMs - PATIENCE_MS) },
+    { do: "wait", ms: Math.max(0, leaseMs - CLIENT_TIMEOUT_MS) },
     ...times(RETRIES, (): readonly Step[] => [
       { do: "wait", ms: BETWEEN_RETRIES_MS },
       { do: "send", attempts: [{ ...attempt, condition: "fails" }] },

@@ -1,6 +1,6 @@
 /**
  * The client's own network fails during a request: it is late, slow, sent in pieces, reset before or after the request
- * was executed, cut short, or silent. The client cannot know what happened, so it asks again over a working connection.
+ * was executed, cut short, or silent. The client cannot know what happened, so it retries over a working connection.
  */
 import { NETWORK_FAULTS, type NetworkFault } from "../harness/model/run/fault.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -8,14 +8,15 @@ import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
 import { link } from "../harness/plan/needs.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
-/** A client does not wait longer for an answer that may never come. */
-const PATIENCE_MS = 500;
+/** The client's timeout for a response that may never come. */
+const CLIENT_TIMEOUT_MS = 500;
 const FAULTY_REPLICA = 0;
 
 const scenario: Scenario = {
   id: "client-network",
-  title: "Faults of the client's network",
-  requirement: "A client that lost its answer gets it when it asks again, and the operation took effect once",
+  title: "The client's network fails",
+  requirement:
+    "If the network loses a request or its response, a retry gets the response, and the operation takes effect once",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"],
   faulty: true,
   isLong: true,
@@ -33,7 +34,7 @@ const scenario: Scenario = {
 };
 
 /**
- * The clients ask again after each fault: with a short retention, the first answers would expire before the last fault.
+ * The clients retry after each fault: with a short retention, the first responses would expire before the last fault.
  */
 function underFault({ endpoints, callers }: PlanContext, fault: NetworkFault): readonly Step[] {
   const attempts = endpoints.map(
@@ -44,7 +45,7 @@ function underFault({ endpoints, callers }: PlanContext, fault: NetworkFault): r
       ...attempt,
       replica: FAULTY_REPLICA,
       throughLink: true,
-      abortAfterMs: PATIENCE_MS,
+      abortAfterMs: CLIENT_TIMEOUT_MS,
     }),
   );
   return [

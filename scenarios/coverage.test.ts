@@ -66,7 +66,7 @@ test.each([1_000, 60_000, U] as const)("a quick run has the core at every operat
       ]),
       "charge anywhere: the processor declines",
       "charge anywhere: the processor fails after it has charged",
-      "charge anywhere: the processor charges and never answers",
+      "charge anywhere: the processor charges and never responds",
     ]),
   );
 });

@@ -1,4 +1,4 @@
-/** The database crashes and recovers. Some operations were answered before, and one was still at work. */
+/** The database crashes and recovers. Some operations were completed before, and one is still running. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, slowly, started } from "../harness/plan/attempts.ts";
@@ -8,14 +8,14 @@ import { POSTGRES } from "../harness/plan/needs.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const PHASE = "claimed";
-/** Longer than a recovery takes, so that the operation at this phase goes on with a database that is back. */
+/** Longer than a recovery, so that the operation continues after the database is back. */
 const LATE_MS = 400;
 const LAST_RESPONDED = 5;
 
 const scenario: Scenario = {
   id: "database-crash",
-  title: "The database crashes after the answers",
-  requirement: "A retry after a crash of the database gets the answer from before the crash, and executes nothing",
+  title: "The database crashes after the responses",
+  requirement: "After a database crash, a retry gets the response from before the crash and is not executed again",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "once-completed-always-completed"],
   faulty: true,
   isLong: true,
@@ -24,36 +24,37 @@ const scenario: Scenario = {
     need(
       "`--database embedded`",
       ({ canCrashDatabase }) => canCrashDatabase,
-      "only the lab's own database server can be crashed (--database embedded)",
+      "Idemproof can crash only a database server that it starts itself (--database embedded)",
     ),
   ],
 
   plan(context) {
     const { callers, endpoints, samples } = context;
     const caller = callers[0];
-    const answered = endpoints.flatMap(({ name }) => numbered(samples, { operation: name, endpoint: name, caller }));
+    const completed = endpoints.flatMap(({ name }) => numbered(samples, { operation: name, endpoint: name, caller }));
     // Sent right before the crash: a commit that was acknowledged before it reached the disk is lost.
     const lastResponded = numbered(LAST_RESPONDED, { operation: "last-answered", endpoint: endpoints[0].name, caller });
-    const before = [...answered, ...lastResponded];
+    const before = [...completed, ...lastResponded];
     const slow = slowEndpoint(context);
-    const atWork: readonly AttemptPlan[] = slow === null ? [] : [{ operation: "at-work", endpoint: slow.name, caller }];
-    const held = slow?.phases.includes(PHASE) ? placedAt(PHASE, { fault: "delay", ms: LATE_MS }, atWork) : [];
+    const running: readonly AttemptPlan[] =
+      slow === null ? [] : [{ operation: "at-work", endpoint: slow.name, caller }];
+    const held = slow?.phases.includes(PHASE) ? placedAt(PHASE, { fault: "delay", ms: LATE_MS }, running) : [];
     return [
-      { do: "persist", attempts: answered },
+      { do: "persist", attempts: completed },
       ...underFaults(held, [
-        ...started(slowly(atWork)),
+        ...started(slowly(running)),
         ...(held.length > 0 ? [{ do: "until-struck" } as const] : []),
         ...(held.length === 0 && slow !== null ? [{ do: "wait", ms: Math.ceil(slow.slowMs / 2) } as const] : []),
         { do: "send", attempts: lastResponded },
         { do: "during", fault: { fault: "database-crash" }, steps: [] },
         { do: "join" },
       ]),
-      // The books right after the recovery, before any client asks again.
+      // Reads the database right after the recovery, before any client retries.
       { do: "observe" },
       { do: "persist", attempts: before },
       { do: "send", attempts: before },
       // This one comes last: its key may stay claimed for longer than the retention of the others.
-      ...(atWork.length > 0 ? [{ do: "persist", attempts: atWork } as const] : []),
+      ...(running.length > 0 ? [{ do: "persist", attempts: running } as const] : []),
       { do: "observe" },
     ];
   },

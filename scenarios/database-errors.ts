@@ -1,7 +1,7 @@
 /**
- * The database refuses a statement, because the transaction cannot be serialized, ends in a deadlock, or took too long.
- * Or it does not answer for a while, so that every connection of the pool is busy. The errors strike the first
- * statement that writes, and also the phases of a target that has failpoints.
+ * The database rejects a statement with a serialization failure, a deadlock, or a timeout. Or it does not respond for a
+ * while, so that every connection of the pool is busy. The errors are injected at the first write, and also at the
+ * phases of a target that has failpoints.
  */
 
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -20,14 +20,14 @@ const EXHAUSTED_MS = 300;
 const placed = faultsAt({
   id: "database-errors",
   phases: ["claimed", "intent-recorded", "before-completion", "before-commit"],
-  when: "that the database reports",
+  when: "reported by the database",
   cells: databaseErrorCells,
   together: true,
 });
 
 const scenario: Scenario = {
   ...placed,
-  requirement: "A statement that the database refuses has no effect, and a client that retries gets its answer",
+  requirement: "A statement that the database rejects has no effect, and a client that retries gets a final response",
   needs: [POSTGRES],
 
   plan(context) {

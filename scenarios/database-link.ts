@@ -5,7 +5,7 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "database-link",
   phases: ["before-claim", "claimed", "before-completion", "before-commit"],
-  when: "of the link to the database",
+  when: "on the database connection",
   cells: databaseLinkCells,
   link: "database",
   together: true,

@@ -1,4 +1,4 @@
-/** The processor declines a charge, and the client asks again. */
+/** The processor declines a charge, and the client retries. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
@@ -12,7 +12,7 @@ const REPLICA = 0;
 const scenario: Scenario = {
   id: "declined-charge",
   title: "Declined charge",
-  requirement: "A decline is the operation's final answer: every retry gets it again, and nothing is charged",
+  requirement: "A decline is final: every retry gets the same decline, and nothing is charged",
   exercises: ["error-policy-is-kept", "one-downstream-operation", "no-blind-reexecution"],
   faulty: true,
   isLong: true,

@@ -1,4 +1,4 @@
-/** The client hangs up while the processor handles its charge, and retries at once. */
+/** The client disconnects while the processor handles its charge, and retries at once. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
@@ -9,13 +9,14 @@ import { PROCESSOR } from "../harness/plan/needs.ts";
 
 /** The processor takes this long. Most callers of a processor wait longer. */
 const CALL_MS = 250;
-/** The client hangs up in the middle of the call, even if the call began late. */
-const PATIENCE_MS = 150;
+/** The client disconnects in the middle of the call, even if the call began late. */
+const CLIENT_TIMEOUT_MS = 150;
 
 const scenario: Scenario = {
   id: "disconnect-during-call",
   title: "The client disconnects during the downstream call",
-  requirement: "A client that hangs up during the downstream call and retries at once does not cause a second call",
+  requirement:
+    "If the client disconnects during the downstream call and retries at once, the service makes no second call",
   exercises: ["one-downstream-operation", "no-blind-reexecution", "at-most-one-effect", "every-key-resolves"],
   faulty: true,
   isLong: true,
@@ -27,7 +28,7 @@ const scenario: Scenario = {
     const attempts = numbered(samples, { operation: "aborted", endpoint: endpoint.name, caller: callers[0] });
     return [
       ...underFaults(processorWill({ do: "late", ms: CALL_MS }, attempts), [
-        { do: "start", attempts: abortedAfter(PATIENCE_MS, attempts) },
+        { do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS, attempts) },
         { do: "join" },
         { do: "persist", attempts },
       ]),

@@ -1,15 +1,15 @@
-/** The control group: many different operations at once that have nothing to do with each other. */
+/** The control group: many unrelated operations at once. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 
 /** The target executes every operation of such a burst, so there are fewer of these bursts. */
 const ROUNDS_PER_BURST = 10;
 
 const scenario: Scenario = {
   id: "distinct-keys-at-once",
-  title: "Distinct keys at once",
+  title: "Concurrent requests with different keys",
   requirement: "Requests with different keys are all executed, even if their bodies are equal or empty",
   exercises: ["acknowledged-effect-exists", "distinct-keys-stay-distinct", "duplicates-cause-no-server-error"],
 
@@ -18,7 +18,7 @@ const scenario: Scenario = {
     const size = bursts.at(-1) ?? 2;
     const many = (round: number, kind: string, shared: Partial<AttemptPlan>): Step => ({
       do: "burst",
-      gate: storeProxyOf(context, round),
+      gate: barrierOf(context, round),
       attempts: times(size, (number) => ({
         operation: `${kind}-r${round}-k${number}`,
         endpoint: endpoints[0].name,

@@ -1,4 +1,4 @@
-/** Duplicates that arrive while the first request is still at work. No other moment of a key lasts as long. */
+/** Duplicates arrive while the first request is still running. This is the longest window for a race. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
@@ -12,8 +12,8 @@ const KEYS_AT_ONCE = 5;
 
 const scenario: Scenario = {
   id: "duplicates-against-slow-handler",
-  title: "Duplicates against a slow handler",
-  requirement: "While a request is in flight its duplicates are told to wait, and none of them is executed",
+  title: "Duplicates while a slow request is running",
+  requirement: "While a request is running, its duplicates must wait and are not executed",
   exercises: [
     "at-most-one-effect",
     "conflict-only-while-in-flight",

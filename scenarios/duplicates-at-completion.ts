@@ -1,7 +1,7 @@
 /**
- * Duplicates that arrive at the moment at which the first request finishes. Between "in flight" and "finished" a key
- * layer may have a gap: it finds no stored answer, then gets the lock that was released meanwhile, and does not look
- * again. Many keys finish together, so that some duplicate hits the gap.
+ * Duplicates arrive just as the first request finishes. An idempotency layer may have a race there: it finds no stored
+ * response, then gets the lock that was just released, and does not check again. Many keys finish together, so that
+ * some duplicate hits that window.
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -26,16 +26,16 @@ const BETWEEN_WAVES_MS = 20;
 
 const scenario: Scenario = {
   id: "duplicates-at-completion",
-  title: "Duplicates at the moment of completion",
+  title: "Duplicates just as the first request finishes",
   requirement:
-    "A duplicate that arrives as the first request finishes is told to wait or gets the answer, and nothing else",
+    'A duplicate that arrives just as the first request finishes gets either "in progress" or the stored response',
   exercises: ["at-most-one-effect", "replay-is-identical", "duplicates-get-a-promised-answer"],
   needs: [SLOW],
 
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const { rounds, callers } = context;
-    // The interleavings find such a gap between two statements without luck.
+    // The interleaving scenarios find such a race between two statements deterministically.
     const keys = keysAtOnce(context, context.isCoreOnly && !("skip" in context.orders) ? KEYS / 2 : KEYS, 1 + WAVES);
     const steps = times(Math.max(ROUNDS_MIN, Math.ceil(rounds / PLAIN_ROUNDS)), (round): readonly Step[] => {
       const attempts = slowly(numbered(keys, { operation: `r${round}`, endpoint: endpoint.name, caller: callers[0] }));

@@ -1,21 +1,25 @@
-/** The most important scenario: many copies of one request at the same moment, on all replicas. */
+/** The most important scenario: many duplicates of one request at the same moment, on all replicas. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 
 /**
- * A round of the largest burst takes as long as one of all others together, and finds more. So it gets half of the
- * rounds, but no fewer than this, except in a quick run of all scenarios.
+ * One round of the largest burst takes as long as one round of all other sizes together, and finds more. So it gets
+ * half as many rounds, but at least this many, except in a quick run of all scenarios.
  */
 const LARGEST_ROUNDS_MIN = 10;
-/** Operations usually share their key layer, so those after the first get fewer bursts. Each may still have its own race. */
+/**
+ * Operations usually share their idempotency layer, so those after the first get fewer bursts. Each may still have its
+ * own race.
+ */
 const OTHERS = { size: 10, share: 0.2, roundsMin: 2 };
 
 const scenario: Scenario = {
   id: "duplicates-at-once",
-  title: "Duplicates at once",
-  requirement: "Of many equal requests at the same moment exactly one is executed, and every retry gets its answer",
+  title: "Concurrent duplicates",
+  requirement:
+    "When many identical requests arrive at once, exactly one is executed, and every retry gets its response",
   exercises: [
     "at-most-one-effect",
     "acknowledged-effect-exists",
@@ -34,7 +38,7 @@ const scenario: Scenario = {
     const race = (operation: string, endpoint: string, size: number, round: number): readonly Step[] => {
       const attempt: AttemptPlan = { operation, endpoint, caller: callers[0] };
       return [
-        { do: "burst", gate: storeProxyOf(context, round), attempts: copies(size, attempt) },
+        { do: "burst", gate: barrierOf(context, round), attempts: copies(size, attempt) },
         { do: "send", attempts: [attempt, attempt] },
       ];
     };

@@ -1,7 +1,7 @@
 /**
- * Each field that affects the outcome is changed alone. A fingerprint that forgets one field causes a wrong answer. So
- * does one that rounds numbers, ignores case, or reads only the beginning of a text. For that, a few values are sent
- * that look like the plain one. The target may refuse them as invalid.
+ * Changes each field that affects the outcome, one at a time. A fingerprint that omits a field causes a wrong response.
+ * So does one that rounds numbers, ignores case, or reads only the start of a text. To find these, the scenario also
+ * sends a few values that are similar to the plain one. The target may refuse them as invalid.
  */
 
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -9,13 +9,13 @@ import { times } from "../harness/plan/attempts.ts";
 import { endpointNeed } from "../harness/plan/need.ts";
 import { isQuick, repeatsOf } from "../harness/plan/quick-run.ts";
 
-/** A target may rightly take these for the plain value. How it treats them under a key of their own tells. */
+/** A target may treat these as equal to the plain value. Sending each with its own key shows whether it does. */
 const MAY_BE_EQUAL = ["fraction", "case", "accent", "space-after", "space-inside", "longer"];
 
 const scenario: Scenario = {
   id: "each-field-changed",
-  title: "Each outcome field changed alone",
-  requirement: "A retry in which one field that affects the outcome differs is another request, and is refused",
+  title: "One payload field changes at a time",
+  requirement: "A request that reuses a key and changes one field that affects the outcome is refused",
   exercises: ["every-outcome-field-is-fingerprinted", "original-survives-rejection"],
   isBackground: true,
   needs: [
@@ -58,7 +58,7 @@ function pairOf({ name: endpoint }: Endpoint, caller: string, operation: string,
   return [first, { ...first, payload: { kind: "pair", index, side: "second" } }, first];
 }
 
-/** For each field: the values under keys of their own, then all of them under the key of the plain request. */
+/** For each field, sends each value with its own key, and then all values with the key of the plain request. */
 function variedSteps({ name: endpoint, variations }: Endpoint, caller: string): readonly Step[] {
   return variations.flatMap(({ field, names }, index): readonly Step[] => {
     const operation = `${endpoint}-varied-${index + 1}`;

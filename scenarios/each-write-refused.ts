@@ -9,8 +9,8 @@ import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 
 const scenario: Scenario = {
   id: "each-write-refused",
-  title: "Each write and each commit refused in turn",
-  requirement: "Whichever write of an operation fails, either both its effect and its record exist or neither does",
+  title: "The database rejects each write and each commit in turn",
+  requirement: "If any write of an operation fails, the effect and the key record either both exist or are both absent",
   exercises: ["atomic-record-and-effect"],
   faulty: true,
   isLong: true,
@@ -18,7 +18,7 @@ const scenario: Scenario = {
   isCore: ({ seesStatements, hasSqlite = false }) => seesStatements || hasSqlite,
   needs: [REFUSABLE_WRITES, SHORT_LEASE],
 
-  /** The clients ask again whatever answer they got. One endpoint at a time, so that no key outlives its retention. */
+  /** The clients retry after any response. One endpoint at a time, so that no key outlives its retention. */
   plan(context) {
     return context.endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, retried));
   },

@@ -7,9 +7,9 @@ import { repeatsOf } from "../harness/plan/quick-run.ts";
 
 const scenario: Scenario = {
   id: "equal-spellings",
-  title: "Equal spellings",
+  title: "The same request, serialized differently",
   requirement:
-    "A request with other spacing, another order of fields, or equal values written differently is the same request",
+    "A retry with different whitespace, field order, or notation of the same values counts as the same request",
   exercises: ["equal-requests-replay", "at-most-one-effect"],
   isBackground: true,
   needs: [

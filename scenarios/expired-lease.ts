@@ -1,7 +1,6 @@
 /**
- * The holder of a key is frozen and outlives its lease. Duplicates arrive while the lease runs, and again when it has
- * expired: one of them takes the key over. Then the old holder wakes up as a zombie that still believes that it has the
- * key.
+ * The holder of a key is frozen and outlives its lease. Duplicates arrive during the lease, and again after it has
+ * expired: one of them takes over the key. Then the old holder resumes as a zombie, unaware that it has lost the key.
  */
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
@@ -25,8 +24,10 @@ const AFTERMATH_MS = 400;
 
 const scenario: Scenario = {
   id: "expired-lease",
-  title: "An expired lease and its zombie",
-  requirement: "An expired lease is taken over once, and its old holder can finish nothing when it wakes up",
+  title: "A paused request outlives its lease",
+  requirement:
+    "When a lease expires, one request takes over the key, and the paused request " +
+    "cannot finish its work when it resumes",
   exercises: [
     "single-takeover",
     "zombie-is-fenced",
@@ -66,7 +67,7 @@ function onePause(context: PlanContext, plain: AttemptPlan, slowMs: number, leas
       do: "during",
       fault: { fault: "pause-replica", replica: PAUSED_REPLICA },
       steps: [
-        // They are told to wait, which proves that the holder had the keys when it was frozen and still has them.
+        // These get "in progress", which proves that the frozen holder still has the keys.
         {
           do: "burst",
           gate: "last-body-byte",

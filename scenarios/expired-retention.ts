@@ -1,6 +1,6 @@
 /**
- * Late in the retention the answer must still be there, and after it the key is new. It must be new to the processor
- * too: a processor that remembers keys for longer would answer the new charge with the old one.
+ * Late in the retention, the response must still be stored. After it, the key is new, also for the processor: a
+ * processor that keeps keys for longer would replay the old charge instead of making the new one.
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
@@ -16,8 +16,8 @@ const MARGIN_MS = 700;
 
 const scenario: Scenario = {
   id: "expired-retention",
-  title: "Expired retention",
-  requirement: "Within retention a retry gets the stored answer; after it the key stands for a new operation",
+  title: "The key's retention expires",
+  requirement: "Within retention, a retry gets the stored response; after it, the same key starts a new operation",
   exercises: ["retention-is-kept"],
   isBackground: true,
   needs: [retentionUpTo(RETENTION_MS_MAX)],
@@ -40,7 +40,7 @@ const scenario: Scenario = {
         key: keyOf(operation),
       }),
     );
-    // Every replica must have the answer, not only the one that gave it.
+    // Every replica must have the response, not only the one that gave it.
     const onEachReplica = times(replicas, (number) => onReplica(number - 1, retried)).flat();
     return [
       // A cold process on a busy machine can take most of a short retention for its first response.
@@ -49,7 +49,7 @@ const scenario: Scenario = {
       { do: "join" },
       { do: "wait", ms: Math.ceil(retentionMs * 0.6) },
       { do: "send", attempts: onEachReplica },
-      // No later than this: a store that counts whole seconds may forget an answer up to one second early.
+      // No later than this: a store that counts whole seconds may forget a response up to one second early.
       { do: "wait", ms: Math.ceil(retentionMs * 0.3) },
       { do: "send", attempts: onEachReplica },
       { do: "wait", ms: Math.ceil(retentionMs * 0.1) + MARGIN_MS },

@@ -1,23 +1,22 @@
 /**
- * Copies of a request that cannot succeed arrive at the same moment. Each of them claims the key, fails, and frees it or
- * stores its failure, while the others do the same. Then they all come again.
+ * Duplicates of a failing request arrive at the same moment. Each claims the key, fails, and releases the key or stores
+ * the failure, while the others do the same. Then they are all sent again.
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { either } from "../harness/plan/need.ts";
 import { FAILURE, INVALID } from "../harness/plan/needs.ts";
 
-const ENVIRONMENTS = 10;
+const DUPLICATES = 10;
 /** A round is short, because nothing is executed. */
 const ROUNDS_MIN = 2;
 
 const scenario: Scenario = {
   id: "failing-duplicates-at-once",
-  title: "Duplicates of a failing request at once",
-  requirement:
-    "Duplicates of an invalid request are refused, never answered with a server error, and leave nothing behind",
+  title: "Concurrent duplicates of a failing request",
+  requirement: "Concurrent duplicates of an invalid request are refused without a 5xx and have no effect",
   exercises: ["duplicates-cause-no-server-error", "acknowledged-effect-exists"],
   needs: [either(INVALID, FAILURE)],
 
@@ -26,10 +25,10 @@ const scenario: Scenario = {
     const invalid = endpoints.find(({ hasInvalid }) => hasInvalid);
     const failing = endpoints.find(({ canFail }) => canFail);
     const burst = (round: number, attempt: AttemptPlan): readonly Step[] => [
-      { do: "burst", gate: storeProxyOf(context, round), attempts: copies(ENVIRONMENTS, attempt) },
+      { do: "burst", gate: barrierOf(context, round), attempts: copies(DUPLICATES, attempt) },
       // Now all of them find the failure at the same moment.
-      { do: "burst", gate: storeProxyOf(context, round), attempts: copies(ENVIRONMENTS, attempt), mayMiss: true },
-      // The request as it should have been, with a new key.
+      { do: "burst", gate: barrierOf(context, round), attempts: copies(DUPLICATES, attempt), mayMiss: true },
+      // The corrected request, with a new key.
       {
         do: "send",
         attempts: [{ operation: `${attempt.operation}-corrected`, endpoint: attempt.endpoint, caller: attempt.caller }],
@@ -58,8 +57,8 @@ const scenario: Scenario = {
 };
 
 /**
- * A record that stays unfinished may be free or held, and only a retry shows which. If the failure may have come after a
- * call to the processor, only a retry that succeeds shows what that charge is for.
+ * An unfinished record may be free or held, and only a retry shows which. If the failure may have come after a call to
+ * the processor, only a successful retry links that charge to an effect.
  */
 function retried({ operation, endpoint, caller }: AttemptPlan, isDownstream: boolean): Step {
   return { do: isDownstream ? "persist" : "send", attempts: [{ operation, endpoint, caller }] };

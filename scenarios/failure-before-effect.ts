@@ -11,7 +11,7 @@ import { FAILURE } from "../harness/plan/needs.ts";
 const scenario: Scenario = {
   id: "failure-before-effect",
   title: "Failure before any effect",
-  requirement: "A 5xx before any effect is stored or forgotten, as the contract says",
+  requirement: "After a 5xx without any effect, the service stores the error or releases the key, as the contract says",
   exercises: ["error-policy-is-kept", "at-most-one-effect"],
   needs: [FAILURE],
 

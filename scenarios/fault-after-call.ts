@@ -1,4 +1,4 @@
-/** The processor has charged and the target has not recorded it. At this moment charges get duplicated. */
+/** The processor has charged, but the target has not recorded it. A fault here often causes a double charge. */
 
 import { errorAndCrash } from "../harness/plan/core-faults.ts";
 import { localCells } from "../harness/plan/fault-cells.ts";
@@ -7,7 +7,7 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "fault-after-call",
   phases: ["downstream-called"],
-  when: "between the downstream call and its record",
+  when: "after the downstream call and before its result is stored",
   cells: localCells,
   core: errorAndCrash,
 });

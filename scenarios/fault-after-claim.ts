@@ -5,6 +5,6 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "fault-after-claim",
   phases: ["claimed"],
-  when: "between claim and execution",
+  when: "after the key is claimed and before execution",
   cells: localCells,
 });

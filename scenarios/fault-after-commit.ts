@@ -1,6 +1,6 @@
 /**
- * The operation is executed and recorded, and the client has no answer. A retry must get the stored answer and execute
- * nothing.
+ * The operation is executed and recorded, and the client has no response. A retry must get the stored response and
+ * execute nothing.
  */
 
 import { errorAndCrash } from "../harness/plan/core-faults.ts";
@@ -11,7 +11,7 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "fault-after-commit",
   phases: ["committed"],
-  when: "after the commit and before the answer",
+  when: "after the commit and before the response",
   cells: localCells,
   corePhases: [EFFECT_COMMITTED],
   core: errorAndCrash,

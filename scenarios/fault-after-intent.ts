@@ -8,6 +8,6 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "fault-after-intent",
   phases: ["intent-recorded"],
-  when: "between the recorded intent and the downstream call",
+  when: "after the intent is stored and before the downstream call",
   cells: localCells,
 });

@@ -7,6 +7,6 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "fault-after-outcome",
   phases: ["outcome-recorded"],
-  when: "between the recorded outcome and completion",
+  when: "after the outcome is stored and before the key is completed",
   cells: localCells,
 });

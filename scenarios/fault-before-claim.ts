@@ -5,6 +5,6 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "fault-before-claim",
   phases: ["before-claim"],
-  when: "before the claim",
+  when: "before the key is claimed",
   cells: localCells,
 });

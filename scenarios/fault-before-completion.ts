@@ -7,7 +7,7 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "fault-before-completion",
   phases: ["before-completion"],
-  when: "between effect and completed record",
+  when: "after the effect is written and before the key is completed",
   cells: localCells,
   core: errorAndOneCrash,
 });

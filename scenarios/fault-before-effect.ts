@@ -5,6 +5,6 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "fault-before-effect",
   phases: ["before-effect"],
-  when: "before the effect",
+  when: "before the effect is written",
   cells: localCells,
 });

@@ -1,4 +1,4 @@
-/** The operation was finished long ago. A fault while its answer is sent again must not cause a second execution. */
+/** The operation was finished long ago. A fault while its response is sent again must not cause a second execution. */
 import { localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 

@@ -13,7 +13,7 @@ const HOLDER_MS = 250;
 export default faultsAt({
   id: "fault-during-takeover",
   phases: ["taking-over"],
-  when: "during a takeover",
+  when: "during the takeover of an expired lease",
   cells: localCells,
   before: (attempts, leaseMs) => [
     ...underFaults(placedAt("claimed", { fault: "hang" }, attempts), [

@@ -1,6 +1,6 @@
 /**
- * A client sends the headers with which the key layer marks its own answers or gives itself orders: with its first
- * request, and with a retry when the answer is there.
+ * A client sends the internal headers of the idempotency layer, such as the one that marks replays. It sends them with
+ * its first request, and with a retry after the response.
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -8,13 +8,16 @@ import { times } from "../harness/plan/attempts.ts";
 import { need } from "../harness/plan/need.ts";
 import { repeatsOf } from "../harness/plan/quick-run.ts";
 
-/** The target file may name a value, such as `x-replay: force`. Without one, a retry tries those that key layers use. */
+/**
+ * The target file may name a value, such as `x-replay: force`. Without one, a retry tries those that idempotency layers
+ * use.
+ */
 const USUAL_VALUES = ["true", "false", "1", "0", "force", "bypass", "skip", "refresh", "new"];
 
 const scenario: Scenario = {
   id: "forged-internal-headers",
   title: "Forged internal headers",
-  requirement: "Headers that have a meaning inside the key layer have none when a client sends them",
+  requirement: "The service ignores its internal idempotency headers when a client sends them",
   exercises: ["internal-markers-are-inert", "acknowledged-effect-exists", "at-most-one-effect"],
   needs: [
     need(

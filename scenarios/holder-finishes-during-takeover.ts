@@ -1,6 +1,6 @@
 /**
- * A holder has outlived its lease, and another attempt has seen that it may take the key over. Before it does, the old
- * holder finishes after all. So the key that is about to be taken over has changed since the attempt looked at it.
+ * A holder has outlived its lease, and a retry has seen that it may take over the key. Before the retry does so, the
+ * old holder finishes. So the key record changes between the retry's read and its takeover.
  */
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
@@ -17,17 +17,18 @@ const OLD_REPLICA = 0;
 /** The lease has certainly expired this long after its end. */
 const TAKEOVER_MS = 100;
 /**
- * Counted from the end of the lease: the old holder goes on while the new attempt is held at its takeover, and has
- * finished when the new attempt goes on.
+ * Both count from the end of the lease. The old holder resumes while the retry is held at its takeover, and finishes
+ * before the retry continues.
  */
 const OLD_GOES_ON_MS = 600;
 const NEW_IS_HELD_MS = 900;
 
 const scenario: Scenario = {
   id: "holder-finishes-during-takeover",
-  title: "The holder finishes during its takeover",
+  title: "The first request finishes while a retry takes over its key",
   requirement:
-    "An attempt that is about to take over a key, and finds its operation finished, executes nothing and gets the answer",
+    "If the first request finishes just before a retry takes over its key, the retry gets " +
+    "the stored response and is not executed",
   exercises: ["at-most-one-effect", "replay-is-identical", "every-key-resolves"],
   isBackground: true,
   isLong: true,
@@ -46,7 +47,7 @@ const scenario: Scenario = {
     return [
       ...underFaults(placedAt(HOLDING, { fault: "delay", ms: leaseMs + OLD_GOES_ON_MS }, attempts), [
         { do: "start", attempts: onReplica(OLD_REPLICA, attempts) },
-        // From here on the leases run.
+        // The leases start here.
         { do: "until-struck" },
         ...underFaults(placedAt(TAKING_OVER, { fault: "delay", ms: NEW_IS_HELD_MS }, attempts), [
           { do: "wait", ms: leaseMs + TAKEOVER_MS },

@@ -1,6 +1,6 @@
 /**
- * The process that holds a key is killed at work. No one is left to finish the operation or to release the key. So the
- * key must be free when the lease has expired, and half of the work must not count.
+ * The process that holds a key is killed during the request, so it can neither finish the operation nor release the
+ * key. The key must be free after the lease, and partial work must not count.
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -26,8 +26,9 @@ const ONLY_REQUESTS = need(
 
 const scenario: Scenario = {
   id: "holder-killed",
-  title: "The holder of a key is killed",
-  requirement: "A key whose holder was killed at work gets a final answer, and its operation takes effect once",
+  title: "The process that holds a key is killed",
+  requirement:
+    "If the process is killed during a request, a retry gets a final response, and the operation takes effect once",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"],
   faulty: true,
   isLong: true,
@@ -61,8 +62,8 @@ function oneKill(attempts: readonly AttemptPlan[], slowMs: number): readonly Ste
 }
 
 /**
- * Nothing makes a request slow, as with SQLite. So several clients keep the replica busy, and it is killed when one more
- * has its responses. That finds some request at work, however fast the target is.
+ * For a target whose requests cannot be made slow, as with SQLite. Several clients keep the replica busy, and it is
+ * killed when one more client has its responses. So the kill hits a running request, however fast the target is.
  */
 function amidRequests(context: PlanContext, kill: number): readonly Step[] {
   const operationsOf = (client: number, count: number) =>

@@ -1,7 +1,7 @@
 /**
- * The process that holds a key dies in the middle of an operation, and another one stands still there, as during a long
- * garbage collection or when its virtual machine is moved. The claim must end with the lease. If the process that stands
- * still holds a transaction open, the database has to end that, and other keys must not wait for it.
+ * The process that holds a key dies in the middle of an operation. Another one freezes there, as in a long garbage
+ * collection or a VM migration. The claim must end with the lease. If the frozen process has an open transaction, the
+ * database has to end it, and other keys must not wait for it.
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -16,15 +16,16 @@ import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 const PHASE = "claimed";
 const FAULTY_REPLICA = 0;
 const OTHER_REPLICA = 1;
-/** Keys of their own, which must not feel that another one is held. */
+/** The number of unrelated keys, which the held key must not affect. */
 const UNRELATED = 3;
-/** The holder's client hangs up this long after the strike. */
-const PATIENCE_MS = 400;
+/** The holder's client disconnects this long after the fault fires. */
+const CLIENT_TIMEOUT_MS = 400;
 
 const scenario: Scenario = {
   id: "holder-lost",
-  title: "The holder of a key dies or stands still",
-  requirement: "A key whose holder is lost is free when its lease has expired, and other keys are served meanwhile",
+  title: "The process that holds a key dies or freezes",
+  requirement:
+    "If the process that holds a key dies or freezes, the key is free after its lease, and other keys work meanwhile",
   exercises: ["every-key-resolves", "unrelated-keys-are-unaffected", "at-most-one-effect"],
   faulty: true,
   isLong: true,
@@ -55,13 +56,13 @@ const scenario: Scenario = {
   },
 };
 
-/** The fault strikes the replica when this attempt has claimed its key. */
+/** Injects the fault into the replica when this attempt has claimed its key. */
 function fired(
   fault: "kill-replica" | "pause-replica",
   attempt: AttemptPlan,
   meanwhile: readonly Step[],
 ): readonly Step[] {
-  const holder = { ...attempt, replica: FAULTY_REPLICA, abortAfterMs: PATIENCE_MS, patientUntilStruck: true };
+  const holder = { ...attempt, replica: FAULTY_REPLICA, abortAfterMs: CLIENT_TIMEOUT_MS, patientUntilStruck: true };
   return underFaults(placedAt(PHASE, { fault }, [attempt]), [
     { do: "start", attempts: [holder] },
     { do: "until-struck" },

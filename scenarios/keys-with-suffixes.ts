@@ -1,10 +1,10 @@
 /**
- * A target may store a lock, the answer, or a hash under the client's key with something added to it. Then a client
- * whose own key ends like that gets hold of them. The keys come in both orders, and all at once.
+ * A target may store a lock, the response, or a hash under the client's key plus a suffix. Then another key with that
+ * suffix collides with those entries. The keys are sent in both orders, and all at once.
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { UNIQUE } from "../harness/plan/keys.ts";
 import { need } from "../harness/plan/need.ts";
 import { scaled } from "../harness/plan/sizes.ts";
@@ -20,8 +20,8 @@ const SUFFIXES = [
 
 const scenario: Scenario = {
   id: "keys-with-suffixes",
-  title: "Keys that end like internal ones",
-  requirement: "A key that begins with another client key and ends in a word such as :lock is a key of its own",
+  title: "Keys with suffixes such as :lock",
+  requirement: "A key such as abc:lock does not collide with the key abc",
   exercises: ["distinct-keys-stay-distinct", "duplicates-cause-no-server-error", "every-key-resolves"],
   needs: [
     need(
@@ -56,7 +56,7 @@ const scenario: Scenario = {
       { do: "persist", attempts: first },
       { do: "persist", attempts: second },
       { do: "persist", attempts: [...first, ...second] },
-      { do: "burst", gate: storeProxyOf(context, 0), mayMiss: true, attempts: atOnce },
+      { do: "burst", gate: barrierOf(context, 0), mayMiss: true, attempts: atOnce },
       { do: "persist", attempts: atOnce },
     ];
   },

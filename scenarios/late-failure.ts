@@ -27,8 +27,9 @@ const IN_CALL_MS = TAKEOVER_MS + CALL_MS / 2;
 
 const scenario: Scenario = {
   id: "late-failure",
-  title: "A holder fails after its lease",
-  requirement: "A holder that fails after it lost its lease changes neither the key nor the answer of the new holder",
+  title: "A request fails after its lease has expired",
+  requirement:
+    "A request that fails after a retry took over its key changes neither the key record nor the stored response",
   exercises: ["at-most-one-effect", "replay-is-identical", "once-completed-always-completed"],
   faulty: true,
   isLong: true,

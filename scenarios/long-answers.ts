@@ -1,6 +1,6 @@
 /**
- * The answer is long. A target that stores answers in a column or a cache entry of limited size may cut them, and the
- * client gets a part of its answer when it asks again.
+ * The response is large. A target that stores responses in a column or cache entry of limited size may truncate them,
+ * so that a retry gets only a part.
  */
 
 import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
@@ -11,14 +11,15 @@ const RETRIES = 2;
 
 const scenario: Scenario = {
   id: "long-answers",
-  title: "Long answers",
-  requirement: "A retry gets the whole answer, however long it is",
+  title: "Large responses",
+  requirement: "A retry gets the complete response, however large it is",
   exercises: ["replay-is-identical"],
   needs: [
     need(
       "`operations.*.large`, or a free text in a body",
       (context) => withLongResponses(context).length > 0,
-      "the target file names no request with a large answer (operations.<name>.large), and no text in a body that could be long",
+      "the target file names no request with a large response (operations.<name>.large), and no request body has a " +
+        "text field that could be made long",
     ),
   ],
 
@@ -29,8 +30,8 @@ const scenario: Scenario = {
 };
 
 /**
- * Many targets repeat the texts of a request in their answer. Each text is tried in two lengths, since nobody knows which
- * of them the target accepts.
+ * Many targets echo the texts of a request in their response. Each text is tried in two lengths, because the target's
+ * length limit is unknown.
  */
 function withLongResponses({ endpoints, callers }: PlanContext): readonly AttemptPlan[] {
   return endpoints.flatMap(({ name: endpoint, hasLarge, texts }): readonly AttemptPlan[] => {

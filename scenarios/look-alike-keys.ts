@@ -18,7 +18,7 @@ const scenario: Scenario = {
       key,
     });
     const attempts = similarKeys(context).map((key, index) => withKey(`similar-${index + 1}`, key));
-    // No key ends in a space: some web servers keep it and some cut it, which says nothing about the key layer.
+    // No key ends in a space: some web servers keep it and some cut it, which says nothing about the idempotency layer.
     return [{ do: "send", attempts: [...attempts, ...attempts] }, { do: "observe" }];
   },
 };

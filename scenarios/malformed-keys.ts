@@ -7,7 +7,9 @@ import { need } from "../harness/plan/need.ts";
 const scenario: Scenario = {
   id: "malformed-keys",
   title: "Malformed keys",
-  requirement: "A malformed key is refused and has no effect; the target does not shorten, clean, or ignore it",
+  requirement:
+    "A request with a malformed key is refused and has no effect; the service does " +
+    "not truncate, clean, or ignore the key",
   exercises: ["malformed-key-is-rejected", "no-effect-without-acceptance"],
   needs: [
     need(

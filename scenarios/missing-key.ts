@@ -7,7 +7,7 @@ import { need } from "../harness/plan/need.ts";
 const scenario: Scenario = {
   id: "missing-key",
   title: "Missing key",
-  requirement: "A request without the key that it needs is refused and has no effect",
+  requirement: "If a key is required, a request without one is refused and has no effect",
   exercises: ["missing-key-is-rejected", "no-effect-without-acceptance"],
   needs: [
     need(

@@ -4,7 +4,8 @@ import { hasPayloads, interleavingsOf } from "../harness/plan/interleavings.ts";
 export default interleavingsOf({
   id: "orders-of-equal-requests",
   title: "Every interleaving of two equal requests",
-  requirement: "However the statements of two equal requests are interleaved, the operation takes effect once",
+  requirement:
+    "In every interleaving of the database statements of two identical requests, the operation takes effect once",
   exercises: ["at-most-one-effect", "replay-is-identical"],
   share: (context) => (context.callers.length > 1 || hasPayloads(context) ? 0.9 : 1),
   isSymmetric: true,

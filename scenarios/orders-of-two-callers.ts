@@ -8,7 +8,8 @@ export default interleavingsOf({
   id: "orders-of-two-callers",
   title: "Every interleaving of two callers with one key",
   requirement:
-    "However the statements of two callers are interleaved, each caller gets an effect and a response of its own",
+    "In every interleaving of the database statements of two callers with one key, each " +
+    "caller gets its own effect and response",
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
   share: (context) => (hasPayloads(context) ? 0.5 : 1),
   isSymmetric: false,

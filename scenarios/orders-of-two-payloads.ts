@@ -6,8 +6,9 @@ import { OUTCOME } from "../harness/plan/needs.ts";
 
 export default interleavingsOf({
   id: "orders-of-two-payloads",
-  title: "Every interleaving of two payloads under one key",
-  requirement: "However the statements of two payloads are interleaved, at most one of them is accepted",
+  title: "Every interleaving of two payloads with one key",
+  requirement:
+    "In every interleaving of the database statements of two payloads with one key, at most one payload is accepted",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
   share: () => 1,
   isSymmetric: false,

@@ -5,13 +5,13 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { need, needed } from "../harness/plan/need.ts";
 
 const scenario: Scenario = {
   id: "other-credential",
   title: "Retry with another credential",
-  requirement: "A retry with another credential of the same account gets the stored answer, and executes nothing",
+  requirement: "A retry with another credential of the same account gets the stored response and is not executed again",
   exercises: ["at-most-one-effect", "replay-is-identical"],
   needs: [
     need(
@@ -32,8 +32,8 @@ const scenario: Scenario = {
       const racing = attemptsOf(`s${sample}-race`);
       return [
         { do: "send", attempts: [...attemptsOf(`s${sample}`), ...attemptsOf(`s${sample}`)] },
-        // Where a new token ends the old one, the two cannot race.
-        { do: "burst", gate: storeProxyOf(context, sample), mayMiss: true, attempts: racing },
+        // If a new token revokes the old one, the two cannot race.
+        { do: "burst", gate: barrierOf(context, sample), mayMiss: true, attempts: racing },
         { do: "send", attempts: racing },
       ];
     }).flat();

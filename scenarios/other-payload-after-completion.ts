@@ -1,4 +1,4 @@
-/** A client uses the key of a finished operation for another payload. Its mistake must not get it a wrong answer. */
+/** A client reuses the key of a finished operation for a different payload. It must not get the first response. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
@@ -8,8 +8,10 @@ import { OUTCOME } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "other-payload-after-completion",
-  title: "Another payload after completion",
-  requirement: "Another payload with a used key is refused and has no effect, and the first answer stays",
+  title: "A different payload after the first request has completed",
+  requirement:
+    "A request that reuses a key with a different payload is refused, has no effect, " +
+    "and leaves the stored response unchanged",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance", "original-survives-rejection"],
   needs: [OUTCOME],
 

@@ -1,4 +1,4 @@
-/** Two payloads race for one key. One of them may win, and the other must not get its answer. */
+/** Two payloads race for one key. One of them may win, and the other must not get its response. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
@@ -13,8 +13,8 @@ const KEYS_AT_ONCE = 5;
 
 const scenario: Scenario = {
   id: "other-payload-in-flight",
-  title: "Another payload while the first is in flight",
-  requirement: "Of two payloads that race for one key at most one is accepted",
+  title: "A different payload while the first request is running",
+  requirement: "If two different payloads arrive at once with the same key, at most one is accepted",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
   needs: [
     SLOW,

@@ -14,7 +14,7 @@ const APART_MS = 10_000;
 const scenario: Scenario = {
   id: "out-of-order",
   title: "Messages out of order",
-  requirement: "An older message that comes after newer ones takes effect once, and so do the newer ones",
+  requirement: "If an older message arrives after newer ones, each message still takes effect once",
   exercises: ["consumed-once", "acknowledged-message-has-its-effect"],
   needs: [DELIVERIES],
 

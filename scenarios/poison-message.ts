@@ -8,7 +8,7 @@ import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
 import { DELIVERIES } from "../harness/plan/needs.ts";
 
 /** The others must be processed before the broker gives up the message that fails. */
-const PATIENCE_MS = { others: 5_000, poison: 6_000 };
+const CLIENT_TIMEOUT_MS = { others: 5_000, poison: 6_000 };
 
 const scenario: Scenario = {
   id: "poison-message",
@@ -33,8 +33,8 @@ function oneEndpoint({ callers, replicas, samples }: PlanContext, { name, delive
   const others = numbered(samples, { ...plain, operation: `${name}-after` });
   if (delivery === "queue") {
     return [
-      { do: "start", attempts: abortedAfter(PATIENCE_MS.poison, poison) },
-      { do: "start", attempts: abortedAfter(PATIENCE_MS.others, others) },
+      { do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS.poison, poison) },
+      { do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS.others, others) },
       { do: "join" },
       { do: "observe" },
     ];

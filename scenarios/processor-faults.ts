@@ -1,11 +1,11 @@
-/** The processor declines, fails, falls silent, or answers late, before and after it has charged. */
+/** The processor declines, fails, never responds, or responds late, before and after it has charged. */
 import { processorCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "processor-faults",
   phases: "anywhere",
-  when: "of the processor",
+  when: "in the payment processor",
   cells: processorCells,
   core: () => processorCells,
 });

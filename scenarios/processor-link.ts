@@ -9,7 +9,7 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 export default faultsAt({
   id: "processor-link",
   phases: ["intent-recorded"],
-  when: "of the link to the processor",
+  when: "on the connection to the payment processor",
   cells: [...processorLinkCells, ...callLinkCells],
   link: "processor",
 });

@@ -1,10 +1,10 @@
 /**
- * The processor fell silent, so the target cannot know whether the charge was made, and holds the key. When the lease
- * expires, the target's reconciler and the clients' retries come for the key at the same time.
+ * The processor does not respond, so the target cannot know whether it charged, and holds the key. When the lease
+ * expires, the target's reconciler and the clients' retries race for the key.
  *
- * Three more clients come later, when the reconciler already has their keys. If the target has a failpoint there, the
- * reconciler outlives its lease at two of them: at one key it still has to ask the processor, and the other only has to
- * be finished. At the third key, the processor has not decided yet when it is asked.
+ * Three more clients retry later, when the reconciler already holds their keys. If the target has a failpoint there,
+ * the reconciler outlives its lease at two of these keys: one still needs a query to the processor, and the other only
+ * has to be finished. For the third key, the processor has not decided yet when the query arrives.
  */
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
@@ -25,15 +25,17 @@ const RACERS_PER_KEY = 3;
 const BURSTS = 4;
 const EARLY_MS = 100;
 const BETWEEN_BURSTS_MS = 80;
-/** A client does not wait longer for its first answer. The target has given up on the processor by then. */
-const PATIENCE_MS = 450;
+/** The client's timeout for its first response. The target's call to the processor has timed out by then. */
+const CLIENT_TIMEOUT_MS = 450;
 /** The reconciler is held this much longer than its lease. */
 const BEYOND_LEASE_MS = 300;
 
 const scenario: Scenario = {
   id: "reconciler-against-retry",
-  title: "The reconciler against a retry",
-  requirement: "When the reconciler and a client's retries come for a held key, one of them resolves it, once",
+  title: "Background recovery races with a retry",
+  requirement:
+    "If the service's background recovery and client retries compete for an " +
+    "unfinished key, the operation is finished once",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "one-downstream-operation", "every-key-resolves"],
   isBackground: true,
   isLong: true,
@@ -57,7 +59,7 @@ const scenario: Scenario = {
       ...reconcilerIsLate("downstream-called", named("to-be-asked")),
       ...reconcilerIsLate("outcome-recorded", named("to-be-finished")),
       ...leftOpen(processorWill({ do: "late", ms: leaseMs + RECONCILER_MS }, undecided), undecided, [
-        { do: "wait", ms: leaseMs + RECONCILER_MS - PATIENCE_MS },
+        { do: "wait", ms: leaseMs + RECONCILER_MS - CLIENT_TIMEOUT_MS },
         ...resolved(undecided),
       ]),
       { do: "observe" },
@@ -72,23 +74,23 @@ function silences(attempts: readonly AttemptPlan[]): readonly FaultStep[] {
   );
 }
 
-/** The faults leave the operations unfinished, and their clients without an answer. */
+/** The faults leave the operations unfinished, and their clients without a response. */
 function leftOpen(
   faults: readonly FaultStep[],
   attempts: readonly AttemptPlan[],
   steps: readonly Step[],
 ): readonly Step[] {
   return underFaults(faults, [
-    { do: "start", attempts: abortedAfter(PATIENCE_MS, attempts) },
+    { do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS, attempts) },
     { do: "join" },
     ...steps,
   ]);
 }
 
 /**
- * The handler fails, so that only the reconciler can finish the operation: a handler that merely has no answer yet
- * might still ask the processor itself. One key at a time, because of several keys the reconciler would outlive its
- * lease of the last one only.
+ * The handler fails, so that only the reconciler can finish the operation. A handler that is merely waiting might still
+ * query the processor itself. Runs one key at a time, because with several keys the reconciler would outlive only its
+ * lease of the last one.
  */
 function outlivedAt(phase: string, attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
   return underFaults(
@@ -108,7 +110,7 @@ function resolved(attempts: readonly AttemptPlan[]): readonly Step[] {
 function race(attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
   const racers = attempts.flatMap((attempt) => copies(RACERS_PER_KEY, attempt));
   return [
-    { do: "wait", ms: Math.max(0, leaseMs - PATIENCE_MS - EARLY_MS) },
+    { do: "wait", ms: Math.max(0, leaseMs - CLIENT_TIMEOUT_MS - EARLY_MS) },
     ...times(BURSTS, (): readonly Step[] => [
       { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: racers },
       { do: "wait", ms: BETWEEN_BURSTS_MS },

@@ -4,13 +4,14 @@
  */
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { SETUP } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "resource-used-up",
   title: "The operation uses up its resource",
-  requirement: "A duplicate of an operation that took the last funds, stock, or quota gets its response, not a refusal",
+  requirement:
+    "If an operation used up the last funds, stock, or quota, its duplicate gets the stored response and not a refusal",
   exercises: ["refusal-is-true", "at-most-one-effect"],
   needs: [SETUP],
 
@@ -25,7 +26,7 @@ const scenario: Scenario = {
           const racing = { ...alone, operation: `${alone.operation}-race` };
           return [
             { do: "send", attempts: copies(1 + replicas, alone) },
-            { do: "burst", gate: storeProxyOf(context, sample), attempts: copies(size, racing) },
+            { do: "burst", gate: barrierOf(context, sample), attempts: copies(size, racing) },
             { do: "persist", attempts: [racing] },
             ...(slowMs !== null && sample === 1 ? inFlight({ ...alone, operation: `${endpoint}-slow` }) : []),
           ];

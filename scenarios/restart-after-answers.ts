@@ -1,4 +1,6 @@
-/** Every process of the target ends and starts again. Its earlier answers must not have existed only in its memory. */
+/**
+ * Every process of the target ends and starts again. Its earlier responses must not have existed only in its memory.
+ */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
@@ -6,8 +8,8 @@ import { RESTART } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "restart-after-answers",
-  title: "Every process restarts after the answers",
-  requirement: "A retry after a restart gets the answer from before the restart, and executes nothing",
+  title: "Every process restarts after the responses",
+  requirement: "After a restart, a retry gets the response from before the restart and is not executed again",
   exercises: ["at-most-one-effect", "replay-is-identical"],
   faulty: true,
   needs: [RESTART],

@@ -1,6 +1,6 @@
 /**
- * The target called the processor and did not record the answer, and the client's own retry resumes the operation. A
- * target with a reconciler has it busy with another key for that time.
+ * The target called the processor but did not record the result, and the client's retry resumes the operation. If the
+ * target has a reconciler, another key keeps it busy meanwhile.
  */
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
@@ -17,9 +17,9 @@ const AFTERMATH_MS = 400;
 
 const scenario: Scenario = {
   id: "resumed-after-call",
-  title: "Resumed after the downstream call",
+  title: "A retry resumes after the downstream call",
   requirement:
-    "An attempt that resumes an operation asks the processor about the earlier call, and charges nothing twice",
+    "A retry that resumes an operation asks the payment processor about the earlier call, and does not charge twice",
   exercises: ["one-downstream-operation", "no-blind-reexecution", "at-most-one-effect", "every-key-resolves"],
   faulty: true,
   isLong: true,

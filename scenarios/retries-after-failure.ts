@@ -1,12 +1,12 @@
 /**
- * The first attempt of a key failed, and its client sends several retries at once, or a proxy does. Each of them finds a
- * key that it may claim again, and only one may get it. Without a way to make the handler fail, the database refuses a
- * write: each write of an operation in turn, since nobody outside knows which one leaves the key behind.
+ * The first attempt fails, and the client or a proxy sends several retries at once. Each retry finds a key that can be
+ * claimed again, and only one may get it. If the handler cannot be made to fail, the database rejects each write in
+ * turn, because Idemproof cannot know which write leaves the key behind.
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { either } from "../harness/plan/need.ts";
 import { FAILURE, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
@@ -23,7 +23,7 @@ const scenario: Scenario = {
   id: "retries-after-failure",
   title: "Several retries at once after a failure",
   requirement:
-    "Of several retries that arrive together after a failure, one executes, and the operation takes effect once",
+    "If several retries arrive at once after a failure, only one is executed, and the operation takes effect once",
   exercises: ["at-most-one-effect", "every-key-resolves"],
   faulty: true,
   needs: [either(FAILURE, REFUSABLE_WRITES), SHORT_LEASE],
@@ -59,7 +59,7 @@ function retriedAtOnce(context: PlanContext, round: number, attempts: readonly A
   return [
     {
       do: "burst",
-      gate: storeProxyOf(context, round),
+      gate: barrierOf(context, round),
       mayMiss: true,
       only: "begun",
       attempts: attempts.flatMap((attempt) => copies(retries, attempt)),

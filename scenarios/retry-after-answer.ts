@@ -1,11 +1,12 @@
 /**
- * The simplest retry: the answer came, and the client sends the request again, to each replica in turn and then many at
- * once. If the operation has a job, these come after its end: many queues forget a job that is done.
+ * The simplest retry: after the response, the client sends the request again, to each replica in turn and then many
+ * times at once. If the operation has a job, the concurrent retries come after its end, because many queues forget
+ * finished jobs.
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { repeatsOf } from "../harness/plan/quick-run.ts";
 
 const RETRIES = 4;
@@ -13,8 +14,8 @@ const RETRIES_AT_ONCE = 10;
 
 const scenario: Scenario = {
   id: "retry-after-answer",
-  title: "Retry after the answer",
-  requirement: "A retry after completion gets the stored answer: status, body, and promised headers",
+  title: "Retry after the response",
+  requirement: "A retry of a completed request gets the stored response: status, body, and promised headers",
   exercises: ["replay-is-identical", "replay-is-marked", "once-completed-always-completed", "effect-matches-answer"],
 
   plan(context) {
@@ -28,12 +29,12 @@ const scenario: Scenario = {
       ),
     );
     const [caller] = callers;
-    // To read a stored answer needs no lock, so these retries must not block each other.
+    // Reading a stored response needs no lock, so these retries must not block each other.
     const atOnce = endpoints.map(({ name: endpoint }, index): Step => {
       const attempt = { operation: `${endpoint}-${caller}-1`, endpoint, caller, afterJob: true };
       return {
         do: "burst",
-        gate: storeProxyOf(context, index),
+        gate: barrierOf(context, index),
         mayMiss: true,
         attempts: copies(RETRIES_AT_ONCE, attempt),
       };

@@ -1,4 +1,4 @@
-/** After each kind of rejection with its key, the original answer must still be there. */
+/** After each kind of rejection with its key, the original response must still be there. */
 
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";
@@ -8,8 +8,9 @@ import { INVALID, OUTCOME } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "retry-after-each-rejection",
-  title: "Retry after each rejection",
-  requirement: "A rejected request with a used key changes nothing: a retry of the original still gets its answer",
+  title: "Retry after each kind of rejection",
+  requirement:
+    "A rejected request with a used key changes nothing: a retry of the original still gets the first response",
   exercises: ["original-survives-rejection", "once-completed-always-completed"],
   isBackground: true,
   needs: [either(OUTCOME, INVALID)],
@@ -37,7 +38,7 @@ function rejections({ fields, hasInvalid }: Endpoint, first: AttemptPlan): reado
   }));
 }
 
-/** A duplicate that is told to wait while the first request is at work. */
+/** A duplicate that gets "in progress" while the first request is running. */
 function inFlightRejection({ slowMs }: Endpoint, attempt: AttemptPlan): readonly Step[] {
   if (slowMs === null) return [];
   const slow: AttemptPlan = { ...attempt, condition: "slow" };

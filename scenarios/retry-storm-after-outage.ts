@@ -1,5 +1,5 @@
 /**
- * Everything fails at once while requests are at work: all replicas, or their links to the database. The clients retry
+ * Everything fails at once while requests are running: all replicas, or their links to the database. The clients retry
  * without success, and when the outage is over they all retry at the same moment.
  */
 
@@ -15,13 +15,14 @@ import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 const KEYS_AT_WORK = 8;
 const KEYS_LATER = 16;
 const RETRIES_PER_KEY = 3;
-/** A client does not wait longer for its answer during the outage. */
-const PATIENCE_MS = 250;
+/** The client's timeout during the outage. */
+const CLIENT_TIMEOUT_MS = 250;
 
 const scenario: Scenario = {
   id: "retry-storm-after-outage",
   title: "Retry storm after an outage",
-  requirement: "When all clients retry at once after an outage, every operation gets its answer and takes effect once",
+  requirement:
+    "When all clients retry at once after an outage, every operation gets a final response and takes effect once",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"],
   faulty: true,
   isLong: true,
@@ -54,17 +55,17 @@ function outagesOf({ replicas, canKill, links }: PlanContext): readonly Outage[]
 function oneOutage(context: PlanContext, { name, faults }: Outage): readonly Step[] {
   const { endpoints, callers } = context;
   const slow = slowEndpoint(context);
-  const atWork = numbered(keysAtOnce(context, KEYS_AT_WORK), {
+  const running = numbered(keysAtOnce(context, KEYS_AT_WORK), {
     operation: `${name}-at-work`,
     endpoint: (slow ?? endpoints[0]).name,
     caller: callers[0],
   });
-  const all = [...atWork, ...atAllEndpoints(context, keysAtOnce(context, KEYS_LATER), `${name}-later`)];
-  const inVain: readonly Step[] = [{ do: "start", attempts: abortedAfter(PATIENCE_MS, all) }, { do: "join" }];
+  const all = [...running, ...atAllEndpoints(context, keysAtOnce(context, KEYS_LATER), `${name}-later`)];
+  const timingOut: readonly Step[] = [{ do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS, all) }, { do: "join" }];
   return [
-    { do: "start", attempts: slow === null ? atWork : slowly(atWork) },
+    { do: "start", attempts: slow === null ? running : slowly(running) },
     ...(slow === null ? [] : [{ do: "wait", ms: Math.ceil(slow.slowMs / 2) } as const]),
-    ...underFaults(faults, [{ do: "join" }, ...inVain, ...inVain]),
+    ...underFaults(faults, [{ do: "join" }, ...timingOut, ...timingOut]),
     {
       do: "burst",
       gate: "last-body-byte",

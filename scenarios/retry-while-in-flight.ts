@@ -1,6 +1,4 @@
-/**
- * A client loses patience and retries while its first request is at work. Then it waits for as long as it is told to.
- */
+/** A client retries while its first request is still running. Then it waits as long as Retry-After says. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
@@ -11,8 +9,8 @@ import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const scenario: Scenario = {
   id: "retry-while-in-flight",
-  title: "Retry while in flight",
-  requirement: "A client that obeys Retry-After gets the answer of its first request",
+  title: "Retry while the first request is running",
+  requirement: "A client that retries early and obeys Retry-After gets the response of its first request",
   exercises: ["every-key-resolves", "conflict-only-while-in-flight", "replay-is-identical"],
   needs: [SLOW],
 

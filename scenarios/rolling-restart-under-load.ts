@@ -1,6 +1,6 @@
 /**
- * A deployment restarts one replica after the other. Every other replica is asked to end, and the rest is killed.
- * A single replica gets both. Meanwhile clients with many different operations retry until they have their answers.
+ * A deployment restarts the replicas one by one, alternating between SIGTERM and SIGKILL. A single replica gets both.
+ * Meanwhile clients with many different operations retry until they have their responses.
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -17,7 +17,7 @@ const AWAY_MS = 100;
 const scenario: Scenario = {
   id: "rolling-restart-under-load",
   title: "Rolling restart under load",
-  requirement: "While one replica after the other restarts, every operation gets its answer and takes effect once",
+  requirement: "While the replicas restart one by one, every operation gets a final response and takes effect once",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves", "replay-is-identical"],
   faulty: true,
   isLong: true,
@@ -28,11 +28,11 @@ const scenario: Scenario = {
     const restarts = times(Math.max(2, context.replicas), (number): readonly Step[] => {
       const fault = number % 2 === 1 ? ("stop-replica" as const) : ("kill-replica" as const);
       const attempts = atAllEndpoints(context, keysAtOnce(context, KEYS_PER_WAVE), `${fault}-${number}`);
-      // Where a handler can be slow, each operation has a second client that asks for that.
+      // If a handler can be made slow, each operation has a second client that requests the delay.
       const slowAttempts = slowly(attempts.filter(({ endpoint }) => endpoint === slow?.name));
       return [
         { do: "start", attempts: [...slowAttempts, ...attempts], until: "final" },
-        // Some requests are at work when the replica goes.
+        // Some requests are still running when the replica stops.
         { do: "wait", ms: AWAY_MS },
         {
           do: "during",

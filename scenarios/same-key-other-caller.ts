@@ -1,8 +1,8 @@
-/** Two callers use the same key, by accident or on purpose. Neither may see or lose anything because of it. */
+/** Two callers use the same key, by accident or on purpose. Neither may see the other's data or lose an operation. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/plan/keys.ts";
 import { needed } from "../harness/plan/need.ts";
 import { TWO_CALLERS } from "../harness/plan/needs.ts";
@@ -10,7 +10,9 @@ import { TWO_CALLERS } from "../harness/plan/needs.ts";
 const scenario: Scenario = {
   id: "same-key-other-caller",
   title: "Same key, another caller",
-  requirement: "A key belongs to its caller: another caller's request is executed and never gets the first answer",
+  requirement:
+    "Keys are scoped by caller: another caller's request with the same key is executed " +
+    "and never gets the first caller's response",
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
   needs: [TWO_CALLERS],
 
@@ -26,7 +28,7 @@ const scenario: Scenario = {
       endpoint,
       caller: bob,
     });
-    /** With the same body too: a target that ignores the caller would answer it with the first answer. */
+    /** Also with the same body: a target that ignores the caller would replay the first response. */
     const twinOf = (operation: string, first: AttemptPlan): AttemptPlan => ({
       ...ofBob(operation, first),
       ...bodyOf(context, first.operation),
@@ -40,10 +42,10 @@ const scenario: Scenario = {
       const rivals = [racing, twinOf(`s${sample}-rival`, racing)];
       return [
         { do: "send", attempts: [first, twin, first, twin, own, other, own, other] },
-        // In every other race each rival is sent once, so that it can only meet the other one.
+        // In every second race, each request is sent once, so that it can only conflict with the other caller's.
         {
           do: "burst",
-          gate: storeProxyOf(context, sample),
+          gate: barrierOf(context, sample),
           attempts: sample % 2 === 0 ? [...rivals, ...rivals] : rivals,
         },
         { do: "send", attempts: rivals },

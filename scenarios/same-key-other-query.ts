@@ -8,13 +8,14 @@ import { endpointNeed, needed } from "../harness/plan/need.ts";
 const scenario: Scenario = {
   id: "same-key-other-query",
   title: "Same key, another query",
-  requirement: "A query that affects the outcome is part of the request, which never gets the answer without the query",
+  requirement:
+    "A request that reuses a key with a query string that changes the outcome never gets the first request's response",
   exercises: ["scopes-are-isolated"],
   needs: [
     endpointNeed(
       "`operations.*.query`",
       ({ query }) => query !== null,
-      "the target file names no query that makes it another request (operations.<name>.query)",
+      "the target file names no query string that changes the outcome (operations.<name>.query)",
     ),
   ],
 

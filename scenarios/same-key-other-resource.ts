@@ -7,7 +7,9 @@ import { SETUP } from "../harness/plan/needs.ts";
 const scenario: Scenario = {
   id: "same-key-other-resource",
   title: "Same key, another resource",
-  requirement: "A used key on another resource is executed or refused, and never gets the response for the first one",
+  requirement:
+    "A request that reuses a key on another resource is executed or refused, and " +
+    "never gets the first resource's response",
   exercises: ["scopes-are-isolated"],
   needs: [SETUP],
 

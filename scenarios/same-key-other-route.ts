@@ -10,7 +10,8 @@ const scenario: Scenario = {
   id: "same-key-other-route",
   title: "Same key, another route",
   requirement:
-    "A key that was used on one route never gets the answer of another route, and no event is lost to another endpoint",
+    "A key that is reused on another route never gets the first route's response, and an " +
+    "event sent to two endpoints is not lost",
   exercises: ["scopes-are-isolated", "acknowledged-message-has-its-effect"],
   needs: [
     need("two `operations`", ({ endpoints }) => endpoints.length > 1, "the target file names only one operation"),

@@ -10,7 +10,7 @@ import { CALLS } from "../harness/plan/needs.ts";
 const scenario: Scenario = {
   id: "same-resource-new-key",
   title: "A second operation on the same resource",
-  requirement: "Two operations on one resource call a dependency with two provider keys",
+  requirement: "Two operations on the same resource use different idempotency keys when they call a dependency",
   exercises: ["one-downstream-operation"],
   needs: [
     CALLS,

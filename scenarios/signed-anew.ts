@@ -1,6 +1,6 @@
 /**
- * A sender retries long after its first attempt. The old signature has expired, so it signs the message anew, and the id stays
- * the same.
+ * A sender retries long after its first attempt. The old signature has expired, so it signs the message again with the
+ * same id.
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -12,8 +12,8 @@ const EXPIRED_MS = 600_000;
 
 const scenario: Scenario = {
   id: "signed-anew",
-  title: "A message that is signed anew",
-  requirement: "A message takes effect once, whichever of its deliveries has a valid signature",
+  title: "A redelivered message with a new signature",
+  requirement: "A message takes effect once, even if some of its deliveries have an expired signature",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists"],
   needs: [endpointNeed("`sign`", ({ isSigned }) => isSigned, "the target file names no request that is signed (sign)")],
 

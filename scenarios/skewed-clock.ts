@@ -1,12 +1,12 @@
 /**
  * The clock of one replica is wrong by more than a day. A target that takes leases and retention from the database's
- * clock is not affected. A target that uses the replica's clock takes over keys that are held, forgets answers, or
+ * clock is not affected. A target that uses the replica's clock takes over keys that are held, forgets responses, or
  * holds a key for a day.
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
-import { storeProxyOf } from "../harness/plan/bursts.ts";
+import { barrierOf } from "../harness/plan/bursts.ts";
 import { need, needed } from "../harness/plan/need.ts";
 import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { isQuick } from "../harness/plan/quick-run.ts";
@@ -24,8 +24,7 @@ const CLEANUP_MS = 600;
 const scenario: Scenario = {
   id: "skewed-clock",
   title: "One replica's clock is wrong",
-  requirement:
-    "A replica whose clock is a day ahead holds keys, takes them over, and forgets them like any other replica",
+  requirement: "A replica whose clock is a day ahead handles leases and key expiry like every other replica",
   exercises: ["at-most-one-effect", "replay-is-identical", "once-completed-always-completed", "every-key-resolves"],
   faulty: true,
   isLong: true,
@@ -45,13 +44,13 @@ const scenario: Scenario = {
     const endpoint = needed(slowEndpoint(context));
     const many = (operation: string): readonly AttemptPlan[] =>
       numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
-    const answered = many("answered-by-right");
+    const completed = many("answered-by-right");
     const heldByRight = many("held-by-right");
     const heldByWrong = many("held-by-wrong");
     const frozen = many("frozen-on-wrong");
     const askedElsewhere = [...onReplica(WRONG_REPLICA, heldByRight), ...onReplica(RIGHT_REPLICA, heldByWrong)];
     const steps: readonly Step[] = [
-      { do: "send", attempts: onReplica(RIGHT_REPLICA, answered) },
+      { do: "send", attempts: onReplica(RIGHT_REPLICA, completed) },
       // Requests in flight on one replica are repeated on the other, in both directions.
       {
         do: "start",
@@ -62,12 +61,12 @@ const scenario: Scenario = {
       { do: "persist", attempts: askedElsewhere },
       { do: "join" },
       { do: "wait", ms: CLEANUP_MS },
-      { do: "send", attempts: [...onReplica(WRONG_REPLICA, answered), ...askedElsewhere] },
+      { do: "send", attempts: [...onReplica(WRONG_REPLICA, completed), ...askedElsewhere] },
       ...times(
         isQuick(context) ? 1 : BURSTS,
         (round): Step => ({
           do: "burst",
-          gate: storeProxyOf(context, round),
+          gate: barrierOf(context, round),
           attempts: many(`raced-${round}`).flatMap((attempt) => copies(RACERS_PER_KEY, attempt)),
         }),
       ),

@@ -1,4 +1,4 @@
-/** The store removes its keys before their time. Answered operations must not be executed again. */
+/** The store evicts keys before they expire. Completed operations must not be executed again. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/plan/need.ts";
@@ -6,15 +6,15 @@ import { storeFaultSteps } from "../harness/plan/store-fault.ts";
 
 const scenario: Scenario = {
   id: "store-evicts",
-  title: "The store removes keys early",
-  requirement: "A retry after the store has removed keys gets the first answer, and executes nothing",
+  title: "The key store evicts keys early",
+  requirement: "After the store has evicted keys, a retry gets the first response and is not executed again",
   exercises: ["at-most-one-effect", "replay-is-identical"],
   faulty: true,
   needs: [
     need(
       "`${redis}`",
       ({ canEvict }) => canEvict,
-      "the target uses no ${redis} that the lab started, so no keys are evicted",
+      "the target uses no ${redis} that Idemproof started, so no keys can be evicted",
     ),
   ],
 

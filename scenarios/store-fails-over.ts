@@ -1,4 +1,4 @@
-/** The store of the keys fails over to a replica that is behind. Answered operations must not be executed again. */
+/** The store of the keys fails over to a replica that is behind. Completed operations must not be executed again. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/plan/need.ts";
@@ -6,20 +6,20 @@ import { failoverSteps } from "../harness/plan/store-fault.ts";
 
 const scenario: Scenario = {
   id: "store-fails-over",
-  title: "The store fails over to its replica",
-  requirement: "A retry after a failover of the store gets the answer from before, and executes nothing",
+  title: "The key store fails over to its replica",
+  requirement: "After a failover of the store, a retry gets the first response and is not executed again",
   exercises: ["at-most-one-effect", "replay-is-identical"],
   faulty: true,
   needs: [
     need(
       "`${redis}`",
       ({ canEvict }) => canEvict,
-      "the target uses no ${redis} that the lab started, so none fails over",
+      "the target uses no ${redis} that Idemproof started, so no failover is possible",
     ),
     need(
       "Redis 7 or Valkey on `PATH`",
       ({ canFailOver }) => canFailOver,
-      "a failover needs a ${redis} that the lab starts with redis-server 7 or newer, or valkey-server, on PATH",
+      "a failover needs a ${redis} that Idemproof starts with redis-server 7 or newer, or valkey-server, on PATH",
     ),
   ],
 

@@ -26,8 +26,9 @@ const OTHER_REPLICA = 1;
 
 const scenario: Scenario = {
   id: "takeover-race",
-  title: "Takeover race",
-  requirement: "Of many requests that arrive when a lease expires, one takes the key over, and all get its answer",
+  title: "Retries race for an expired lease",
+  requirement:
+    "If many retries arrive just as a lease expires, one takes over the key, and all of them get its response",
   exercises: ["at-most-one-effect", "single-takeover", "every-key-resolves"],
   faulty: true,
   isLong: true,
@@ -57,7 +58,7 @@ const scenario: Scenario = {
   },
 };
 
-/** The holders have their keys and never go on. */
+/** The holders claim their keys and then hang. */
 function hungHolders(attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
   return underFaults(placedAt(HOLDING, { fault: "hang" }, attempts), [
     { do: "start", attempts: abortedAfter(leaseMs, attempts) },
@@ -91,7 +92,7 @@ function killedHolders(attempts: readonly AttemptPlan[], slowMs: number, leaseMs
 function race(attempts: readonly AttemptPlan[], leftMs: number): readonly Step[] {
   const racers = attempts.flatMap((attempt) => copies(RACERS_PER_KEY, attempt));
   return [
-    // These requests are told to wait, which proves that the keys are held.
+    // These requests get "in progress", which proves that the keys are held.
     { do: "burst", gate: "last-body-byte", mayMiss: true, attempts },
     { do: "wait", ms: Math.max(0, leftMs - EARLY_MS) },
     ...times(BURSTS, (): readonly Step[] => [

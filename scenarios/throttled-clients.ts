@@ -1,6 +1,6 @@
 /**
- * So many clients come at once that a rate limit may refuse some of them. They wait for as long as `Retry-After` says
- * and ask again. The refusal must not have become the answer to their keys.
+ * So many clients send at once that a rate limit may refuse some of them. They wait as long as `Retry-After` says and
+ * retry. The target must not have stored the refusal as the response for their keys.
  */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
@@ -13,8 +13,8 @@ const NEWCOMERS = 3;
 
 const scenario: Scenario = {
   id: "throttled-clients",
-  title: "Clients that a rate limit refuses",
-  requirement: "A client that was told to slow down, and does, gets the answer to its request",
+  title: "Rate-limited clients",
+  requirement: "A rate-limited client that waits for Retry-After gets a normal response, and not a stored 429",
   exercises: ["every-key-resolves", "acknowledged-effect-exists"],
   // The rate limit would refuse the requests of other scenarios too.
   faulty: true,

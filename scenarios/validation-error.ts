@@ -1,6 +1,6 @@
 /**
- * An invalid request, its retry, and the corrected request with the same key. The clients at the end are patient: if the
- * target tells them to wait, they wait and ask again. Nothing is in flight, so they must get an answer.
+ * An invalid request, its retry, and the corrected request with the same key. The last clients retry until they have a
+ * final response. Nothing is in flight, so they must get one.
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -12,7 +12,8 @@ const scenario: Scenario = {
   id: "validation-error",
   title: "Validation error, retry, corrected retry",
   requirement:
-    "A validation error is stored or forgotten, as the contract says, has no effect, and leaves no key in use",
+    "A validation error has no effect and leaves no key locked; the service stores it or " +
+    "releases the key, as the contract says",
   exercises: ["error-policy-is-kept", "no-effect-without-acceptance", "every-key-resolves"],
   needs: [INVALID],
 
@@ -23,7 +24,7 @@ const scenario: Scenario = {
     const inTurn = times(samples, (sample): Step => {
       const corrected = named(`s${sample}`);
       const invalid = asInvalid(corrected);
-      // Every answer to this operation must be a rejection, whether the key is kept or not.
+      // Every response to this operation must be a rejection, whether the key is kept or not.
       const neverCorrected: AttemptPlan = { ...invalid, operation: `s${sample}-never-corrected` };
       return {
         do: "send",

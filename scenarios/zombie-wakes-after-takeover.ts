@@ -23,15 +23,15 @@ const OTHER_REPLICA = 1;
  * machine, and the holders continue soon after it wakes up.
  */
 const DELAY_LEASES = 1.5;
-/** The last holder must be told to wait before its replica is frozen and hears nothing any more. */
+/** Time for the last holder to receive its delay before its replica is frozen. */
 const TOLD_MS = 80;
 const RACERS_PER_KEY = 3;
 const AFTERMATH_MS = 400;
 
 const scenario: Scenario = {
   id: "zombie-wakes-after-takeover",
-  title: "A zombie wakes up after the takeover",
-  requirement: "A holder that lost its key while it was frozen does none of its remaining steps when it wakes up",
+  title: "A frozen request resumes after its key was taken over",
+  requirement: "A request that lost its key while it was frozen runs none of its remaining steps when it resumes",
   exercises: ["zombie-is-fenced", "single-takeover", "at-most-one-effect", "every-key-resolves"],
   faulty: true,
   isLong: true,
@@ -65,7 +65,7 @@ function onePause(context: PlanContext, places: readonly Place[]): readonly Step
           do: "during",
           fault: { fault: "pause-replica", replica: FROZEN_REPLICA },
           steps: [
-            // These requests are told to wait, which proves that the keys are held.
+            // These requests get "in progress", which proves that the keys are held.
             { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: elsewhere },
             { do: "wait", ms: leaseMs },
             {

@@ -1,6 +1,6 @@
 /**
- * A holder is delayed before its call to the processor and loses its key. When it goes on, the new holder has made the
- * call and is still at work. The key is in progress, as the old holder left it. Only its holder has changed.
+ * A holder is delayed before its call to the processor and loses its key. When it resumes, the new holder has made the
+ * call and is still running. The key is still in progress, and only its holder has changed.
  */
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
@@ -22,15 +22,18 @@ const NEW_REPLICA = 1;
 /** The lease has certainly expired this long after its end. */
 const TAKEOVER_MS = 100;
 /**
- * In leases. The old holder goes on in the middle of the new lease, and the new holder is delayed for almost all of it.
+ * In leases. The old holder continues in the middle of the new lease, and the new holder is delayed for almost all of
+ * it.
  */
 const OLD_DELAY_LEASES = 1.75;
 const NEW_DELAY_LEASES = 0.9;
 
 const scenario: Scenario = {
   id: "zombie-wakes-beside-new-holder",
-  title: "A zombie wakes up while the new holder is at work",
-  requirement: "A holder that lost its key does not call the processor, even while the new holder is still at work",
+  title: "A stalled request resumes while its retry is running",
+  requirement:
+    "A request that lost its key does not call the payment processor, even while the " +
+    "retry that took the key is still running",
   exercises: ["no-blind-reexecution", "one-downstream-operation", "at-most-one-effect"],
   faulty: true,
   isLong: true,

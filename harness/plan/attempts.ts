@@ -32,17 +32,17 @@ export function onReplica(replica: number, attempts: readonly AttemptPlan[]): re
   return attempts.map((attempt) => ({ ...attempt, replica }));
 }
 
-/** Where clients ask while the first replica holds their key: at the second one, if there is one. */
+/** The replica for retries while the first replica holds their key: the second one, if there is one. */
 export function otherReplica({ replicas }: PlanContext): number {
   return Math.min(1, replicas - 1);
 }
 
-/** The same attempts, with a handler that is asked to take its time. */
+/** The same attempts, each with a slow handler. */
 export function slowly(attempts: readonly AttemptPlan[]): readonly AttemptPlan[] {
   return attempts.map((attempt) => ({ ...attempt, condition: "slow" }));
 }
 
-/** The same attempts of clients that hang up after so many milliseconds. */
+/** The same attempts, with clients that disconnect after `abortAfterMs`. */
 export function abortedAfter(abortAfterMs: number, attempts: readonly AttemptPlan[]): readonly AttemptPlan[] {
   return attempts.map((attempt) => ({ ...attempt, abortAfterMs }));
 }

@@ -1,10 +1,10 @@
-/** Races: which gate releases them, and several keys in one burst. */
+/** Builds races: chooses the barrier that releases a burst, and puts several keys into one burst. */
 import type { Barrier } from "../model/run/event.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
 
-/** Gates take turns, so that a few rounds use each of them. */
-export function storeProxyOf({ gates }: PlanContext, round: number): Barrier {
+/** The barriers take turns, so that a few rounds use each of them. */
+export function barrierOf({ gates }: PlanContext, round: number): Barrier {
   return gates[round % gates.length] ?? gates[0];
 }
 
@@ -19,12 +19,12 @@ export function burstOfKeys(
   attempts: (name: string) => readonly AttemptPlan[],
 ): Step {
   const names = times(keys, (number) => `r${round}-k${number}`);
-  return { do: "burst", gate: storeProxyOf(context, round), attempts: names.flatMap(attempts) };
+  return { do: "burst", gate: barrierOf(context, round), attempts: names.flatMap(attempts) };
 }
 
 /**
- * Two rivals for one key, first one after the other, then two new ones in a race. In the race each is sent once, so
- * that it can only meet the other.
+ * Sends two competing requests with one key in sequence, then two new ones as a race. In the race each is sent once, so
+ * that it can only conflict with the other.
  */
 export function rivalsInTurnAndRacing(
   context: PlanContext,
@@ -35,7 +35,7 @@ export function rivalsInTurnAndRacing(
     const racing = rivals(`s${sample}-race`);
     return [
       { do: "send", attempts: [...inTurn, ...inTurn] },
-      { do: "burst", gate: storeProxyOf(context, sample), attempts: racing },
+      { do: "burst", gate: barrierOf(context, sample), attempts: racing },
       { do: "send", attempts: racing },
     ];
   }).flat();

@@ -3,7 +3,7 @@ import type { ProcessorBehaviour } from "../model/run/fault.ts";
 import type { PlanContext } from "../model/run/scenario.ts";
 import type { Cell } from "./fault-cells.ts";
 
-/** `call`: the route that it strikes. Default: the usual one of the operation. */
+/** `call`: the route at which the fault is injected. Default: the usual one of the operation. */
 export function callCell(name: string, behaviour: ProcessorBehaviour, call?: string): Cell {
   return {
     name,
@@ -19,7 +19,10 @@ export const callLinkCells: readonly Cell[] = [
   callCell("the response to the call is cut short", { do: "truncate" }),
 ];
 
-/** Some call shows nothing of its operation, so a fault finds it only while no other operation is in flight. */
+/**
+ * True if some call carries nothing that identifies its operation. A fault can then target it only while no other
+ * operation is in flight.
+ */
 export function hasUnnamedCalls({ endpoints }: PlanContext): boolean {
   return endpoints.some(({ calls = [] }) => calls.some(({ isNamed }) => !isNamed));
 }

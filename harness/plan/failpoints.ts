@@ -14,13 +14,13 @@ const TAKING_OVER = "taking-over";
 
 /** What a target does not do if its statements do not show a phase. */
 const LACKS: Readonly<Record<string, string>> = {
-  "before-claim": "no request writes its key to a store of the lab",
-  claimed: "no request writes to a store of the lab",
+  "before-claim": "no request writes its key to a store that Idemproof watches",
+  claimed: "no request writes to a store that Idemproof watches",
   "before-effect": "no request writes anything before its effect",
-  "before-completion": "no request writes anything between its effect and its answer",
-  "before-commit": "no request commits a transaction in the lab's database",
-  committed: "no request writes to a store of the lab",
-  replaying: "no replay reads a store of the lab",
+  "before-completion": "no request writes anything between its effect and its response",
+  "before-commit": "no request commits a transaction in a database that Idemproof watches",
+  committed: "no request writes to a store that Idemproof watches",
+  replaying: "no replay reads a store that Idemproof watches",
 };
 const OF_CALLS = ["intent-recorded", "downstream-called", "outcome-recorded"];
 

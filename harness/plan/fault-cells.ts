@@ -1,4 +1,4 @@
-/** The cells of the fault grid: what can strike an operation at a phase, how it is played, and what it needs. */
+/** The cells of the fault grid: which faults can be injected at a phase, how each is run, and what it needs. */
 import type {
   DatabaseFault,
   FaultStep,
@@ -12,19 +12,20 @@ import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 export interface Cell {
   readonly name: string;
   /**
-   * `alone`: other operations feel it, so it is healed before the next one strikes. `held`: it lasts longer than the
-   * lease, and the other replica goes on meanwhile. `own`: only its own operation feels it.
+   * - `alone`: it affects other operations, so it is healed before the next fault is injected.
+   * - `held`: it lasts longer than the lease, and the other replica continues meanwhile.
+   * - `own`: it affects only its own operation.
    */
   readonly kind: "alone" | "held" | "own";
-  /** It ends the process, and with it every operation that is at the phase: one strike is enough for all of them. */
+  /** It ends the process, and with it every operation that is at the phase: one injection is enough for all of them. */
   readonly isLethal?: boolean;
-  /** It strikes only at these phases, where that shows enough. Default: at all phases that a scenario names. */
+  /** Injects it only at these phases, if that is enough. Default: at all phases that a scenario names. */
   readonly phases?: readonly string[];
   isPossible(context: PlanContext, endpoint: Endpoint, phase: string): boolean;
   step(at: Placement, leaseMs: number): FaultStep;
 }
 
-/** A holder that is delayed goes on this long after its lease has expired. */
+/** A holder that is delayed continues this long after its lease has expired. */
 const BEYOND_LEASE_MS = 300;
 
 export const killed: Cell = {
@@ -74,7 +75,9 @@ function statementErrorCell(fault: DatabaseFault, name: string): Cell {
   };
 }
 
-/** After its last commit a request sends nothing to the database that a fault could strike. It may still write to Redis. */
+/**
+ * After its last commit a request sends nothing to the database that a fault could hit. It may still write to Redis.
+ */
 function isAfterDatabase({ seesStatements }: PlanContext, { phases }: Endpoint, phase: string): boolean {
   const commit = phases.indexOf("before-commit");
   return seesStatements && commit >= 0 && phases.indexOf(phase) > commit;
@@ -102,7 +105,7 @@ export const databaseErrorCells: readonly Cell[] = [
   },
 ];
 
-/** Faults that need no network between the parts of the lab. */
+/** Faults that need no network proxy between the parts of the environment. */
 export const localCells: readonly Cell[] = [killed, frozen, delayed, failing, hanging, sessionsEnded, databaseCrashed];
 
 function linkCell(link: LinkName, fault: NetworkFault, name: string): Cell {
@@ -127,18 +130,18 @@ export const databaseLinkCells: readonly Cell[] = [
   linkCell("database", "link-down", "the link goes down"),
   responseLost,
   linkCell("database", "reset-before-arrival", "the statement is lost"),
-  { ...linkCell("database", "latency", "the answers come late"), phases: ["claimed"] },
+  { ...linkCell("database", "latency", "the responses come late"), phases: ["claimed"] },
 ];
 
 /** What can happen to the link between a replica and the processor when the replica is about to call. */
 export const processorLinkCells: readonly Cell[] = [
   linkCell("processor", "undisturbed", "nothing happens to the link"),
   linkCell("processor", "link-down", "the link goes down"),
-  linkCell("processor", "reset-after-execution", "the charge is made and its answer is lost"),
+  linkCell("processor", "reset-after-execution", "the charge is made and its response is lost"),
   linkCell("processor", "reset-before-arrival", "the call is lost"),
-  linkCell("processor", "truncated-answer", "the answer is cut short"),
-  linkCell("processor", "black-hole-answer", "the charge is made and the answer never comes"),
-  linkCell("processor", "latency", "the answer comes late"),
+  linkCell("processor", "truncated-answer", "the response is cut short"),
+  linkCell("processor", "black-hole-answer", "the charge is made and the response never comes"),
+  linkCell("processor", "latency", "the response comes late"),
 ];
 
 function processorCell(name: string, ...behaviours: readonly ProcessorBehaviour[]): Cell {
@@ -150,7 +153,7 @@ function processorCell(name: string, ...behaviours: readonly ProcessorBehaviour[
   };
 }
 
-/** Longer than a target waits for its processor, and shorter than a client waits for its final answer. */
+/** Longer than a target waits for its processor, and shorter than a client waits for its final response. */
 const LATE_MS = 900;
 
 /** What the processor itself can do with a call. */
@@ -163,8 +166,8 @@ export const processorCells: readonly Cell[] = [
   },
   processorCell("the processor fails before it charges", { do: "fail-before" }),
   processorCell("the processor fails after it has charged", { do: "fail-after" }),
-  processorCell("the processor neither charges nor answers", { do: "stall-before" }),
-  processorCell("the processor charges and never answers", { do: "stall-after" }),
+  processorCell("the processor neither charges nor responds", { do: "stall-before" }),
+  processorCell("the processor charges and never responds", { do: "stall-after" }),
   processorCell("the processor charges long after the call", { do: "late", ms: LATE_MS }),
   processorCell("the processor fails twice", { do: "fail-before" }, { do: "fail-after" }),
 ];

@@ -3,11 +3,11 @@ import { contextFor, poorerTargets } from "../dev/testing/plan-contexts.ts";
 import { failing } from "./fault-cells.ts";
 import { faultsAt } from "./fault-grid.ts";
 
-test("clients that ask again after the faults retry until they get a final answer", () => {
+test("after the faults, clients retry until they get a final response", () => {
   const scenario = faultsAt({ id: "tried", phases: ["claimed"], when: "in a test", cells: [failing] });
   const steps = scenario.plan(contextFor(poorerTargets.oneEndpoint, scenario));
   // For two seconds after a fault a server error is excused. A client that asked only once would take it for its
-  // answer.
+  // response.
   expect(Array.isArray(steps) && steps.slice(-2)).toMatchObject([
     { do: "persist", attempts: [{ operation: "create-order claimed: the handler fails" }] },
     { do: "observe" },

@@ -1,6 +1,6 @@
 /**
- * The fault grid has one scenario for each phase of an operation. Every fault that can strike at the phase strikes
- * there, each at an operation of its own. Then the clients retry until they have a final answer.
+ * The fault grid has one scenario for each phase of an operation. It injects every fault that is possible at the phase,
+ * each into a separate operation. Then the clients retry until they have a final response.
  */
 
 import type { LinkName } from "../model/run/fault.ts";
@@ -20,7 +20,7 @@ export interface PhaseFaults {
   /** The scenario's id. */
   readonly id: string;
   /**
-   * The phases at which the faults strike. `anywhere`: they need no failpoint, and strike operations that call the
+   * The phases at which the faults are injected. `anywhere`: they need no failpoint, and hit operations that call the
    * processor.
    */
   readonly phases: readonly string[] | "anywhere";
@@ -45,7 +45,7 @@ export function faultsAt(faults: PhaseFaults): Scenario {
   return {
     id,
     title: `Faults ${when}`,
-    requirement: `After any fault ${when}, a client that retries gets a final answer, and the operation took effect once`,
+    requirement: `After any fault ${when}, a retry gets a final response, and the operation takes effect once`,
     exercises: EXERCISES,
     faulty: true,
     isLong: true,
@@ -76,17 +76,17 @@ function planOf(context: PlanContext, faults: PhaseFaults): Plan {
   const core = coreInjections(context, faults);
   const isCoreOnly = core.length > 0 && (context.isCoreOnly || hasLongLease(context.contract));
   const others = isCoreOnly ? [] : places.flatMap((place) => injectsAt(place, cells, context));
-  const strikes = [...new Map([...others, ...core].map((inject) => [inject.attempt.operation, inject])).values()];
-  const [first] = strikes;
+  const injections = [...new Map([...others, ...core].map((one) => [one.attempt.operation, one])).values()];
+  const [first] = injections;
   if (first === undefined) return { skip: "none of the faults applies to this target" };
-  // Played in groups, so that each key gets its final answer within its retention. Operations that need steps before
+  // Runs in groups, so that each key gets its final response within its retention. Operations that need steps before
   // their phase have less time left, and are grouped by endpoint.
   const isByEndpoint = together ?? before !== undefined;
   const groupOf = ({ attempt }: Injection): string => (isByEndpoint && !isCoreOnly ? attempt.endpoint : "all");
   const isAtCalls = phases === "anywhere" || Object.values(CALL_PHASES).some((phase) => phases.includes(phase));
-  const groups = [...new Set(strikes.map(groupOf))].flatMap((group) =>
+  const groups = [...new Set(injections.map(groupOf))].flatMap((group) =>
     wavesOf(
-      strikes.filter((one) => groupOf(one) === group),
+      injections.filter((one) => groupOf(one) === group),
       (isAtCalls ? forCalls(context) : context).inFlightMax,
     ),
   );

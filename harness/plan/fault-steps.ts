@@ -1,8 +1,8 @@
-/** Faults that strike many operations, and the steps during which they do. */
+/** Injects faults into many operations, and wraps the steps that run during these faults. */
 import type { FaultStep, ProcessorBehaviour } from "../model/run/fault.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 
-/** Plays the steps while all these faults are armed or at work. The first fault is the outermost step. */
+/** Runs the steps while all these faults are armed or active. The first fault is the outermost step. */
 export function underFaults(faults: readonly FaultStep[], steps: readonly Step[]): readonly Step[] {
   return faults.reduceRight<readonly Step[]>((inner, fault) => [{ do: "during", fault, steps: inner }], steps);
 }

@@ -5,7 +5,7 @@ import type { Cell } from "./fault-cells.ts";
 import { failing } from "./fault-cells.ts";
 import { placedAt, underFaults } from "./fault-steps.ts";
 
-/** A cell and the operation that it strikes. */
+/** A cell and the operation into which it is injected. */
 export interface Injection {
   readonly cell: Cell;
   readonly phase: string;
@@ -15,25 +15,25 @@ export interface Injection {
 /** Steps that bring the operations to where their next attempt passes the phase. */
 export type Approach = (operations: readonly AttemptPlan[], leaseMs: number) => readonly Step[];
 
-/** A client does not wait longer for its first answer. */
-const PATIENCE_MS = 400;
-/** Faults of the kinds `alone` and `held` strike this replica. */
+/** The client's timeout for its first response. */
+const CLIENT_TIMEOUT_MS = 400;
+/** Faults of the kinds `alone` and `held` are injected into this replica. */
 const FAULTY_REPLICA = 0;
 /** Time for a replica that was frozen or delayed to finish what it still can. */
 const AFTERMATH_MS = 400;
 /** Each operation that waits for a kill holds a connection, and a pool may be small. */
 const OPERATIONS_PER_KILL = 4;
 
-export function groupSteps(context: PlanContext, strikes: readonly Injection[], before?: Approach): readonly Step[] {
+export function groupSteps(context: PlanContext, injections: readonly Injection[], before?: Approach): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
   const other = otherReplica(context);
-  const alone = ofKind(strikes, "alone");
-  // A frozen replica cannot be struck a second time.
-  const held = ofKind(strikes, "held").slice(0, 1);
-  const own = ofKind(strikes, "own");
+  const alone = ofKind(injections, "alone");
+  // A frozen replica cannot take a second fault.
+  const held = ofKind(injections, "held").slice(0, 1);
+  const own = ofKind(injections, "own");
   // A failure at a statement can cut a connection that requests share, so these requests go one at a time.
   const inTurn = own.filter(({ cell }) => cell === failing && context.seesStatements);
-  const atOnce = own.filter((inject) => !inTurn.includes(inject));
+  const atOnce = own.filter((injection) => !inTurn.includes(injection));
   const all = [...alone, ...held, ...own].map(({ attempt }) => attempt);
   return [
     ...(before?.(all, leaseMs) ?? []),
@@ -42,39 +42,42 @@ export function groupSteps(context: PlanContext, strikes: readonly Injection[], 
       ...(inTurn.length > 0 ? [{ do: "send", attempts: firedOn(other, inTurn) } as const] : []),
       ...started(firedOn(FAULTY_REPLICA, held)),
       ...started(firedOn(other, atOnce)),
-      ...(held.length + atOnce.length > 0 ? [{ do: "wait", ms: PATIENCE_MS } as const] : []),
+      ...(held.length + atOnce.length > 0 ? [{ do: "wait", ms: CLIENT_TIMEOUT_MS } as const] : []),
       { do: "persist", attempts: onReplica(other, all) },
     ]),
     { do: "join" },
     { do: "wait", ms: AFTERMATH_MS },
-    // Every operation is finished, so that a retry gets the same answer as before, at once or after a short wait.
+    // Every operation is finished, so that a retry gets the same response as before, at once or after a short wait.
     { do: "persist", attempts: all },
     { do: "observe" },
   ];
 }
 
-function oneAfterAnother(strikes: readonly Injection[], leaseMs: number): readonly Step[] {
-  const lethal = strikes.filter(({ cell }) => cell.isLethal);
+function oneAfterAnother(injections: readonly Injection[], leaseMs: number): readonly Step[] {
+  const lethal = injections.filter(({ cell }) => cell.isLethal);
   const kills = times(Math.ceil(lethal.length / OPERATIONS_PER_KILL), (number) =>
     lethal.slice((number - 1) * OPERATIONS_PER_KILL, number * OPERATIONS_PER_KILL),
   );
   return [
-    ...strikes.filter(({ cell }) => !cell.isLethal).flatMap((inject) => single(inject, leaseMs)),
+    ...injections.filter(({ cell }) => !cell.isLethal).flatMap((injection) => single(injection, leaseMs)),
     ...kills.flatMap((kill) => oneKill(kill, leaseMs)),
   ];
 }
 
-function single(inject: Injection, leaseMs: number): readonly Step[] {
-  return under([inject], leaseMs, [{ do: "send", attempts: firedOn(FAULTY_REPLICA, [inject]) }, { do: "observe" }]);
+function single(injection: Injection, leaseMs: number): readonly Step[] {
+  return under([injection], leaseMs, [
+    { do: "send", attempts: firedOn(FAULTY_REPLICA, [injection]) },
+    { do: "observe" },
+  ]);
 }
 
 /**
  * Operations share a kill, because a restart takes time: all but the last hang at the phase, and the replica is killed
  * when the last one arrives there.
  */
-function oneKill(strikes: readonly Injection[], leaseMs: number): readonly Step[] {
-  const kill = strikes.slice(-1).flatMap((last) => single(last, leaseMs));
-  const waiting = strikes.slice(0, -1);
+function oneKill(injections: readonly Injection[], leaseMs: number): readonly Step[] {
+  const kill = injections.slice(-1).flatMap((last) => single(last, leaseMs));
+  const waiting = injections.slice(0, -1);
   if (waiting.length === 0) return kill;
   const hanging = waiting.flatMap(({ phase, attempt }) => placedAt(phase, { fault: "hang" }, [attempt]));
   return underFaults(hanging, [
@@ -86,25 +89,25 @@ function oneKill(strikes: readonly Injection[], leaseMs: number): readonly Step[
 }
 
 /**
- * The attempts that are struck. Their clients start to lose patience at the strike: a busy machine may reach the phase
+ * The attempts that get a fault. Their timeout starts when the fault fires, because a busy machine may reach the phase
  * late.
  */
-function firedOn(replica: number, strikes: readonly Injection[]): readonly AttemptPlan[] {
-  return strikes.map(({ attempt }) => ({
+function firedOn(replica: number, injections: readonly Injection[]): readonly AttemptPlan[] {
+  return injections.map(({ attempt }) => ({
     ...attempt,
     replica,
-    abortAfterMs: PATIENCE_MS,
+    abortAfterMs: CLIENT_TIMEOUT_MS,
     patientUntilStruck: true,
   }));
 }
 
-function under(strikes: readonly Injection[], leaseMs: number, steps: readonly Step[]): readonly Step[] {
-  const faults = strikes.map(({ cell, phase, attempt: { operation } }) =>
+function under(injections: readonly Injection[], leaseMs: number, steps: readonly Step[]): readonly Step[] {
+  const faults = injections.map(({ cell, phase, attempt: { operation } }) =>
     cell.step({ operation, phase, pass: 1 }, leaseMs),
   );
   return underFaults(faults, steps);
 }
 
-function ofKind(strikes: readonly Injection[], kind: Cell["kind"]): readonly Injection[] {
-  return strikes.filter(({ cell }) => cell.kind === kind);
+function ofKind(injections: readonly Injection[], kind: Cell["kind"]): readonly Injection[] {
+  return injections.filter(({ cell }) => cell.kind === kind);
 }

@@ -86,7 +86,7 @@ export function interleavingsOf({
   };
 }
 
-/** A quick run has no floor. */
+/** A quick run has no `floorMs`. */
 function limitsOf(context: PlanContext): PlanContext["orders"] {
   const { orders } = context;
   if ("skip" in orders || orders.isWhole || !isQuick(context)) return orders;

@@ -23,11 +23,11 @@ export const TWO_REPLICAS = need(
   "the scenario needs a second replica (start.replicas)",
 );
 
-/** A duplicate must get past a holder that does not go on. In the holder's own process it may wait for it instead. */
+/** A duplicate must get past a stalled holder. In the holder's own process, it may wait for the holder instead. */
 export const TAKEOVER = need(
-  "two replicas, or one that tells duplicates to wait",
+  'two replicas, or one that responds "in progress" to duplicates',
   ({ replicas, holdsDuplicates }) => replicas > 1 || !holdsDuplicates,
-  "the only replica tells no duplicate to wait, so a takeover needs a second replica (start.replicas)",
+  'the only replica never responds "in progress" to a duplicate, so a takeover needs a second replica (start.replicas)',
 );
 
 export const TWO_CALLERS = need(
@@ -39,13 +39,13 @@ export const TWO_CALLERS = need(
 export const POSTGRES = need(
   "`${postgres}`",
   ({ hasDatabase }) => hasDatabase,
-  "the target does not use the lab's database (${postgres})",
+  "the target does not use Idemproof's database (${postgres})",
 );
 
 export const REFUSABLE_WRITES = need(
   "`${postgres}`, or SQLite in `${scratch}`",
   ({ hasDatabase, hasSqlite = false }) => hasDatabase || hasSqlite,
-  "the target does not use the lab's database (${postgres}), or a SQLite file in ${scratch}",
+  "the target does not use Idemproof's database (${postgres}), or a SQLite file in ${scratch}",
 );
 
 export const PROCESSOR = both(
@@ -57,7 +57,7 @@ export const PROCESSOR = both(
   need(
     "`${processor}`",
     ({ hasProcessor }) => hasProcessor,
-    "the target does not use the lab's processor (${processor})",
+    "the target does not use Idemproof's test processor (${processor})",
   ),
 );
 
@@ -66,7 +66,7 @@ export const CALLS: Need = {
   unmet({ endpoints }) {
     if (endpoints.some(({ calls }) => calls !== undefined)) return null;
     return endpoints.some(({ isDownstream }) => isDownstream)
-      ? { skip: "the target calls only the lab's processor, which has scenarios of its own" }
+      ? { skip: "the target calls only Idemproof's test processor, which has its own scenarios" }
       : { skip: "no operation calls a dependency (dependencies in the target file)" };
   },
 };
@@ -74,7 +74,8 @@ export const CALLS: Need = {
 export const SLOW = endpointNeed(
   "`operations.*.slow`",
   ({ slowMs }) => slowMs !== null,
-  "no duplicate meets a request at work: the target file names no way to make a handler slow (operations.<name>.slow), and no held statement shows one",
+  "no duplicate can arrive during a running request: the target file names no way to make a handler slow " +
+    "(operations.<name>.slow), and holding a statement did not work either",
 );
 
 export const FAILURE: Need = {
@@ -148,7 +149,7 @@ export function link(name: LinkName): Need {
   };
 }
 
-/** The stand-in of a dependency disturbs its own connections. */
+/** The stand-in of a dependency injects its own connection faults. */
 export const PROCESSOR_LINK: Need = {
   text: `${link("processor").text}, or ${CALLS.text}`,
   unmet: (context) => (context.endpoints.some(({ usualCall }) => usualCall) ? null : link("processor").unmet(context)),

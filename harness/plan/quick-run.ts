@@ -1,4 +1,4 @@
-/** A quick run plays less of a long scenario. */
+/** A quick run executes a smaller part of each long scenario. */
 import type { PlanContext } from "../model/run/scenario.ts";
 
 /** A quick run takes this many samples. */

@@ -13,8 +13,8 @@ export const RECONCILER_MS = 600;
 const BUSY_LEASES = 4;
 
 /**
- * Plays steps in which clients resume operations, and keeps the reconciler away from them: it is held at a key of its
- * own for that time. Without a reconciler, these are the steps as they are.
+ * Runs steps in which clients resume operations, while the reconciler is held at another key so that it cannot
+ * interfere. Without a reconciler, returns the steps unchanged.
  */
 export function whileReconcilerIsBusy(
   { callers }: PlanContext,

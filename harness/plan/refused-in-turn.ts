@@ -1,7 +1,7 @@
 /**
- * Finds writes that do not belong together as they should: the database refuses the first write or commit of one operation,
- * the second of the next operation, and so on, until an operation makes no more. The target does not have to say where
- * its transactions begin and end, and a record that is stored outside the effect's transaction is found.
+ * Finds writes that should be atomic but are not. The database refuses the first write or commit of one operation, the
+ * second of the next operation, and so on, until an operation makes no more. This finds a record that is stored outside
+ * the effect's transaction, without knowing where the transactions begin and end.
  */
 
 import type { AttemptPlan, Endpoint, PlanContext, Step } from "../model/run/scenario.ts";
@@ -11,8 +11,8 @@ import { times } from "./attempts.ts";
 const MOMENTS_MAX = 24;
 
 /**
- * The strikes, and the steps by which clients ask again (`retried`). These use `only`, because some of the attempts are
- * never made: there is one for each write that may be refused. `word` tells the operations of several calls apart.
+ * Returns the injections, and the retry steps (`retried`). The retries use `only`, because there is one attempt for
+ * each write that may be refused, and some are never sent. `word` keeps the operation names of several calls distinct.
  */
 export function refusedInTurn(
   { callers }: PlanContext,

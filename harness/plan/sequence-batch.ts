@@ -21,7 +21,8 @@ export function batchScenario(id: string, batch: Batch): Scenario {
     id,
     title: `${TITLES[purpose]}: ${counted(sequences.length, "generated sequence")}`,
     requirement:
-      "After any sequence of requests and faults, each client gets a true final response, and at most one effect",
+      "After any sequence of requests and faults, each client gets a correct final response, and its operation " +
+      "takes effect at most once",
     exercises: [],
     faulty: true,
     isLong: true,

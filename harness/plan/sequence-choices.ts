@@ -43,7 +43,7 @@ export function ownFaults({ contract, hasProcessor }: PlanContext, endpoint: End
   return families.filter((family) => family.length > 0);
 }
 
-/** Faults that other sequences would feel. */
+/** Faults that would affect other sequences. */
 export function sharedFaults({ canKill, hasDatabase, links }: PlanContext, endpoint: Endpoint): readonly Family[] {
   const families: Family[] = [
     ...(canKill ? atPhases(endpoint, "kill", "kill") : []),

@@ -18,7 +18,7 @@ test("the seed decides the sequences, and a history can store each of them", () 
     expect(sequenceSchema.parse(sequence)).toEqual(sequence);
 });
 
-test("a sequence whose faults others would feel runs alone", () => {
+test("a sequence whose faults would affect others runs alone", () => {
   expect(generate(1).filter(({ steps }) => steps.some(isShared))).toEqual([]);
   expect(generate(1, true).filter(({ steps }) => !steps.some(isShared))).toEqual([]);
   expect(firstBatch(generate(1, true), 24, 3)).toHaveLength(1);

@@ -28,7 +28,7 @@ export interface Draw {
   readonly seed: number;
   readonly count: number;
   readonly leaseMs: number;
-  /** Each sequence has a step that others would feel. Otherwise none has. */
+  /** True: each sequence has a step that would affect others. False: none has. */
   readonly isAlone: boolean;
 }
 

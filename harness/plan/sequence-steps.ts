@@ -19,7 +19,7 @@ const STALL_MS = 700;
 const SLOW_MS = 300;
 /** A fault stays this long after the response, because a service may still be working. */
 const AFTER_RESPONSE_MS = 50;
-/** The store proxy refuses the cleanup of a request that died. The next request must not feel that. */
+/** The store proxy refuses the cleanup of a request that died. The next request must not be affected by that. */
 const AFTER_DEATH_MS = 250;
 /** A client waits this long for a request whose call to the provider gets no response. */
 const STALLED_CALL_MS = 1_500;

@@ -1,7 +1,7 @@
 /** Many situations need a request that is still being handled when the next thing happens. */
 import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 
-/** The first endpoint whose handler can be asked to take its time. */
+/** The first endpoint whose handler can be made slow. */
 export function slowEndpoint({ endpoints }: PlanContext): (Endpoint & { readonly slowMs: number }) | null {
   const found = endpoints.find(({ slowMs }) => slowMs !== null);
   return found === undefined || found.slowMs === null ? null : { ...found, slowMs: found.slowMs };

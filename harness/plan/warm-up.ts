@@ -1,4 +1,4 @@
-/** Requests that get the target's processes ready before a fault strikes. */
+/** Requests that get the target's processes ready before a fault fires. */
 
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
@@ -7,14 +7,14 @@ import { scaled } from "./sizes.ts";
 const ATTEMPTS_PER_REPLICA = 3;
 
 /**
- * A cold process may still be getting ready when the fault strikes, and may take longer than a lease. So these clients
- * retry until they have their answers.
+ * A cold process may still be starting when the fault fires, and may take longer than a lease. So these clients retry
+ * until they have their responses.
  */
 export function warmUp(context: PlanContext, endpoint: string): readonly Step[] {
   return [{ do: "persist", attempts: attemptsOf(context, endpoint, scaled(context, ATTEMPTS_PER_REPLICA)) }];
 }
 
-/** One request after the other, so that nothing races but the orders that follow. */
+/** Sends one request at a time, so that only the interleavings that follow race. */
 export function warmUpInTurn(context: PlanContext, endpoint: string): readonly Step[] {
   return attemptsOf(context, endpoint, 1).map((attempt) => ({ do: "persist", attempts: [attempt] }));
 }

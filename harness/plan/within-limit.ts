@@ -23,7 +23,7 @@ export function withinLimit(steps: readonly Step[], limit: number): readonly Ste
       case "during":
         return [{ ...step, steps: withinLimit(step.steps, limit) }];
       case "while-struck": {
-        const strikes = step.strikes.map((inject) => ({ ...inject, steps: withinLimit(inject.steps, limit) }));
+        const strikes = step.strikes.map((injection) => ({ ...injection, steps: withinLimit(injection.steps, limit) }));
         return [{ ...step, strikes, inTime: withinLimit(step.inTime ?? [], limit) }];
       }
       default:
@@ -37,7 +37,7 @@ function burstsOf(attempts: readonly AttemptPlan[], limit: number): readonly (re
   const keyIn = ({ key, operation }: AttemptPlan): string => key ?? keyOf(operation);
   const races = [...new Set(attempts.map(keyIn))].map((key) => attempts.filter((one) => keyIn(one) === key));
   const bursts: AttemptPlan[][] = [];
-  for (const race of races.flatMap((one) => wavesOf(withFewerEnvironments(one, limit), limit))) {
+  for (const race of races.flatMap((one) => wavesOf(withFewerDuplicates(one, limit), limit))) {
     const last = bursts.at(-1);
     if (last !== undefined && last.length + race.length <= limit) last.push(...race);
     else bursts.push([...race]);
@@ -45,8 +45,8 @@ function burstsOf(attempts: readonly AttemptPlan[], limit: number): readonly (re
   return bursts;
 }
 
-/** Only copies are dropped. Each different request is still sent. */
-function withFewerEnvironments(race: readonly AttemptPlan[], limit: number): readonly AttemptPlan[] {
+/** Drops only duplicates. Each distinct request is still sent. */
+function withFewerDuplicates(race: readonly AttemptPlan[], limit: number): readonly AttemptPlan[] {
   const texts = race.map((attempt) => JSON.stringify(attempt));
   const isFirst = texts.map((text, index) => texts.indexOf(text) === index);
   const different = race.filter((_, index) => isFirst[index]);
