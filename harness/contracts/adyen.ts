@@ -1,6 +1,6 @@
 /**
- * A duplicate in flight is 422 or 409 with the error code 704. Every answer repeats the header of the key, so it marks no
- * replay. Keys are kept for 7 to 14 days.
+ * A duplicate in flight is 422 or 409 with the error code 704. Every response repeats the header of the key, so it
+ * marks no replay. Keys are kept for 7 to 14 days.
  */
 import { profile } from "./profile.ts";
 
@@ -18,6 +18,6 @@ export const adyen = profile({
     ],
   },
   retentionMs: 604_800_000,
-  // Nothing says what another payload gets.
+  // The documentation does not say what a different payload gets.
   levels: { "no-replay-across-mismatch": "should" },
 });

@@ -1,6 +1,6 @@
 /**
- * A replay is 200 and marked. Keys have at most 36 characters, so the harness sends nothing but UUIDs. They never expire, which
- * is a year here.
+ * A replay is 200 and marked. Keys have at most 36 characters, so Idemproof sends nothing but UUIDs. They never expire,
+ * which is a year here.
  */
 import { profile } from "./profile.ts";
 

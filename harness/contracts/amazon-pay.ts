@@ -1,6 +1,6 @@
 /**
- * The key has at most 32 characters, so the harness sends UUIDs without their dashes. Answers are kept for good, which is a year
- * here. Each merchant has its own keys.
+ * The key has at most 32 characters, so Idemproof sends UUIDs without their dashes. Responses are kept permanently,
+ * which is a year here. Each merchant has its own keys.
  */
 import { profile } from "./profile.ts";
 

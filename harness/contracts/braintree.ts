@@ -1,6 +1,6 @@
 /**
- * GraphQL. A retry gets the transaction in its current state. Another payload, and a request while the first is at work,
- * get a list of errors with status 200, which counts as a refusal.
+ * GraphQL. A retry gets the transaction in its current state. Another payload, and a request while the first is
+ * running, get a list of errors with status 200, which counts as a refusal.
  */
 import { profile } from "./profile.ts";
 

@@ -1,4 +1,4 @@
-/** Stores 2xx answers only; anything else is attempted again. */
+/** Stores 2xx responses only; anything else is attempted again. */
 import { profile } from "./profile.ts";
 
 export const checkoutCom = profile({

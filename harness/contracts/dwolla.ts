@@ -1,5 +1,5 @@
 /**
- * A retry gets 201 with the first answer, and 409 while the first request is in progress. Nothing is said of another
+ * A retry gets 201 with the first response, and 409 while the first request is in progress. Nothing is said of another
  * payload.
  */
 import { profile } from "./profile.ts";
@@ -13,6 +13,6 @@ export const dwolla = profile({
   replay: { body: "verbatim" },
   inFlight: { answers: [{ status: 409 }] },
   retentionMs: 86_400_000,
-  // Nothing says what another payload gets.
+  // The documentation does not say what a different payload gets.
   levels: { "no-replay-across-mismatch": "should" },
 });

@@ -1,5 +1,5 @@
 /**
- * The expired IETF draft. The key is a string of a structured field, so it stands in quotes (section 2.1). 400, 422, and
+ * The expired IETF draft. The key is a string of a structured field, so it is in quotes (section 2.1). 400, 422, and
  * 409 are a SHOULD (section 2.7), and a target may compare payloads or not (section 2.4). The draft leaves lease,
  * retention, scope, and stored errors to the resource.
  */

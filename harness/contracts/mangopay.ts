@@ -1,6 +1,6 @@
 /**
- * Every further request with the key is blocked with 409 for a day, whatever its payload. A key has 16 to 36 characters, so
- * the harness sends nothing but UUIDs.
+ * Every further request with the key is blocked with 409 for a day, whatever its payload. A key has 16 to 36
+ * characters, so Idemproof sends nothing but UUIDs.
  */
 import { profile } from "./profile.ts";
 

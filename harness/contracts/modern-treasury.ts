@@ -14,6 +14,6 @@ export const modernTreasury = profile({
   inFlight: { answers: [{ status: 409 }] },
   stored: { validation: ["released"], failedBeforeEffect: ["released"], declined: ["released"] },
   retentionMs: 86_400_000,
-  // Nothing says what another payload gets.
+  // The documentation does not say what a different payload gets.
   levels: { "no-replay-across-mismatch": "should" },
 });

@@ -1,6 +1,6 @@
 /**
- * A replay is 201 with the current status of the resource. Another payload must not change the resource; its answer is left to
- * the bank.
+ * A replay is 201 with the current status of the resource. Another payload must not change the resource; its response
+ * is left to the bank.
  */
 import { profile } from "./profile.ts";
 

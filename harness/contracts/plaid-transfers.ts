@@ -12,6 +12,6 @@ export const plaidTransfers = profile({
   key: { placement: { body: "/idempotency_key" }, format: "visible-ascii" },
   replay: { body: "current-state" },
   retentionMs: 604_800_000,
-  // Nothing says what another payload gets.
+  // The documentation does not say what a different payload gets.
   levels: { "no-replay-across-mismatch": "should" },
 });

@@ -62,7 +62,7 @@ const pages: Readonly<Record<string, Published>> = {
     caughtBy: "at-most-one-effect",
   },
   "ietf-07": { page: IETF, broken: forgets, caughtBy: "at-most-one-effect" },
-  // Fingerprints are optional, and the answer to a retry is only consistent with the first.
+  // Fingerprints are optional, and the response to a retry is only consistent with the first.
   "ietf-09": {
     page: {
       header: "Idempotency-Key",

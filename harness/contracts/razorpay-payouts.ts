@@ -1,6 +1,6 @@
 /**
- * The key is mandatory and has 4 to 36 characters, so the harness sends nothing but UUIDs. A replay shows the current status of
- * the payout.
+ * The key is mandatory and has 4 to 36 characters, so Idemproof sends nothing but UUIDs. A replay shows the current
+ * status of the payout.
  */
 import { profile } from "./profile.ts";
 

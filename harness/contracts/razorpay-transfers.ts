@@ -1,6 +1,6 @@
 /**
- * Unlike payouts, a transfer answers 409 while the first request is in process. A key has 4 to 36 characters, so the
- * harness sends nothing but UUIDs. The status for another payload is not published.
+ * Unlike payouts, a transfer gets 409 while the first request is in process. A key has 4 to 36 characters, so Idemproof
+ * sends nothing but UUIDs. The status for another payload is not published.
  */
 import { profile } from "./profile.ts";
 

@@ -1,5 +1,5 @@
 /**
- * GraphQL. The mutation takes its key as `@idempotent(key: $idempotencyKey)`. Errors stand in its `userErrors`, under the
+ * GraphQL. The mutation takes its key as `@idempotent(key: $idempotencyKey)`. Errors are in its `userErrors`, under the
  * name of the mutation: a target file names them in `refused`.
  */
 import { profile } from "./profile.ts";

@@ -1,6 +1,6 @@
 /**
- * Keeps successes only, and compares the bytes of the body. A key has letters, digits, `_`, `:`, and `-` only, so the harness
- * sends nothing but UUIDs.
+ * Keeps successes only, and compares the bytes of the body. A key has letters, digits, `_`, `:`, and `-` only, so
+ * Idemproof sends nothing but UUIDs.
  */
 import { profile } from "./profile.ts";
 

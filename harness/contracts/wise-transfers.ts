@@ -10,6 +10,6 @@ export const wiseTransfers = profile({
   asOf: "2026-12-01",
   key: { placement: { body: "/customerTransactionId" }, format: "uuid" },
   replay: { body: "current-state" },
-  // Nothing says what another payload gets.
+  // The documentation does not say what a different payload gets.
   levels: { "no-replay-across-mismatch": "should" },
 });

@@ -1,6 +1,4 @@
-/**
- * Repeats status, headers, and body of every first answer, errors included. Keys count for POST and PATCH.
- */
+/** Repeats status, headers, and body of every first response, errors included. Keys count for POST and PATCH. */
 import { profile } from "./profile.ts";
 
 export const zuora = profile({

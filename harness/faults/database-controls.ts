@@ -1,9 +1,9 @@
-/** What the lab can do to the database of the target. */
+/** The controls for the target's database. */
 import { Failure } from "../core/fail.ts";
 import type { DatabaseControls } from "../model/run/controls.ts";
 import type { Surroundings } from "../model/run/injection.ts";
 
 export function databaseControls({ powers: { database } }: Surroundings): DatabaseControls {
-  if (database === undefined) throw new Failure("usage", "the target does not use the lab's database (${postgres})");
+  if (database === undefined) throw new Failure("usage", "the target does not use Idemproof's database (${postgres})");
   return database;
 }

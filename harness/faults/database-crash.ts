@@ -9,7 +9,7 @@ export const databaseCrash: Fault<StepOf<"database-crash">> = {
 
   async inject(_step, surroundings) {
     const { crash } = databaseControls(surroundings);
-    if (crash === undefined) throw new Failure("usage", "only a database that the lab starts can crash");
+    if (crash === undefined) throw new Failure("usage", "Idemproof can crash only a database that it starts");
     return { heal: healedBy(await crash()) };
   },
 };

@@ -1,7 +1,4 @@
-/**
- * The phase takes longer. Beyond its lease, the process that holds the key has lost it and does not know. Needs a
- * failpoint.
- */
+/** Delays the phase. If the delay exceeds the lease, the process loses its key without knowing. Needs a failpoint. */
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";
 

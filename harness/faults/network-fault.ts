@@ -17,7 +17,7 @@ export function networkFault<Name extends NetworkFault>(id: Name, toxic: Toxic |
   };
 }
 
-/** It strikes only if the link carried something. */
+/** The fault counts as fired only if the link carried data. */
 export function healedOn(link: FaultyLink, cure: Cure = async () => undefined): Injected["heal"] {
   return async () => {
     await cure();

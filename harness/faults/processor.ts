@@ -1,4 +1,4 @@
-/** The processor or a dependency declines, fails, stalls, or answers late in the next calls for one operation. */
+/** The processor or a dependency declines, fails, stalls, or responds late in the next calls for one operation. */
 import { Failure } from "../core/fail.ts";
 import type { StepOf } from "../model/run/fault.ts";
 import type { Fault } from "../model/run/injection.ts";
@@ -8,7 +8,7 @@ export const processor: Fault<StepOf<"processor">> = {
 
   async inject({ operation, behaviours, call }, { powers: { instruct }, referenceOf }) {
     if (instruct === undefined) {
-      throw new Failure("usage", "the target does not use the lab's processor (${processor})");
+      throw new Failure("usage", "the target does not use Idemproof's test processor (${processor})");
     }
     return { heal: await instruct(referenceOf(operation), behaviours, call) };
   },

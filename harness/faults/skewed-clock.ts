@@ -10,7 +10,7 @@ import { restarting } from "./restarting.ts";
 const NOT_MOVED =
   "libfaketime does not move the clock of this target: its program does not ask the C library for the time, like programs in Go";
 const NOT_SEEN =
-  "the target's answers have no Date header, so the harness cannot see whether libfaketime moves its clock";
+  "the target's responses have no Date header, so Idemproof cannot see whether libfaketime moves its clock";
 
 export const skewedClock: Fault<StepOf<"skewed-clock">> = {
   id: "skewed-clock",

@@ -7,8 +7,8 @@ export const storeEvicts: Fault<StepOf<"store-evicts">> = {
   id: "store-evicts",
 
   async inject(_step, { powers: { store } }) {
-    if (store?.evict === undefined) throw new Failure("usage", "only a Redis that the lab started can evict keys");
-    const inject = await store.evict();
-    return { heal: async () => inject };
+    if (store?.evict === undefined) throw new Failure("usage", "only a Redis that Idemproof started can evict keys");
+    const outcome = await store.evict();
+    return { heal: async () => outcome };
   },
 };

@@ -7,7 +7,8 @@ export const storeFailsOver: Fault<StepOf<"store-fails-over">> = {
   id: "store-fails-over",
 
   async inject(_step, { powers: { store } }) {
-    if (store?.fallBehind === undefined) throw new Failure("usage", "only a Redis that the lab started can fail over");
+    if (store?.fallBehind === undefined)
+      throw new Failure("usage", "only a Redis that Idemproof started can fail over");
     return { heal: healedBy(await store.fallBehind()) };
   },
 };

@@ -7,7 +7,7 @@ export const storeRestarts: Fault<StepOf<"store-restarts">> = {
   id: "store-restarts",
 
   async inject(_step, { powers: { store } }) {
-    if (store?.restart === undefined) throw new Failure("usage", "only a store that the lab started can restart");
+    if (store?.restart === undefined) throw new Failure("usage", "only a store that Idemproof started can restart");
     await store.restart();
     return { heal: healedBy() };
   },

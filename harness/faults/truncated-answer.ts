@@ -1,4 +1,4 @@
-/** The connection closes after the first bytes of the answer. */
+/** The connection closes after the first bytes of the response. */
 import { networkFault } from "./network-fault.ts";
 
 export const truncatedAnswer = networkFault("truncated-answer", {
