@@ -53,7 +53,7 @@ test("a burst that times out does not make a service count as lost", async () =>
     return number === 1 && fresh === 1 ? 2_000 : 1;
   };
   const { report } = await runAgainst(msOf, ...args);
-  expect(report.scenarios[0]?.reasons.join()).toContain("got no answer");
+  expect(report.scenarios[0]?.reasons.join()).toContain("got no response");
   expect(report.reasons.join()).not.toContain("lost");
 });
 

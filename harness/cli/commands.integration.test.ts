@@ -96,7 +96,7 @@ test("an empty history is inconclusive, and a missing one or another file is a u
   await writeFile(empty, "");
   expect(await idemproof(["check", empty])).toMatchObject({
     code: 3,
-    stdout: expect.stringContaining("nothing was looked at"),
+    stdout: expect.stringContaining("nothing was checked"),
   });
   expect(await idemproof(["check", join(directory, "none")])).toMatchObject({ code: 2, stdout: "" });
   const foreign = await idemproof(["check", join(PROJECT, "LICENSE")]);

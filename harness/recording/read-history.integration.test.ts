@@ -151,8 +151,8 @@ test("an empty file is inconclusive, and the reasons say what is missing", async
     const judgement = await judgeFile(content);
     expect(judgement.result).toBe("inconclusive");
     expect(judgement.reasons).toEqual([
-      "the history does not say which run it is of",
-      "nothing was looked at: the history holds no attempt",
+      "the history does not say which run it belongs to",
+      "nothing was checked: the history contains no request",
       "the history ends before the run does",
     ]);
   }

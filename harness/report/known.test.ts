@@ -69,6 +69,13 @@ test("what was decided then and is open now stays inconclusive", () => {
   expect(comparedWith(half, [half]).result).toBe("pass");
 });
 
+test("a reason in the words of an older release is still known", () => {
+  const open = (reason: string): Report => ({ ...ran(1), verdict: "inconclusive", reasons: [reason] });
+  const then = open("every operation was answered alike and no answer says that it is a replay");
+  expect(comparedWith(open("every operation got the same response"), [then]).result).toBe("pass");
+  expect(comparedWith(open("every scenario was skipped"), [then]).result).toBe("inconclusive");
+});
+
 test("a report of the first release can be the known one", () => {
   const then = reportOnRecord("fail");
   expect(comparedWith(then, [then])).toMatchObject({ new: [], fixed: [] });

@@ -143,11 +143,17 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
     earlier.some(({ failures, inconclusive }) =>
       [...failures, inconclusive].some((one) => one?.scenarios.includes(id)),
     );
+  const knownReasons = earlier.flatMap(({ inconclusive }) => inconclusive?.reasons ?? []).map(reasonIdentity);
   const isOpen =
     report.attempts === 0 ||
-    report.reasons.some((reason) => !earlier.some(({ inconclusive }) => inconclusive?.reasons.includes(reason))) ||
+    report.reasons.some((reason) => !knownReasons.includes(reasonIdentity(reason))) ||
     report.scenarios.some(({ id, verdict }) => verdict === "inconclusive" && !wasOpen(id));
   return isOpen ? "inconclusive" : "pass";
+}
+
+/** Older reports word this reason differently. */
+function reasonIdentity(reason: string): string {
+  return /^every operation (was answered alike|got the same response)/.test(reason) ? "equal responses" : reason;
 }
 
 function withoutRepetitions(seen: readonly Seen[]): Defect[] {

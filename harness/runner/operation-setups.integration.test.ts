@@ -73,7 +73,12 @@ describe("operations with a setup", { timeout: 180_000 }, () => {
 
   test.each([
     ["capture", "no-locks", "orders-of-equal-requests", /^at-most-one-effect/],
-    ["cancel", "route-only", "same-key-other-resource", /^scopes-are-isolated: .* its own resource has no effect/],
+    [
+      "cancel",
+      "route-only",
+      "same-key-other-resource",
+      /^scopes-are-isolated: .* it had no effect on its own resource/,
+    ],
     ["transfer", "no-locks", "resource-used-up", /^refusal-is-true/],
     ["cancel", "never-recovers", "database-crash", /^service-recovers/],
   ] as const)("a %s with the defect %s fails %s", async (name, defect, only, violation) => {

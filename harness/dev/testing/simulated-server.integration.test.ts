@@ -129,12 +129,12 @@ const NOT_SIMULATED = [
 ];
 
 /** Reasons why a run of a correct server may be inconclusive. */
-const NEVER_OVERLAPPED = /never overlapped, however often repeated$/;
-const NO_RESPONSE = /got no answer, and no fault that was at work explains it/;
+const NEVER_OVERLAPPED = /never overlapped, even after repeats$/;
+const NO_RESPONSE = /got no response, and no active fault explains it/;
 /** A pause can hold a request for longer than a short retention. */
-const RETRIED_TOO_LATE = /came after the retention of \d+ ms, when a second effect is right/;
-const NOTHING_CHECKED = /was to be exercised and looked at nothing/;
-const NOTHING_REJECTED = /^original-survives-rejection was to be exercised and looked at nothing/;
+const RETRIED_TOO_LATE = /came after the retention of \d+ ms, when a second effect is allowed/;
+const NOTHING_CHECKED = /but there was nothing to check/;
+const NOTHING_REJECTED = /^this scenario should test original-survives-rejection, but there was nothing to check/;
 
 test("a correct server is never accused", () => {
   fc.assert(

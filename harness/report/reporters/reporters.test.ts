@@ -29,7 +29,7 @@ test("a violation is printed with everything that is needed to understand and re
   const text = terminalReport(failed, { color: false, callerHeaders: { alice: ["authorization"] } });
   expect(text).toContain("in tested: It works");
   expect(text).toContain("expected  at most 1 effect");
-  expect(text).toContain("actual    2 effects in the books");
+  expect(text).toContain("actual    2 effects in the database");
   expect(text).toContain("key       key");
   expect(text).toMatch(/a1 {2}POST \/orders by alice on replica 0 {2}201/);
   expect(text).toContain("curl -i -X POST 'http://127.0.0.1:1/orders'");

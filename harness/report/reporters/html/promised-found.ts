@@ -66,13 +66,13 @@ function plain(text: string, thing: string): string {
   const [, status] = /^(\d{3})(?: [{["<].*)?$/s.exec(text) ?? [];
   if (status !== undefined) return statusText(Number(status));
   return text
-    .replace(/, 0 hung/, "")
+    .replace(/, 0 (?:hung|timed out)/, "")
     .replace(/; the first error was .*/s, "")
     .replace(/\b(\d+) (\w+?)(?:\(s\)|s)?\b(?= in the | under |$)/g, (_, count: string, noun: string) =>
       countedText(Number(count), noun === "effect" ? thing : noun),
     )
     .replace(/ in the books/, " in the database")
-    .replace(/ in the processor's books/, " at the processor")
+    .replace(/ in the processor's (?:books|records)/, " at the processor")
     .replace(/\b(\d+) ms$/, (_, ms: string) => durationText(Number(ms) * 1_000).replace(".0", ""));
 }
 
