@@ -1,4 +1,4 @@
-/** Which dependencies a run watched, and what their calls show too weakly for a verdict. */
+/** Lists the dependencies that a run watched, and warns where their calls are too weak as evidence for a verdict. */
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
 import { callFindings, outboundCallsOf } from "../judge/evidence/call-findings.ts";
@@ -80,7 +80,7 @@ function repeats(scenarios: readonly History[]): readonly Warning[] {
     ),
   );
   return bySite(found).map((group) => ({
-    message: `after a fault, ${counted(group.length, "operation")} repeated ${siteOf(group[0])}, first in ${group[0].history.scenario.id}. Without keys, a call across a fault is either repeated or lost`,
+    message: `after a fault, ${counted(group.length, "operation")} repeated ${siteOf(group[0])}, first in ${group[0].history.scenario.id}. Without keys, a call that a fault interrupts is either repeated or lost`,
     choices: [
       { when: "if a repeat is worse than a loss", line: dependencyLine(group[0].dependency, "atMostOnce: true") },
       ...(mayBeSafe(group[0])

@@ -1,4 +1,4 @@
-/** How often the harness caught each broken target when it ran with several seeds, and how often it passed the reference. */
+/** Counts, over several seeds, how often Idemproof caught each broken target and how often the reference passed. */
 import { differenceOf, wrongRepairOf, type ZooResult } from "./kill-matrix.ts";
 
 export interface SeededResult extends ZooResult {
@@ -14,7 +14,7 @@ export interface CatchCount {
 
 export interface TargetCount {
   readonly id: string;
-  /** With this many seeds, every declared invariant was violated, and no other than the possible ones. */
+  /** The number of seeds with which the target violated every declared invariant, and otherwise only possible ones. */
   readonly caught: number;
   readonly runs: number;
   readonly declared: readonly string[];
@@ -67,7 +67,7 @@ export function referenceCount(results: readonly SeededResult[]): ReferenceCount
   };
 }
 
-/** The harness can be trusted if it was right about every target with every seed. */
+/** Idemproof can be trusted if it was right about every target with every seed. */
 export function isAlwaysRight({ targets, reference }: Pick<CatchCount, "targets" | "reference">): boolean {
   return (
     targets.every(({ caught, runs, wrongRepairs }) => caught === runs && wrongRepairs === undefined) &&

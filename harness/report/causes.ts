@@ -12,7 +12,7 @@ import { reportedViolation } from "./reported-violation.ts";
 type ReportedLimit = NonNullable<Report["limits"]>[number];
 type Found = Judgement["invariants"][number]["violations"][number];
 
-/** So many keys of each invariant, scenario, and operation are diagnosed. A grid of faults has fewer cells. */
+/** The limit of keys to diagnose for each invariant, scenario, and operation. A grid of faults has fewer cells. */
 const KEYS_DIAGNOSED_MAX = 50;
 
 interface Failures {
@@ -49,7 +49,7 @@ function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History
   const diagnose = diagnoser(judgement);
   const sorted = judgement.invariants.map((one) => ({ ...one, violations: inTurns(one.violations, histories) }));
   const keyOf = ({ scenario, violation }: Found): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
-  // A key is diagnosed under every invariant that it breaks, or a symptom could pass for a defect.
+  // A key is diagnosed under every invariant that it breaks, or a symptom could be mistaken for a defect.
   const keys = new Set(
     sorted.flatMap(({ violations }) => violations.filter(({ turn }) => turn < KEYS_DIAGNOSED_MAX)).map(keyOf),
   );
@@ -73,8 +73,8 @@ function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History
 }
 
 /**
- * The first violation of each operation in each scenario, then the second of each: where it happens says more than how
- * often.
+ * Takes the first violation of each operation in each scenario, then the second of each. Where a violation happens is
+ * more useful than how often.
  */
 function inTurns(
   violations: readonly Found[],

@@ -25,7 +25,7 @@ export const cleanupSchema = z.strictObject({
   before: tail,
   /** From their expiry until the last one was removed, but for no less time than `before`. */
   during: tail,
-  /** Requests that got no answer, or another answer than a first use should get. */
+  /** Requests that got no response, or a response that is wrong for a first use. */
   others: z.int(),
   /** So many requests were in flight that the generator stopped sending. */
   isOverrun: z.boolean(),

@@ -8,7 +8,7 @@ import type { TargetFile } from "../model/target/target.ts";
 export interface Advice {
   /** Markdown. */
   readonly text: string;
-  /** A run verifies it if all of these held, and one of the scenarios passed. */
+  /** A run verifies the statement if all of these invariants held, and one of the scenarios passed. */
   readonly invariants?: readonly InvariantId[];
   readonly scenarios?: readonly string[];
 }
@@ -16,7 +16,7 @@ export interface Advice {
 /** False: the contract does not make this promise. */
 type Statements = readonly (Advice | false)[];
 
-/** By the title of their section. */
+/** The statements, by the title of their section. */
 export function adviceOn(
   { limits = [], operations }: Pick<TargetFile, "limits" | "operations">,
   contract: Contract,
@@ -86,24 +86,24 @@ function ofRetries({ inFlight: { answers, retryAfter }, leaseMs }: Contract): St
       text: "After a timeout, a lost connection, a 429, or a 5xx, send the same request again with the same key. A new key could execute the operation twice.",
     },
     {
-      text: "Use exponential backoff with jitter: wait a random time of up to 1 s, then up to 2 s, 4 s, and so on, and at most 30 s. If the answer has `Retry-After`, wait at least that long.",
+      text: "Use exponential backoff with jitter: wait a random time of up to 1 s, then up to 2 s, 4 s, and so on, and at most 30 s. If the response has `Retry-After`, wait at least that long.",
     },
     answers.length === 0 &&
       checked(
-        "While the first request is at work, a retry waits for its answer.",
+        "While the first request is in progress, a retry waits for its response.",
         "duplicates-get-a-promised-answer",
         ...inFlight,
       ),
     isRefused &&
       checked(
-        `${responsesText(answers)} says that the first request is still at work. This conflict is retryable: wait, and send the same request again.`,
+        `${responsesText(answers)} means that the first request is still in progress. This conflict is retryable: wait, and send the same request again.`,
         "conflict-only-while-in-flight",
         "duplicates-at-once",
         ...inFlight,
       ),
     isRefused &&
       retryAfter === "required" &&
-      checked("That answer always has `Retry-After`.", "conflict-invites-retry", "duplicates-at-once", ...inFlight),
+      checked("That response always has `Retry-After`.", "conflict-invites-retry", "duplicates-at-once", ...inFlight),
     leaseMs !== "undocumented" &&
       checked(
         `If a server fails during your request, the key stays in progress for at most ${spanText(leaseMs)}. Keep retrying for longer than that.`,
@@ -122,13 +122,13 @@ function ofReplays({ replay: { body, marker, statuses }, fingerprint, mismatch, 
   return [
     checked("A retry never executes the operation again.", "at-most-one-effect", "duplicates-at-once"),
     checked(
-      `It gets the ${body === "verbatim" ? "first answer" : "present state of the operation"}${status}.`,
+      `It gets the ${body === "verbatim" ? "first response" : "present state of the operation"}${status}.`,
       "replay-is-identical",
       "retry-after-answer",
     ),
     marker !== null &&
       checked(
-        `That answer has the header ${code(`${marker.header}: ${marker.value}`)}.`,
+        `That response has the header ${code(`${marker.header}: ${marker.value}`)}.`,
         "replay-is-marked",
         "retry-after-answer",
       ),
@@ -139,14 +139,14 @@ function ofReplays({ replay: { body, marker, statuses }, fingerprint, mismatch, 
         "equal-spellings",
       ),
     fingerprint === "raw" && {
-      text: "Send the same bytes with each retry: another order of the fields makes it another request.",
+      text: "Send the same bytes with each retry: with the fields in a different order, it is a different request.",
     },
     fingerprint === "none" && {
-      text: "Payloads are not compared. Another request with a used key gets the first answer, and is not executed.",
+      text: "Payloads are not compared. Another request with a used key gets the first response, and is not executed.",
     },
     isCompared &&
       checked(
-        `${responsesText(mismatch)} says that the key belongs to another request. Do not retry: find out why your program used it twice.`,
+        `${responsesText(mismatch)} means that the key belongs to another request. Do not retry: find out why your program used it twice.`,
         "no-replay-across-mismatch",
         "other-payload-after-completion",
       ),
@@ -177,7 +177,7 @@ function ofErrors({ stored }: Contract): Statements {
     }),
     after(stored.declined, "declined-charge", "a declined payment", {
       released: "a retry tries the payment again",
-      stored: "a retry gets the same answer. Another try needs a new key",
+      stored: "a retry gets the same response. Another try needs a new key",
     }),
   ];
 }
@@ -203,8 +203,8 @@ function spanText(ms: number): string {
   return counted(ms / size, unit);
 }
 
-function responsesText(answers: readonly ResponsePattern[]): string {
-  return plain(patternsText(answers));
+function responsesText(responses: readonly ResponsePattern[]): string {
+  return plain(patternsText(responses));
 }
 
 /** Text of the target file, which must not become markup. */

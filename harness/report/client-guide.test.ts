@@ -4,15 +4,15 @@ import { clientGuide } from "./client-guide.ts";
 
 const FILE = { name: "orders", operations: {} };
 
-test("a page says what each answer means for a client", () => {
+test("a page says what each response means for a client", () => {
   const page = clientGuide(FILE, { ...strict, leaseMs: 1_500 }, null);
   expect(page).toContain("in the header `Idempotency-Key`, with at most 255 characters");
-  expect(page).toContain("409 says that the first request is still at work");
+  expect(page).toContain("409 means that the first request is still in progress");
   expect(page).toContain("A key is kept for 24 hours");
   expect(page).toContain("at most 1.5 seconds");
 });
 
-test("a statement is verified only if its situation was played, and a failed one is marked", () => {
+test("a statement is verified only if its situation was run, and a failed one is marked", () => {
   const page = clientGuide(FILE, strict, {
     startedAt: "2026-12-01T10:00:00Z",
     invariants: [

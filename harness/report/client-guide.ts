@@ -37,7 +37,7 @@ export function clientGuide(
   return `${[`# Retry requests to ${plain(file.name)}`, ...sections, ...legend].join("\n\n")}\n`;
 }
 
-/** An invariant can hold in a run that never played the situation, so its scenario must have passed too. */
+/** An invariant can hold in a run that never reached the situation, so its scenario must have passed too. */
 function markOf({ invariants = [], scenarios = [] }: Advice, run: LastRun): string {
   const verdicts = invariants.map((id) => run.invariants.find((one) => one.id === id)?.verdict);
   if (verdicts.includes("fail")) return " ✗";

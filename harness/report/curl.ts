@@ -1,6 +1,6 @@
 /**
- * An attempt as a command to paste: curl, or for a message the tool of RabbitMQ's management plugin. Secrets of callers come from
- * the reader's environment.
+ * Formats an attempt as a command to paste: `curl`, or `rabbitmqadmin` for a message. The command reads the callers'
+ * secrets from environment variables.
  */
 import type { RunFacts } from "../model/run/event.ts";
 import type { Attempt, HttpRequest } from "../model/target/operation.ts";

@@ -4,7 +4,7 @@ interface Explored {
   readonly gaps?: readonly string[] | undefined;
 }
 
-/** The report has them all. */
+/** Further gaps are only in report.json. */
 const GAPS_LISTED_MAX = 4;
 
 export function interleavingRemarks({

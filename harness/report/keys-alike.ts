@@ -1,9 +1,9 @@
-/** How two different keys can be taken for one. */
+/** Finds why a service could confuse two different keys. */
 
 /** `case`: they differ only in upper and lower case. `suffix`: one is the other with more at its end. */
 export type Likeness = "case" | "suffix" | "end";
 
-/** Keys that are equal for so long are cut by a column or an index that is too short. */
+/** Keys that share a prefix of this length collide in a column or an index that is too short. */
 const LONG = 32;
 
 /** Null: they are equal, or not alike. */

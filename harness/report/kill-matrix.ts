@@ -21,7 +21,7 @@ export interface ZooResult {
 export interface KillMatrix {
   readonly targets: readonly {
     readonly id: string;
-    /** Every declared invariant was violated, and no other than the possible ones. */
+    /** Every declared invariant was violated, and otherwise only possible ones. */
     readonly caught: boolean;
     readonly declared: readonly string[];
     readonly violated: readonly string[];
@@ -73,7 +73,7 @@ export function wrongRepairOf({ repair, advised = [] }: ZooResult): string | nul
     : `expected the repair ${repair}, found ${advised.join(", ") || "none"}`;
 }
 
-/** The harness can be trusted if it caught every broken target, advised its repair, and passed the reference. */
+/** Idemproof can be trusted if it caught every broken target, advised its repair, and passed the reference. */
 export function zooVerdict({ targets, reference }: KillMatrix): boolean {
   return (
     targets.every(({ caught, wrongRepair }) => caught && wrongRepair === undefined) && reference.verdict === "pass"

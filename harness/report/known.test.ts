@@ -52,7 +52,7 @@ test("a known cause stays known when a check that the earlier run lacked finds i
   expect(comparedWith(now, [{ ...now, invariants: [] }]).result).toBe("fail");
 });
 
-test("a violation that is gone is fixed, if its scenario was played", () => {
+test("a violation that is gone is fixed, if its scenario was run", () => {
   const healthy = ran(1);
   expect(comparedWith(healthy, [ran(2)])).toMatchObject({
     result: "pass",
@@ -61,7 +61,7 @@ test("a violation that is gone is fixed, if its scenario was played", () => {
   expect(comparedWith({ ...healthy, scenarios: [] }, [ran(2)]).fixed).toEqual([]);
 });
 
-test("what was decided then and is open now stays inconclusive", () => {
+test("a check that had a verdict in the known report and has none now stays inconclusive", () => {
   const now = ran(2);
   const open = now.scenarios.map((one) => ({ ...one, id: "other", verdict: "inconclusive" as const, failed: [] }));
   const half = { ...now, scenarios: [...now.scenarios, ...open] };

@@ -1,6 +1,6 @@
 /**
  * Compares a run with earlier reports of the same service. A team can then add the CI check to a service that already
- * fails: only what no earlier report has fails the run.
+ * fails: only new violations fail the run.
  */
 
 import { grouped } from "../core/grouped.ts";
@@ -10,11 +10,11 @@ import { type Report, VIOLATIONS_LISTED_MAX } from "./report.ts";
 type Known = NonNullable<Report["known"]>;
 type Defect = Known["new"][number];
 
-/** A defect with what only the comparison needs. */
+/** A defect, with the extra fields that the comparison needs. */
 interface Seen extends Defect {
   /** The harm of the violation itself. */
   readonly harm?: string | undefined;
-  /** The places of its possible causes in the report. */
+  /** The indexes of its possible causes in the report. */
   readonly causes: readonly number[];
 }
 
@@ -96,7 +96,8 @@ function defectsIn({ causes = [], invariants, scenarios }: Report): readonly See
   return broken.flatMap(({ id: invariant, violations }) => {
     const listed = violations.slice(0, VIOLATIONS_LISTED_MAX).map(({ id, scenario, operation, harm }): Seen => {
       const place = causes.findIndex(({ violation, consequences }) => violation === id || consequences.includes(id));
-      // The lead of a cause differs from run to run. Without harm, its invariant is all there is to name it by.
+      // The leading violation of a cause differs from run to run. If the cause has no harm, only its invariant can name
+      // it.
       const cause = causes[place]?.harm ?? causes[place]?.violation.replace(/\.\d+$/, "");
       return {
         invariant,
@@ -135,7 +136,7 @@ function isChecked({ checked }: KnownFile, { scenario, invariant }: Defect): boo
   return checked === undefined || (checked.invariants.includes(invariant) && checked.scenarios.includes(scenario));
 }
 
-/** What an earlier run could not decide either does not fail this one. */
+/** A check that was already inconclusive in an earlier run does not affect the result. */
 function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly Defect[]): Report["verdict"] {
   if (report.verdict !== "fail" && report.verdict !== "inconclusive") return report.verdict;
   if (report.verdict === "fail" && fresh.length > 0) return "fail";

@@ -93,7 +93,7 @@ function witnessOf(request: ClientRequest): ReportedViolation["witnesses"][numbe
     request: `${route} ${key ? `with key ${key}` : "without a key"}`,
     invokedAt: arrivedAt,
     completedAt: answeredAt,
-    outcome: `${hasEffect ? "took effect, " : ""}${responseText(request)}${copy ? `, and its copy got ${copy.status ?? "no answer"}` : ""}`,
+    outcome: `${hasEffect ? "took effect, " : ""}${responseText(request)}${copy ? `, and its copy got ${copy.status ?? "no response"}` : ""}`,
     curl: "",
   };
 }
@@ -114,7 +114,7 @@ function byHarm(one: { readonly harm?: unknown }, other: { readonly harm?: unkno
 }
 
 function reconciled({ run, operations }: Conduct): Report["reconciliation"] {
-  const none = { ...notReconciled("the proxy cannot read the books of the API"), unresolved: [] };
+  const none = { ...notReconciled("the proxy cannot read the database of the API"), unresolved: [] };
   if (run.mode === "stutter") return none;
   const counts = { ...none.counts };
   for (const operation of operations) counts[classOf(operation)] += 1;

@@ -1,4 +1,4 @@
-/** Tells what happened around each cause: its requests, and what the books and the faults say about them. */
+/** Builds the story of each cause: its requests, their effects in the database, and the faults that hit them. */
 
 import type { Judgement } from "../judge/judge.ts";
 import type { FaultWindow, GroundTruth, History, Recorded } from "../model/run/history.ts";

@@ -31,7 +31,7 @@ test("a harm that the run could not see is not shown as absent", () => {
   expect(cellsOf(duplicates().withoutGroundTruth())).toMatchObject({ lost: { state: "unchecked" } });
 });
 
-test("a key that no client waited for leaves open whether keys get stuck", () => {
+test("a key that no client waited for does not show whether keys get stuck", () => {
   const left = new HistorySketch()
     .contract({ leaseMs: "undocumented" })
     .attempt({ persistent: true }, 0, 20)
@@ -56,7 +56,7 @@ test("a violation that does not fail the run is advice", () => {
   expect(cellsOf(lowered)["at-most-one-effect"]).toMatchObject({ state: "advice" });
 });
 
-test.each([once, twice])("a run whose lab failed neither clears nor accuses the target (%#)", (sketch) => {
+test.each([once, twice])("a run whose environment failed neither clears nor accuses the target (%#)", (sketch) => {
   const cells = cellsOf(sketch(), (event) => (event.type === "ended" ? { ...event, ending: "failed" } : event));
   expect(cells["twice"]).toMatchObject({ state: "inconclusive" });
 });

@@ -6,7 +6,7 @@ import { HARM_IDS, type Harm } from "../model/target/harm.ts";
 import type { Cell, Column, Evidence } from "./matrix.ts";
 import type { Report } from "./report.ts";
 
-/** The invariants whose pass says that a run looked for the harm. Any invariant can show it. */
+/** For each harm, the invariants whose pass proves that a run checked for it. Any invariant can report the harm. */
 const LOOKED_FOR_BY: Readonly<Record<Harm, readonly InvariantId[]>> = {
   twice: ["at-most-one-effect", "consumed-once", "one-downstream-operation", "totals-count-once"],
   lost: ["acknowledged-effect-exists", "acknowledged-message-has-its-effect", "totals-count-once"],
@@ -68,7 +68,7 @@ function violatedCell(found: readonly Found[], target: JudgedTarget): Cell | nul
   for (const state of ["broken", "advice", "limit"] as const) {
     const [first, ...others] = found.filter((one) => one.state === state);
     if (first === undefined) continue;
-    // The judge doubts its evidence, for example because the lab failed.
+    // The evidence is not reliable, for example because the environment failed.
     if (state === "broken" && result !== "fail") return { state: "inconclusive", reason: reasons.join("; ") };
     return { state, evidence: evidenceOf([first, ...others], target) };
   }
@@ -82,7 +82,7 @@ function cleanCell(looks: readonly InvariantVerdict[], { history, reasons, scena
   }
   // An invariant that failed without this harm has looked for it too.
   const result = combine(looks.map((one) => (one.result === "fail" ? "pass" : one.result)));
-  const reason = looks.find((one) => one.result === result)?.reasons[0] ?? "no scenario looked at it";
+  const reason = looks.find((one) => one.result === result)?.reasons[0] ?? "no scenario checked it";
   if (result === "skip") return { state: "unchecked", reason };
   if (result === "inconclusive") return { state: "inconclusive", reason };
   return history.ending === "done" ? { state: "held" } : { state: "inconclusive", reason: reasons.join("; ") };

@@ -52,7 +52,7 @@ export interface Evidence {
   readonly seenIn: Readonly<Record<string, number>>;
   /** The place in the run's report.html, from the folder of the matrix. */
   readonly page: string;
-  /** The command that plays the example's scenario again. */
+  /** The command that runs the example's scenario again. */
   readonly repeat: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A replay plays the scenario of one violation several times from the same seed. It counts in how many of these runs
- * the scenario violates the same invariant again.
+ * A replay runs the scenario of one violation several times with the same seed. It counts in how many of these runs the
+ * scenario violates the same invariant again.
  */
 
 import type { Judgement } from "../judge/judge.ts";
@@ -17,14 +17,14 @@ export function repeatIn(
   judgement: Judgement,
   { invariant, scenario }: Pick<ReportedViolation, "invariant" | "scenario">,
 ): Repeat {
-  const played = judgement.scenarios.find(({ history }) => history.scenario.id === scenario);
-  const verdict = played?.findings.find((finding) => finding.invariant.id === invariant)?.verdict;
+  const ran = judgement.scenarios.find(({ history }) => history.scenario.id === scenario);
+  const verdict = ran?.findings.find((finding) => finding.invariant.id === invariant)?.verdict;
   // If events are missing from the history, a violation may not be a real one.
   if (verdict?.result === "fail" && !judgement.history.hasGaps) {
     return { result: "failed", because: verdict.violations[0].message };
   }
   // If a race did not take place or the scenario was cut short, the run could not have shown the violation.
-  const [warning] = [...judgement.reasons, ...(played?.reasons ?? [])];
+  const [warning] = [...judgement.reasons, ...(ran?.reasons ?? [])];
   if (warning !== undefined) return { result: "inconclusive", because: warning };
   switch (verdict?.result) {
     case "pass":

@@ -8,10 +8,10 @@ import { curlOf } from "./curl.ts";
 import type { ReportedViolation } from "./report.ts";
 import { reportedInterleaving } from "./reported-interleaving.ts";
 
-/** The history has the others. */
+/** Further faults are only in the history. */
 const FAULTS_LISTED_MAX = 4;
 
-/** `isLead`: it stands for a cause. The others are symptoms, and get no advice of their own. */
+/** `isLead`: it represents a cause. The others are symptoms, and get no advice of their own. */
 export function reportedViolation(
   id: string,
   finding: Finding,

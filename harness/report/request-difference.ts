@@ -1,4 +1,4 @@
-/** What two requests differ in. */
+/** Finds the differences between two requests. */
 import type { HttpRequest } from "../model/target/operation.ts";
 
 export interface ChangedField {
@@ -7,7 +7,7 @@ export interface ChangedField {
   readonly to: string;
 }
 
-/** The fields at the top of two JSON bodies that differ. Null: the bodies are no JSON objects. */
+/** The fields at the top of two JSON bodies that differ. Null: the bodies are not JSON objects. */
 export function changedFields(one: HttpRequest, other: HttpRequest): readonly ChangedField[] | null {
   const [before, after] = [fieldsOf(one.body), fieldsOf(other.body)];
   if (before === null || after === null) return null;
@@ -17,7 +17,7 @@ export function changedFields(one: HttpRequest, other: HttpRequest): readonly Ch
   });
 }
 
-/** A field in its own spelling, since parsing would round long numbers. */
+/** A field as it was written, since parsing would round long numbers. */
 const FIELD = /"((?:[^"\\]|\\.)*)"\s*:\s*("(?:[^"\\]|\\.)*"|[^\s,{}[\]"]+|\{[^{}]*\}|\[[^[\]]*\])/g;
 
 function fieldsOf(body: string): ReadonlyMap<string, string> | null {
@@ -28,7 +28,7 @@ function fieldsOf(body: string): ReadonlyMap<string, string> | null {
   );
 }
 
-/** Headers that only the later request has, apart from signatures, traces, and those that steer the lab. */
+/** Headers that only the later request has, apart from signatures, traces, and Idemproof's control headers. */
 export function addedHeaders(one: HttpRequest, other: HttpRequest): readonly string[] {
   const isPlain = (name: string): boolean => /^(lab-|traceparent|tracestate|baggage|x-request-id)/.test(name);
   return Object.keys(other.headers).filter((name) => !(name in one.headers) && !isPlain(name));

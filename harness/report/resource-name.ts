@@ -1,14 +1,14 @@
 /** What an operation creates, in the user's own word, taken from the path of its request. */
 
 const WORD = /^[a-z][a-z_-]{1,23}$/i;
-/** Parts of a path that name no thing. */
+/** Parts of a path that name no resource. */
 const OTHER = /^(api|rest|v\d+|create|new|submit)$/i;
 
 /** `POST /v1/orders` creates an `order`. `operation` if the path does not tell. */
 export function resourceNameOf(path: string): string {
   const parts = (path.split(/[?#]/)[0] ?? "").split("/");
   const word = parts.findLast((part) => WORD.test(part) && !OTHER.test(part));
-  // Only a plural names things: `/webhooks/stripe` and `/carts/1/complete` do not.
+  // Only a plural names a resource: `/webhooks/stripe` and `/carts/1/complete` do not.
   return word === undefined || !word.endsWith("s") ? "operation" : singular(word.toLowerCase().replace(/[_-]+/g, " "));
 }
 

@@ -20,9 +20,9 @@ const PHASES: Readonly<Record<string, string>> = {
 const AT_PHASE = {
   fail: "the request gets an error",
   die: "the request dies without cleaning up",
-  "die-late": "the request is held while the next steps go on, and then dies",
-  slow: "the request is held for a moment, while the next steps go on",
-  stall: "the request is held beyond its lease, while the next steps go on",
+  "die-late": "the request is held while the next steps run, and then dies",
+  slow: "the request is held for a moment, while the next steps run",
+  stall: "the request is held beyond its lease, while the next steps run",
   disconnect: "the client disconnects and loses the response",
   kill: "the replica is killed, and starts again",
 };

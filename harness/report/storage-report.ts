@@ -6,7 +6,7 @@ const recordBytes = z.strictObject({
   answer: z.enum(["small", "large"]),
   /** How many records were measured. */
   records: z.int(),
-  /** The body of the answer. */
+  /** The body of the response. */
   body: z.number(),
   /** The row in a full page, without space for dead rows. */
   row: z.number(),
@@ -43,7 +43,7 @@ const projection = z.strictObject({
   bloatBytes: z.number(),
   /** Tables, indexes, and bloat together, from the end of the first retention on. */
   plateauBytes: z.number(),
-  /** The number of records times the size of an answer's body. */
+  /** The number of records times the size of a response body. */
   naiveBytes: z.number(),
   /** The corners of the curve, which are connected by straight lines. */
   overTime: z.array(moment),
@@ -55,7 +55,7 @@ export const storageSchema = z.strictObject({
   /** The number of tables that contain the records of one size. Partitions are counted, so it can exceed `tables`. */
   parts: z.int(),
   sizes: z.array(recordBytes),
-  /** Why large answers were not measured, or null. */
+  /** Why large responses were not measured, or null. */
   largeLeft: z.string().nullable(),
   cycle: cycle.nullable(),
   /** Why the space after a cleanup was not measured, or null. */

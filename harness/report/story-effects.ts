@@ -1,4 +1,4 @@
-/** What the books hold for one operation, and which answer names which effect. */
+/** The stored effects of one operation, and which response names which effect. */
 import type { Effect } from "../model/run/event.ts";
 import type { Downstream, GroundTruth } from "../model/run/history.ts";
 import type { StoryCall, StoryEffect, StoryRequest } from "./story.ts";
@@ -53,7 +53,7 @@ function columnThatDiffers(rows: readonly Readonly<Record<string, string>>[]): s
   return names.find((name) => new Set(rows.map((row) => row[name])).size === rows.length) ?? null;
 }
 
-/** The first request whose answer has the value as a whole JSON value. */
+/** The first request whose response has the value as a whole JSON value. */
 export function namedBy(value: string | null, requests: readonly StoryRequest[]): string | null {
   if (value === null || value === "") return null;
   const named = requests.find(({ answer }) => valuesIn(answer.body).has(value));

@@ -1,4 +1,4 @@
-/** What happened around one violation, in the order in which a reader wants to hear it. Pages and pictures are made of it. */
+/** A story describes what happened around one violation, in reading order. Pages and pictures are built from it. */
 import type { Headers, Micros } from "../model/target/operation.ts";
 import type { Likeness } from "./keys-alike.ts";
 
@@ -15,25 +15,27 @@ export interface Story {
   readonly requests: readonly StoryRequest[];
   /** The second request came with another credential of the same caller. */
   readonly hasOtherCredential: boolean;
-  /** How the keys of the first two requests can be taken for one. Null: they are equal, or not alike. */
+  /** Why a service could confuse the keys of the first two requests. Null: they are equal, or not alike. */
   readonly likeness: Likeness | null;
   /** Further requests with the same key. */
   readonly more: number;
-  /** What the books hold for this operation. Null: they are not known. */
+  /** The effects of this operation in the database. Null: they are not known. */
   readonly effects: readonly StoryEffect[] | null;
   /** How many there are. The list may be cut. */
   readonly effectCount: number;
-  /** Charges in the books of the lab's processor. Null: the operation has none there. */
+  /** The charges at the mock processor. Null: the operation has none there. */
   readonly charges: readonly StoryEffect[] | null;
-  /** Calls of the lab's processor, in the order of their arrival. Null: there were none, or they are not known. */
+  /** Calls of the mock processor, in the order of their arrival. Null: there were none, or they are not known. */
   readonly calls: readonly StoryCall[] | null;
   /** For a violation about a dependency. Then `charges` and `calls` are those of this route. */
   readonly route?: StoryRoute;
   /** States of the key's record at the end of the run. Null: not known. */
   readonly records: readonly string[] | null;
-  /** The faults that struck these requests. */
+  /** The faults that hit these requests. */
   readonly faults: readonly StoryFault[];
-  /** What these requests asked the store, in the order in which it got them. Empty if that was not recorded. */
+  /**
+   * The statements of these requests, in the order in which the store received them. Empty if that was not recorded.
+   */
   readonly steps: readonly StoryStep[];
 }
 
@@ -82,7 +84,7 @@ export interface StoryRequest {
   /** The request as a command to paste. */
   readonly curl: string;
   readonly invokedAt: Micros;
-  /** Null: it was never answered, and the client did not give up either. */
+  /** Null: it got no response, and the client did not give up either. */
   readonly completedAt: Micros | null;
   readonly answer: StoryResponse;
   /** The lines of the history that record it. Left out if they were not looked up. */
@@ -90,9 +92,9 @@ export interface StoryRequest {
 }
 
 export interface StoryResponse {
-  /** Null: there was no answer. */
+  /** Null: there was no response. */
   readonly status: number | null;
-  /** Such as `no answer: aborted`. */
+  /** Such as `no response: aborted`. */
   readonly words: string;
   readonly headers: Headers;
   /** It may be cut. */
@@ -104,20 +106,20 @@ export interface StoryResponse {
 export interface StoryEffect {
   /** Such as `order 418`. */
   readonly name: string;
-  /** The request whose answer names it. Null: none of the story's requests. */
+  /** The request whose response names it. Null: none of the story's requests. */
   readonly request: string | null;
   readonly columns: Readonly<Record<string, string>>;
 }
 
 export interface StoryFault {
   readonly fault: string;
-  /** Null: it did not strike a single replica. */
+  /** Null: it did not hit a single replica. */
   readonly replica: number | null;
   readonly link: string | null;
   readonly phase: string | null;
   readonly from: Micros;
   /** Null: it was never healed. */
   readonly until: Micros | null;
-  /** What it struck, in words. */
+  /** What it hit, in words. */
   readonly struck: string | null;
 }

@@ -1,6 +1,6 @@
-/** What it takes to make a defect show. */
+/** The conditions that trigger a defect. */
 
-/** The most everyday one first. */
+/** The most common one first. */
 export const TRIGGERS = ["plain", "concurrent", "error", "other-request", "crash", "stall", "store-loss"] as const;
 
 export type Trigger = (typeof TRIGGERS)[number];

@@ -18,6 +18,6 @@ export const watchedSchema = z.strictObject({
 
 export const warningSchema = z.strictObject({
   message: z.string(),
-  /** Each line of the target file settles the warning in one way. `when` reads like "if it is a log". */
+  /** Each line of the target file resolves the warning in one way. `when` reads like "if it is a log". */
   choices: z.array(z.strictObject({ when: z.string(), line: z.string() })),
 });

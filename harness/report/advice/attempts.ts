@@ -11,7 +11,7 @@ export function bodyOf({ outcome }: Recorded): string {
 }
 
 /** It got a 5xx or no response, so it may have taken effect. */
-export function isInDoubt(one: Recorded): boolean {
+export function hasUnknownOutcome(one: Recorded): boolean {
   return one.outcome.kind === "indeterminate" || (statusOf(one) ?? 0) >= 500;
 }
 
@@ -45,7 +45,7 @@ export function hasOtherCredential(one: Recorded, other: Recorded): boolean {
   return Math.abs(numberOf(other) - numberOf(one)) === 1;
 }
 
-/** Attempts are numbered in the order of the plan: `other-credential#2` is the second one. */
+/** Attempts are numbered in the sequence of the plan: `other-credential#2` is the second one. */
 function numberOf({ attempt: { id } }: Recorded): number {
   return Number(/\d+$/.exec(id)?.[0]);
 }

@@ -1,4 +1,7 @@
-/** What worked elsewhere in the run. A repair may blame a difference between requests only if all is well without it. */
+/**
+ * Controls: what worked elsewhere in the run. A repair may blame a difference between requests only if requests without
+ * that difference worked.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { falseRefusals } from "../../judge/evidence/false-refusals.ts";
@@ -10,7 +13,10 @@ import { keysAlike } from "../keys-alike.ts";
 import { CREDENTIAL_SCENARIO, isBefore, isInvalid, isSameRequest, overlap } from "./attempts.ts";
 
 export interface Controls {
-  /** A retry of a completed operation that added no effect. With `isElsewhere`, it went to another replica. */
+  /**
+   * A retry of a completed operation that added no effect. With `isElsewhere`, only a retry that went to another
+   * replica.
+   */
   harmlessRetry(endpoint: string, isElsewhere: boolean): Recorded | undefined;
   /** Was a new key that resembles no other key treated as a used one too? */
   confusesUnlikeKeys(): boolean;

@@ -172,7 +172,7 @@ test("a key that never resolves gets a repair only with the fault or the marker 
   expect(repairOf(stuck(lost, answer(409)).fault("kill-replica", { replica: 0 }, 10, 30))).toBe("expire-claims");
 });
 
-test("defects with different repairs are different causes, the everyday one first, however rarely it was seen", () => {
+test("defects with different repairs are different causes, the common one first, however rarely it was seen", () => {
   const evicted = Array.from({ length: 12 }, (_, index) => `evicted-${index}`);
   const sketch = new HistorySketch().fault("store-evicts", {}, 22, 25);
   for (const key of evicted) sketch.attempt({ key, operation: key }, 0, 20, created(1));
@@ -207,7 +207,7 @@ test("every format shows the two attempts of a burst that took effect, the repai
   }
 });
 
-test("without a diagnosis, the page tells what happened and advises nothing", () => {
+test("without a diagnosis, the page describes what happened and suggests no repair", () => {
   const { report, stories } = judged(inTurn([0, 1], [1, 2]));
   const page = htmlReport(report, stories);
   expect(page).toContain("After 2 requests, there are 2 orders in the database");
@@ -215,7 +215,7 @@ test("without a diagnosis, the page tells what happened and advises nothing", ()
   expect(page).not.toContain("Repair:");
 });
 
-test("a race that outlasted the lease is no missing claim where the run proves a missing fence", () => {
+test("a race that outlasted the lease is not blamed on a missing claim if the run proves a missing fence", () => {
   const stalled = { key: "stalled", operation: "stalled" };
   const raced = (ms: number) =>
     new HistorySketch()

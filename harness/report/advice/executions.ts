@@ -2,7 +2,7 @@
 import { grouped } from "../../core/grouped.ts";
 import { endpointOf, hasResponse, isMarkedReplay } from "../../judge/evidence/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
-import { bodyOf, isBefore, isInDoubt, overlap, statusOf } from "./attempts.ts";
+import { bodyOf, hasUnknownOutcome, isBefore, overlap, statusOf } from "./attempts.ts";
 import { isDuring, triggerOfFault } from "./faults.ts";
 import { type Incident, inOrder } from "./incident.ts";
 
@@ -13,12 +13,12 @@ export function freshSuccesses({ successes, history }: Incident): readonly Recor
   return successes.filter((one) => hasResponse(one) && isMarkedReplay(history.contract, one) !== true);
 }
 
-/** Words that can be ids: they have a digit, or a capital letter inside. */
+/** Matches words that can be ids: they contain a digit, or a capital letter after the start. */
 const ID = /\d|.[A-Z]/;
 
 /**
- * One success for each different response. Empty unless the responses differ only in ids, and are no more than the
- * effects: `{"duplicate":true}` and a timestamp in every response show no execution.
+ * Returns one success for each different response. The list is empty unless the responses differ only in ids and do not
+ * outnumber the effects. `{"duplicate":true}`, or a timestamp in every response, does not prove an execution.
  */
 export function executions(incident: Incident): readonly Recorded[] {
   const found = [...grouped(freshSuccesses(incident), bodyOf).values()].map(([first]) => first);
@@ -38,15 +38,18 @@ export function mayFinishLater({ history, first, successes }: Incident): boolean
 /** The attempts that began before any success had arrived, and that can have taken effect. */
 function firstWave(incident: Incident): readonly Recorded[] {
   const doneAt = incident.successes.reduce((at, one) => Math.min(at, one.completedAt), Infinity);
-  const able = inOrder([...freshSuccesses(incident), ...incident.attempts.filter(isInDoubt)]);
+  const able = inOrder([...freshSuccesses(incident), ...incident.attempts.filter(hasUnknownOutcome)]);
   return able.filter(({ invokedAt }) => invokedAt < doneAt);
 }
 
-/** A success and a retry after it, if such a retry added an effect. Where all responses are equal, it may be a later one. */
+/**
+ * Returns a success and a later retry, if such a retry added an effect. If all responses are equal, an even later retry
+ * may have added it.
+ */
 export function repeatedAfterSuccess(incident: Incident): Pair | null {
   const wave = firstWave(incident);
   const [original] = wave;
-  if (original === undefined || wave.length > 1 || isInDoubt(original)) return null;
+  if (original === undefined || wave.length > 1 || hasUnknownOutcome(original)) return null;
   const [, named] = executions(incident);
   if (named !== undefined) return isBefore(original, named) ? [original, named] : null;
   const isDisturbed = incident.faults.some((one) => isDuring(one, original) && triggerOfFault(one) !== "store-loss");
@@ -59,7 +62,7 @@ export function repeatedAfterSuccess(incident: Incident): Pair | null {
 /** Two successes that were in flight together, if concurrent attempts account for the effects. */
 export function raced(incident: Incident): Pair | null {
   const named = executions(incident);
-  const wave = firstWave(incident).filter((one) => !isInDoubt(one));
+  const wave = firstWave(incident).filter((one) => !hasUnknownOutcome(one));
   const [first, ...others] = named.length > 0 ? named : wave;
   if (first === undefined) return null;
   if (named.length === 0 && (mayFinishLater(incident) || wave.length < (incident.effects?.length ?? 0))) return null;
@@ -67,11 +70,11 @@ export function raced(incident: Incident): Pair | null {
   return second === undefined ? null : [first, second];
 }
 
-/** An attempt in doubt, and the only retry that can have made the other effect. */
+/** An attempt with an unknown outcome, and the only retry that can have made the other effect. */
 export function repeatedAfterFailure(incident: Incident): Pair | null {
   const wave = firstWave(incident);
-  const failed = wave.find(isInDoubt);
-  const [retry, ...rivals] = wave.filter((one) => !isInDoubt(one));
+  const failed = wave.find(hasUnknownOutcome);
+  const [retry, ...rivals] = wave.filter((one) => !hasUnknownOutcome(one));
   if (failed === undefined || retry === undefined || !isBefore(failed, retry)) return null;
   const isAccountedFor = executions(incident).length === incident.effects?.length;
   return rivals.length > 0 || isAccountedFor ? null : [failed, retry];

@@ -1,6 +1,7 @@
 /**
- * One defect breaks several invariants in several scenarios, and two defects can do the same harm. Violations are one
- * cause if they need one repair. A violation without a repair joins a cause that accounts for it, or stands alone.
+ * Groups violations into causes. One defect can break several invariants in several scenarios, and two defects can do
+ * the same harm. So violations have the same cause if they need the same repair. A violation without a repair joins a
+ * cause that explains it, or becomes a cause of its own.
  */
 
 import { grouped } from "../../core/grouped.ts";
@@ -17,7 +18,7 @@ export interface Finding extends Diagnosis {
   readonly isMust: boolean;
   readonly scenario: string;
   readonly violation: Violation;
-  /** Of the interleaving that shows it. Null: none does. */
+  /** The number of switches in the interleaving that shows it. Null: no interleaving shows it. */
   readonly switches: number | null;
 }
 
@@ -39,7 +40,7 @@ const AVAILABILITY = [
 /** Each of these interrupts a request, so one defect usually shows under all of them. */
 const INTERRUPTIONS: readonly Trigger[] = ["error", "crash", "stall"];
 
-/** Harm before broken promises, and the most everyday trigger first. */
+/** Sorts harm before broken promises, and the most common trigger first. */
 export function causesOf(findings: readonly Finding[]): readonly Cause[] {
   const clusters = yieldingToRivals(byKey(findings)).sort((one, other) => byTrigger(one.lead, other.lead));
   const proven = [...grouped(clusters, ({ lead }) => lead.repair).values()].map(([{ lead }]) => lead);
@@ -54,7 +55,7 @@ export function causesOf(findings: readonly Finding[]): readonly Cause[] {
   return causes.sort((one, other) => byTrigger(one.lead, other.lead));
 }
 
-/** The worst violation of a key leads. The others are its symptoms, so their repairs do not count. */
+/** The worst violation of a key represents it. The others are its symptoms, so their repairs are ignored. */
 function byKey(findings: readonly Finding[]): Cause[] {
   const keyOf = ({ scenario, violation }: Finding): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
   return [...grouped(findings.toSorted(byHarm), keyOf).values()].map((members) => ({ lead: members[0], members }));
@@ -94,7 +95,10 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
   return INTERRUPTIONS.includes(lead.trigger) && INTERRUPTIONS.includes(other.trigger);
 }
 
-/** An interleaving repeats every time and names what raced. The one with the fewest switches is the easiest to read. */
+/**
+ * Prefers an interleaving, because it is reproducible and shows what raced. The one with the fewest switches is the
+ * easiest to read.
+ */
 function byTrigger(one: Finding, other: Finding): number {
   return (
     weightOf(one) - weightOf(other) ||
@@ -116,7 +120,7 @@ function byHarm(one: Finding, other: Finding): number {
   );
 }
 
-/** 0: harm. 1: a broken promise. 2: a recommendation. A cause never hides a violation that weighs more. */
+/** 0: harm. 1: a broken promise. 2: a recommendation. A cause never hides a violation that is more serious. */
 function weightOf({ isMust, violation }: Finding): number {
   return isMust ? Number(violation.harm === undefined) : 2;
 }

@@ -1,8 +1,10 @@
-/** Chooses the few attempts that prove a violation which has no repair, and names the trigger of any violation. */
+/**
+ * Finds the trigger of any violation. For a violation without a repair, it also chooses the few attempts that prove it.
+ */
 import { isRejected } from "../../judge/evidence/responses.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
-import { hasOtherCredential, isInDoubt, isInvalid, isSameRequest, overlap } from "./attempts.ts";
+import { hasOtherCredential, hasUnknownOutcome, isInvalid, isSameRequest, overlap } from "./attempts.ts";
 import { executions, freshSuccesses } from "./executions.ts";
 import { triggerOfFault } from "./faults.ts";
 import { type Incident, inOrder } from "./incident.ts";
@@ -13,7 +15,7 @@ const ATTEMPTS_MAX = 3;
 export function provingAttempts(incident: Incident): readonly Recorded[] {
   const { violation, witnesses, first, last, successes, invariant } = incident;
   if (violation.harm === "twice" || /downstream|reexecution/.test(invariant)) return possibleExecutions(incident);
-  // The first attempt with the key explains the state that the others met.
+  // The first attempt with the key explains the state that the later attempts found.
   if (violation.harm === "lost") return inOrder([first, witnesses.find((one) => successes.includes(one)) ?? last]);
   if (violation.harm === "stuck" || violation.harm === "fails-for-good") return inOrder([first, witnesses[0], last]);
   if (witnesses.length > 1) return inOrder([...witnesses.slice(0, ATTEMPTS_MAX - 1), last]);
@@ -24,14 +26,14 @@ export function possibleExecutions(incident: Incident): readonly Recorded[] {
   const { history, attempts, first, witnesses } = incident;
   const named = executions(incident);
   const failed = attempts.find(
-    (one) => isInDoubt(one) || (one === first && isInvalid(one) && isRejected(history, one)),
+    (one) => hasUnknownOutcome(one) || (one === first && isInvalid(one) && isRejected(history, one)),
   );
   if (named.length > 0) return inOrder([failed === first ? first : undefined, ...named.slice(0, 2)]);
   const able = inOrder([failed, ...freshSuccesses(incident)]).slice(0, ATTEMPTS_MAX);
   return able.length > 1 ? able : inOrder([...able, ...witnesses.slice(0, 2)]);
 }
 
-/** The rarest thing that happened, since the violation may need all of them. */
+/** Returns the rarest trigger that occurred, because the violation may need all of them. */
 export function triggerOf(incident: Incident, shown: readonly Recorded[], faults: readonly FaultWindow[]): Trigger {
   const ofFault = TRIGGERS.findLast((trigger) => faults.some((fault) => triggerOfFault(fault) === trigger));
   if (ofFault !== undefined) return ofFault;

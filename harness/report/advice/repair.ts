@@ -1,4 +1,7 @@
-/** A repair is a claim about the service. It appears only where the history has the facts that it requires. */
+/**
+ * A repair makes a claim about the service. So a report shows it only if the history contains the facts that it
+ * requires.
+ */
 import type { Recorded } from "../../model/run/history.ts";
 import type { Incident } from "./incident.ts";
 
@@ -7,7 +10,7 @@ export interface Repair {
   readonly id: string;
   /** What to do. It says nothing about the present code that the facts do not prove. */
   readonly title: string;
-  /** An example, in the words of a typical service. */
+  /** An example, with the names of a typical service. */
   readonly code: string;
   readonly text: string;
   /** The facts that `evidence` looks for, in words. */
@@ -23,6 +26,6 @@ export interface Evidence {
   readonly facts: readonly string[];
   /** The attempts that show them. */
   readonly attempts: readonly Recorded[];
-  /** These facts also fit this narrower repair. Where the run proves that one, the violation joins its cause. */
+  /** These facts also fit this more specific repair. If the run proves that repair, the violation joins its cause. */
   readonly rival?: Repair;
 }

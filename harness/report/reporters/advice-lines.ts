@@ -1,4 +1,4 @@
-/** What set a violation off and how to repair it, as labelled lines for the text formats. */
+/** What triggered a violation and how to repair it, as labelled lines for the text formats. */
 
 import type { ReportedViolation } from "../report.ts";
 import { sequenceLines } from "../sequence-report.ts";

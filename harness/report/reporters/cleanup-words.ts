@@ -21,7 +21,7 @@ export function cleanupText({ expired, removed, tookMs, rate, others }: Cleanup)
     tookMs === null
       ? `${countOf(removed)} of them were removed before the wait ended`
       : `all were removed after ${seconds(tookMs)}`;
-  const aside = others === 0 ? "" : `; ${counted(others, "request")} got another answer or none`;
+  const aside = others === 0 ? "" : `; ${counted(others, "request")} got an unexpected response or none`;
   return `${countOf(expired)} records expired at the same moment, with ${rate} first uses per second: ${gone}${aside}`;
 }
 

@@ -15,7 +15,7 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
     colors.bold(`idemproof explore ${report.target}`),
     ...report.notes.map((note) => colors.yellow(`note: ${note}`)),
   ];
-  // What keeps the first pair of requests from the store proxy keeps the others from it too.
+  // If the first pair of requests cannot use the store proxy, the other pairs cannot use it either.
   const [why] = report.scenarios.every(({ verdict }) => verdict === "skip") ? (report.scenarios[0]?.reasons ?? []) : [];
   if (why !== undefined)
     return `${[...head, `${report.verdict.toUpperCase()}  no interleaving was run: ${why}`].join("\n")}\n`;
@@ -23,12 +23,12 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
     ...head,
     "",
     ...report.scenarios.flatMap(({ id, title, verdict, reasons }) => {
-      const played = orders.filter(({ scenario }) => scenario === id);
+      const ran = orders.filter(({ scenario }) => scenario === id);
       return [
         colors.bold(title),
         ...(verdict === "skip" || verdict === "inconclusive" ? reasons.map((reason) => `  ${reason}`) : []),
-        ...played.filter((one) => !isLeftOut(one)).map((one) => `  ${scenariosRunText(one)}`),
-        ...leftOut(played),
+        ...ran.filter((one) => !isLeftOut(one)).map((one) => `  ${scenariosRunText(one)}`),
+        ...leftOut(ran),
         "",
       ];
     }),
@@ -50,11 +50,11 @@ function isLeftOut({ played, reason }: Explored): boolean {
 
 function leftOut(orders: readonly Explored[]): string[] {
   const cases = orders.filter(isLeftOut).map(caseText);
-  return cases.length === 0 ? [] : [`  not begun: ${cases.join("; ")}`];
+  return cases.length === 0 ? [] : [`  not started: ${cases.join("; ")}`];
 }
 
 function summary({ verdict, orders = [], durationMs }: Report): string {
-  const played = orders.reduce((sum, one) => sum + one.played, 0);
+  const ran = orders.reduce((sum, one) => sum + one.played, 0);
   const left = orders.reduce((sum, one) => sum + one.left, 0);
-  return `${verdict.toUpperCase()}  ${counted(played, "interleaving")} run${left === 0 ? "" : `, ${left.toLocaleString("en-US")} left`} in ${(durationMs / 1000).toFixed(1)} s`;
+  return `${verdict.toUpperCase()}  ${counted(ran, "interleaving")} run${left === 0 ? "" : `, ${left.toLocaleString("en-US")} left`} in ${(durationMs / 1000).toFixed(1)} s`;
 }

@@ -1,11 +1,11 @@
-/** What a run did not check. It tells what does not apply to the service from what could not be checked. */
+/** What a run did not check. It separates what does not apply to the service from what could not be checked. */
 import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { GAP_TOPICS } from "./gap-topics.ts";
 
 export interface Gaps {
-  /** Checks that ran, or should have run, and prove nothing. Each reason stands once. */
+  /** Checks that ran, or should have run, and prove nothing. Each reason appears once. */
   readonly inconclusive: readonly string[];
   /** The most important one first, each with the line that adds it. */
   readonly unchecked: readonly string[];
@@ -21,7 +21,7 @@ const NAMES_MAX = 3;
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
 
 export function gapsOf({ scenarios, invariants }: Record<"scenarios" | "invariants", readonly Judged[]>): Gaps {
-  // A scenario that passed has a reason if it left out what it is about.
+  // A scenario that passed has a reason only if it skipped its main check.
   const skipped = withoutImplied(
     scenarios.filter(({ verdict, reasons }) => verdict === "skip" || (verdict === "pass" && reasons.length > 0)),
   );
@@ -57,7 +57,7 @@ function fewNames(names: readonly string[]): string {
   return [...names.slice(0, NAMES_MAX), ...(more > 0 ? [`and ${more} more`] : [])].join(", ");
 }
 
-/** Without `start`, the stores of a service are unknown. Without Redis, its failover is not missing. */
+/** Without `start`, the stores of a service are unknown. Without Redis, a skipped Redis failover is not a gap. */
 function withoutImplied(skipped: readonly Judged[]): readonly Judged[] {
   const has = (pattern: RegExp): boolean => skipped.some((one) => pattern.test(reasonOf(one)));
   const without = (pattern: RegExp): readonly Judged[] => skipped.filter((one) => !pattern.test(reasonOf(one)));

@@ -28,7 +28,7 @@ test.each([
   expect(shown(text)).toBe(short);
 });
 
-test("interleavings that could not be held to their end are named beside the number of all", () => {
+test("interleavings that could not be controlled to their end are named beside the number of all", () => {
   const explored = {
     scenario: "orders",
     endpoint: "order",

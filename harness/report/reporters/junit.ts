@@ -39,7 +39,7 @@ export function junitReport(given: Report): string {
     });
   }
   if (report.verdict === "inconclusive" && report.reasons.length > 0) {
-    // An interrupted run is inconclusive, even if every scenario that it played passed.
+    // An interrupted run is inconclusive, even if every scenario that it ran passed.
     const run = { name: "the whole run", verdict: report.verdict, message: "", reasons: report.reasons, text: "" };
     addCase(scenarios, `${report.target}.run`, { ...run, seconds: report.durationMs / 1000 });
   }

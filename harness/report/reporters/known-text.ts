@@ -23,7 +23,9 @@ export function knownLines({ known, verdict, scenarios }: Report): readonly stri
   if (known === undefined) return [];
   const fixed = known.fixed.map((one) => `fixed: ${named(one)}`);
   const again =
-    fixed.length === 0 ? [] : ["write the --known file again with `idemproof known`, so that they cannot come back"];
+    fixed.length === 0
+      ? []
+      : ["write the --known file again with `idemproof known`, so that a run fails if they come back"];
   if (verdict !== "fail") return [...fixed, ...again];
   if (known.new.length === 0) return [...fixed, ...again, "every violation is in the known reports"];
   return [

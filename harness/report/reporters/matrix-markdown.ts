@@ -1,4 +1,4 @@
-/** The matrix as one page. The evidence stands below the table, so the links work wherever the page is copied to. */
+/** The matrix as one page. The evidence is below the table, so the links work wherever the page is copied to. */
 import { type Column, type Matrix, type Row, stateOf } from "../matrix.ts";
 import { counted } from "./counted.ts";
 import { cell } from "./markdown-cell.ts";
@@ -61,7 +61,7 @@ function evidenceLines({ name, cells }: Column, { id, statement }: Row): readonl
     `- actual: ${cell(actual)}`,
     `- violations: ${places.join(", ")}`,
     "",
-    `The run shows it at \`${page}\`. To play it again:`,
+    `The run shows it at \`${page}\`. To run it again:`,
     "",
     repeat.replace(/^/gm, "    "),
     "",

@@ -1,4 +1,4 @@
-/** What became of the keys, in words: one line of counts, and one line for each key that cannot be resolved. */
+/** The final state of the keys, in words: one line of counts, and one line for each key that cannot be resolved. */
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 
@@ -17,5 +17,5 @@ export function knownText({ lastAnswer, effects, charges, record }: Reconciled["
     ...(charges === null ? [] : [counted(charges, "charge")]),
     record === null ? "no record" : `record ${record}`,
   ];
-  return `last answer ${lastAnswer}; ${facts.join(", ")}`;
+  return `last response ${lastAnswer}; ${facts.join(", ")}`;
 }

@@ -16,7 +16,7 @@ export interface Remark {
   readonly kind: "warning" | "partial" | "coverage" | "detail";
   /** One line. */
   readonly text: string;
-  /** Each is one line of the target file, or a flag, that settles it. */
+  /** Each is one line of the target file, or a flag, that resolves it. */
   readonly fixes?: readonly string[];
 }
 

@@ -50,7 +50,7 @@ test("the two curl commands of a violation show different requests, if there are
   expect(curls.slice(0, 2).map((line) => line.includes("other"))).toEqual([false, true]);
 });
 
-test("every violation has a unique id, and a command that replays it if the run recorded a recipe", () => {
+test("every violation has a unique id, and a command that replays it if the run recorded replay settings", () => {
   const [first, ...events] = twice().events();
   if (first?.type !== "run") throw new Error("a sketch begins with its run");
   const size = { seed: 1, rounds: 1, samples: 1, concurrency: 2 };
@@ -67,7 +67,7 @@ test("every violation has a unique id, and a command that replays it if the run 
   expect(junitReport(report)).toContain(line);
 });
 
-test("a run without books says so in the second line", () => {
+test("a run without ground truth says so in the second line", () => {
   const report = reportOn(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20));
   const [, second] = terminalReport(report, { color: false, callerHeaders: {} }).split("\n");
   expect(second).toBe("watched no effects: this run judged responses only, so it can miss a duplicate effect");
@@ -78,7 +78,7 @@ test("the terminal report has colours only when they are asked for", () => {
   expect(terminalReport(failed, { color: true, callerHeaders: {} })).toContain("\u001b[31m");
 });
 
-test("JUnit has failures, and errors for inconclusive verdicts, and stays XML whatever the answers contain", () => {
+test("JUnit has failures, and errors for inconclusive verdicts, and stays XML whatever the responses contain", () => {
   const xml = junitReport(failed);
   expect(xml).toMatch(/<testcase [^>]*at-most-one-effect[^>]*>\s*(<system-out>[\s\S]*?<\/system-out>\s*)?<failure/);
   expect(xml).not.toMatch(/\p{Cc}(?<![\t\n\r])/u);
@@ -86,7 +86,7 @@ test("JUnit has failures, and errors for inconclusive verdicts, and stays XML wh
   expect(junitReport(cut)).toContain("<error");
 });
 
-test("answers cannot break Markdown tables", () => {
+test("responses cannot break Markdown tables", () => {
   const markdown = markdownReport({ ...failed, reasons: ["a | b\n<script>"] });
   expect(markdown).toContain("because a \\| b\\\\n&lt;script>");
   // GitHub takes two backslashes for one, and the bar behind them for the end of the cell.
@@ -138,7 +138,7 @@ test("what became of the keys is shown as one line of counts and one line for ea
   ]);
 });
 
-test("a run without books says that its keys were not reconciled", () => {
+test("a run without ground truth says that its keys were not reconciled", () => {
   const report = reportOn(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20));
   expect(terminalReport(report, { color: false, callerHeaders: {} })).toContain(
     "\nkeys: not reconciled: the target file names no books (effects)\n",
@@ -160,7 +160,7 @@ test("a long reason that several scenarios share is shown in full once", () => {
   expect(text).toMatch(/\? other +same as one$/m);
 });
 
-test("answers with ends of CDATA, control characters, or Markdown break no report", () => {
+test("responses with ends of CDATA, control characters, or Markdown break no report", () => {
   const strange = "\u0000 \u001b[31m ]]> | ]]> & ]]> `x` **y** [z](http://a.test)";
   const [invariant] = failed.invariants.filter(({ verdict }) => verdict === "fail");
   const [violation] = invariant?.violations ?? [];

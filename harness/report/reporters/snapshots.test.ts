@@ -20,7 +20,7 @@ async function expectOnRecord(folder: string, files: Readonly<Record<string, str
   }
 }
 
-test.each(VERDICTS)("a report whose verdict is %s reads as it is on record", async (verdict) => {
+test.each(VERDICTS)("a report whose verdict is %s matches its snapshot", async (verdict) => {
   const report = reportOnRecord(verdict);
   await expectOnRecord(verdict, {
     "terminal.txt": terminalReport(report, { color: false, callerHeaders: { alice: ["authorization"] } }),
@@ -29,7 +29,7 @@ test.each(VERDICTS)("a report whose verdict is %s reads as it is on record", asy
   });
 });
 
-test.each(VERDICTS)("a bench whose result is %s reads as it is on record", async (result) => {
+test.each(VERDICTS)("a bench whose result is %s matches its snapshot", async (result) => {
   const report = benchesOnRecord[result];
   await expectOnRecord(`bench-${result}`, {
     "terminal.txt": benchTerminal(report, false),

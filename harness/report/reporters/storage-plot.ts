@@ -47,7 +47,7 @@ function panel(target: string, { answer, overTime, plateauBytes, naiveBytes }: P
     (moment) => y(moment.naiveBytes),
   );
   return [
-    text(LEFT, top + 10, `${target}, ${answer} answers: ${bytesText(plateauBytes)} in total`, "start", "bold"),
+    text(LEFT, top + 10, `${target}, ${answer} responses: ${bytesText(plateauBytes)} in total`, "start", "bold"),
     ...y
       .ticks(4)
       .map(

@@ -14,11 +14,11 @@ export function bytesText(bytes: number): string {
 }
 
 export function recordText({ tables, sizes }: Storage): string {
-  const measured = sizes.map(({ answer, records }) => `${countOf(records)} with ${answer} answers`).join(", ");
+  const measured = sizes.map(({ answer, records }) => `${countOf(records)} with ${answer} responses`).join(", ");
   return `size of one key record, measured by the growth of ${tables.join(", ")} (${measured})`;
 }
 
-export const SIZE_HEAD = ["answer", "its body", "row", "TOAST", "indexes", "record", "record / body"];
+export const SIZE_HEAD = ["response", "its body", "row", "TOAST", "indexes", "record", "record / body"];
 
 export function sizeRows({ sizes }: Storage): string[][] {
   return sizes.map(({ answer, body, row, toast, index }) => {
@@ -37,7 +37,7 @@ export function volumeAndOptionsText(volume: BenchReport["volume"]): string {
   return `${volumeText(volume)}${options}`;
 }
 
-export const PROJECTION_HEAD = ["answer", "per day", "table", "indexes", "bloat", "total", "naive", "total / naive"];
+export const PROJECTION_HEAD = ["response", "per day", "table", "indexes", "bloat", "total", "naive", "total / naive"];
 
 export function projectionRows({ projections, cycle }: Storage): string[][] {
   return projections.map(({ answer, perDayBytes, tableBytes, indexBytes, bloatBytes, plateauBytes, naiveBytes }) => [
@@ -56,14 +56,14 @@ const EXACT_RECORDS_MIN = 400;
 export function storageRemarks({ tables, parts, sizes, largeLeft, cycle, cycleLeft }: Storage): string[] {
   const records = sizes.reduce((sum, size) => sum + size.records, 0);
   return [
-    "naive: the number of records times the size of an answer's body",
+    "naive: the number of records times the size of a response body",
     ...(records >= EXACT_RECORDS_MIN
       ? []
       : [`only ${records} records were made in time, so the size of the indexes is a rough estimate`]),
     ...(parts <= tables.length
       ? []
       : [`the records were spread over ${parts} partitions, so the size of the indexes is a rough estimate`]),
-    ...(largeLeft === null ? [] : [`large answers were not measured: ${largeLeft}`]),
+    ...(largeLeft === null ? [] : [`large responses were not measured: ${largeLeft}`]),
     ...(cycleLeft === null ? [] : [`${cycleLeft}; bloat is left out`]),
     ...(cycle === null
       ? []

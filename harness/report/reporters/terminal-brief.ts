@@ -13,7 +13,7 @@ import { keyLines, summaryLines, titleLine } from "./terminal-summary.ts";
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
-/** With its progress in a log, a pass has 25 lines. */
+/** Together with its progress lines, a pass then has at most 25 lines in a log. */
 const LINES_MAX = 22;
 /** Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;
@@ -82,7 +82,7 @@ function failureLines(report: Report, options: TerminalOptions, colors: Colors):
 
 interface List {
   readonly lines: readonly string[];
-  /** Its weight when the room is divided. */
+  /** Its weight when the available lines are divided among the lists. */
   readonly share: number;
 }
 

@@ -36,7 +36,7 @@ function isPartial(harm: Harm, { state }: Cell, { invariants }: Report): boolean
 function resultOf(cell: Cell, { known }: Report): readonly [Parameters<typeof mark>[0], string] {
   if (cell.state === "held") return ["pass", "none found"];
   if (!("evidence" in cell))
-    return cell.state === "unchecked" ? ["skip", "not checked"] : ["inconclusive", "not decided"];
+    return cell.state === "unchecked" ? ["skip", "not checked"] : ["inconclusive", "inconclusive"];
   const scenarios = Object.keys(cell.evidence.seenIn);
   const found = `found in ${counted(scenarios.length, "scenario")}`;
   if (cell.state === "limit") return ["known", `${found}; a documented limit`];

@@ -14,7 +14,7 @@ import { keyLines, summaryLines, titleLine } from "./terminal-summary.ts";
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
-/** A longer reason is shown once, and then named by the scenario that has it. */
+/** A longer reason is shown once, and later lines refer to the first scenario that has it. */
 const REPEATED_CHARACTERS_MAX = 80;
 
 export interface TerminalOptions extends CauseOptions {
@@ -60,8 +60,8 @@ function raceLine(race: NonNullable<Report["race"]>): string {
 
 function scenarios(report: Report, colors: Colors): string[] {
   const shownAt = new Map<string, string>();
-  const played = report.scenarios.filter(({ verdict }) => verdict !== "skip");
-  const lines = played.map(({ id, verdict, attempts, reasons, failed }) => {
+  const ran = report.scenarios.filter(({ verdict }) => verdict !== "skip");
+  const lines = ran.map(({ id, verdict, attempts, reasons, failed }) => {
     const why =
       verdict === "fail"
         ? failed.join(", ")

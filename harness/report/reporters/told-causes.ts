@@ -54,7 +54,7 @@ export function plainHeadline({ title, lead }: ToldCause): string {
   return lead.harm === undefined ? sentence(lead.message) : title;
 }
 
-/** Reports of the first release know no causes. */
+/** Reports of the first release have no causes. */
 function byInvariant({ invariants }: Report): NonNullable<Report["causes"]> {
   return invariants.flatMap(({ violations: [first, ...others] }) =>
     first === undefined ? [] : [{ violation: first.id, consequences: others.map(({ id }) => id) }],

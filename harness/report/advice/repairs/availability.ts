@@ -1,4 +1,4 @@
-/** Repairs for a service that a fault keeps from working for too long. */
+/** Repairs for a service that stays unavailable for too long during or after a fault. */
 import { name } from "../../../judge/evidence/responses.ts";
 import { natureOf } from "../../../model/run/fault-nature.ts";
 import { faultWords } from "../faults.ts";
@@ -21,7 +21,7 @@ export const recoverFromLostConnections: Repair = {
   id: "recover-from-lost-connections",
   title: "recover when a connection to the store is lost",
   code: "on a connection error: discard the connection, and open a new one",
-  text: "Nothing that the error leaves behind may fail later requests. Check the pool, and every connection or flag that lives outside it.",
+  text: "The error must not make later requests fail. Check the pool, and every connection or flag that lives outside it.",
   requires: "the last fault cut connections to the store, and new operations still failed after the time to recover",
   evidence({ history, last }) {
     const fault = history.faults.findLast(({ until }) => until < last.invokedAt);

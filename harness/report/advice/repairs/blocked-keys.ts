@@ -1,4 +1,4 @@
-/** Repairs for a key whose retries never get through. */
+/** Repairs for a key whose retries never succeed. */
 import {
   isConflict,
   isMarkedReplay,
@@ -8,7 +8,16 @@ import {
   name,
 } from "../../../judge/evidence/responses.ts";
 import { excerpt } from "../../../model/target/operation.ts";
-import { apart, bodyOf, isBefore, isInDoubt, isInvalid, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
+import {
+  apart,
+  bodyOf,
+  hasUnknownOutcome,
+  isBefore,
+  isInvalid,
+  isSameRequest,
+  isSameResponse,
+  statusOf,
+} from "../attempts.ts";
 import { effectsFact } from "../executions.ts";
 import { faultWords, isDuring } from "../faults.ts";
 import type { Incident } from "../incident.ts";
@@ -41,7 +50,7 @@ export const expireClaims: Repair = {
       return null;
     const isOverdue = contract.leaseMs !== "undocumented" && last.invokedAt - fault.struckAt > contract.leaseMs * 1_000;
     if (!isOverdue && violation.harm === undefined) return null;
-    return { facts: [`${name(first)} met ${faultWords(fault)}.`, waitFact(incident)], attempts: [first, last] };
+    return { facts: [`${name(first)} was hit by ${faultWords(fault)}.`, waitFact(incident)], attempts: [first, last] };
   },
 };
 
@@ -103,11 +112,11 @@ export const resumeAfterFailure: Repair = {
   id: "resume-after-failure",
   title: "let a retry finish what the failed request began",
   code: "retry: find what exists for this key, do the rest, and respond with the result",
-  text: "What a failed request leaves behind must not turn its own retry away. Resume from it, or undo it when the request fails.",
+  text: "Data that a failed request leaves behind must not cause its retry to be refused. Resume from that data, or remove it when the request fails.",
   requires: "a valid request failed under a fault, and its retry got a final refusal",
   evidence(incident) {
     const { witnesses, last, history, faults, successes } = incident;
-    const failed = witnesses.find((one) => isInDoubt(one) && isBefore(one, last));
+    const failed = witnesses.find((one) => hasUnknownOutcome(one) && isBefore(one, last));
     if (failed === undefined || successes.length > 0 || isInvalid(failed) || !isRejected(history, last)) return null;
     if (faults.length === 0 && failed.attempt.condition !== "fails") return null;
     // The operation is complete, and its retry would be refused without the fault too.

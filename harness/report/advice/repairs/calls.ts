@@ -14,7 +14,7 @@ export const keyPerOperation: Repair = {
   id: "provider-key-per-operation",
   title: "give each operation a provider key of its own",
   code: "idempotencyKey: sha256(caller, endpoint, client’s key)   // not the payment’s id alone",
-  text: "The provider takes a second call with a used key for a retry: it replays the first result, or refuses the call. Derive the key from everything that tells two operations apart.",
+  text: "The provider treats a second call with a used key as a retry: it replays the first result, or refuses the call. Derive the key from everything that tells two operations apart.",
   requires: "two operations called a dependency with one provider key, and the second call was replayed or refused",
   evidence(incident) {
     const call = found(incident, "shared-key")?.calls.find(({ sharedWith }) => sharedWith !== undefined);
@@ -78,7 +78,7 @@ export const callAfterClaim: Repair = {
   id: "call-only-as-holder",
   title: "let only the request that holds the key make the call",
   code: "if (claimed) await sendMail(…);",
-  text: "A dependency without keys executes every call. Claim the key first, and let a duplicate that loses the claim or waits for it make no call.",
+  text: "A dependency without keys executes every call. Claim the key first. A duplicate that loses the claim or waits for it must make no call.",
   requires:
     "a dependency without keys was called several times while duplicates were in flight together, without a fault",
   evidence(incident) {
@@ -110,7 +110,10 @@ export const recordBeforeCall: Repair = {
   },
 };
 
-/** A call after the response belongs to no attempt. A background job that repeats by itself would not keep in step. */
+/**
+ * A call after the response belongs to no attempt, so this compares calls with retries. A background job that repeats
+ * by itself would not follow the retries.
+ */
 function afterEachRetry(
   incident: Incident,
   finding: CallFinding,

@@ -5,7 +5,7 @@ import type { Repair } from "../repair.ts";
 
 export const surviveDisconnect: Repair = {
   id: "survive-disconnect",
-  title: "keep the key when its client goes away",
+  title: "keep the key when its client disconnects",
   code: "on disconnect: keep the claim, and store the result of the work",
   text: "A closed connection does not undo the work. The retry must wait for that work, and get its result.",
   requires: "only the client’s connection failed, and the effect or the provider call was repeated",

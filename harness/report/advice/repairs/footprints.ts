@@ -1,6 +1,6 @@
 /** The repair for an operation that left only some of its writes. */
 import { name } from "../../../judge/evidence/responses.ts";
-import { isInDoubt } from "../attempts.ts";
+import { hasUnknownOutcome } from "../attempts.ts";
 import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";
 
@@ -13,7 +13,8 @@ export const commitWritesTogether: Repair = {
   evidence(incident) {
     const { violation, first, successes, effects } = incident;
     const [retry] = successes;
-    if (violation.harm !== "lost" || retry === undefined || !isInDoubt(first) || effects?.length !== 1) return null;
+    if (violation.harm !== "lost" || retry === undefined || !hasUnknownOutcome(first) || effects?.length !== 1)
+      return null;
     const facts = [`${name(first)} failed, and its retry ${name(retry)} reported success.`, effectsFact(incident)];
     return { facts: [...facts, `${violation.message}.`], attempts: [first, retry] };
   },

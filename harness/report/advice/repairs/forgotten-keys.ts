@@ -54,9 +54,9 @@ export const keysSurviveDeployment: Repair = {
 
 export const durableKeys: Repair = {
   id: "durable-keys",
-  title: "let a record that is as durable as the effect decide about retries",
+  title: "detect retries by a record that is as durable as the effect",
   code: "a unique key in a logged table of the database that holds the effects",
-  text: "Memory, a cache, an unlogged table, or an asynchronous replica can lose a key while its effect stays. A miss there must not start the work.",
+  text: "Memory, a cache, an unlogged table, or an asynchronous replica can lose a key while its effect stays. A key that is missing there must not start the work again.",
   requires: "a retry of a success executed again after an eviction, a failover, or a restart",
   explains: [keysSurviveDeployment],
   evidence: (incident) => afterFault(incident, (fault) => destroysState(fault) && fault.fault !== "skewed-clock"),
@@ -66,7 +66,7 @@ export const keepKeysLonger: Repair = {
   id: "keep-keys-longer",
   title: "keep a key for as long as a retry can come",
   code: "delete from idempotency_keys where expires_at < now()",
-  text: "Let only the retention end a key: not the end of its job, and not the number of newer keys.",
+  text: "Remove a key only when its retention ends, not when its job ends or when newer keys arrive.",
   requires: "without a fault, an early retry was replayed, and a later identical one executed again",
   evidence(incident) {
     const pair = plainRepeat(incident);
@@ -98,7 +98,7 @@ export const keepKeysLonger: Repair = {
   },
 };
 
-/** A service that misses plain retries fails in all of these situations too. */
+/** A service that does not recognise plain retries fails in all of these situations too. */
 const SYMPTOMS = [
   atomicClaim,
   releaseOwnClaim,
@@ -143,7 +143,7 @@ export const recogniseRetries: Repair = {
   id: "recognise-retries",
   title: "replay a completed key instead of doing the work again",
   code: "insert into idempotency_keys … on conflict do nothing",
-  text: "Check that the service reads the key where the client sends it, and that nothing in its lookup changes between attempts. A key that is completed gets the first response, and no work.",
+  text: "Check that the service reads the key where the client sends it, and that nothing in its lookup changes between attempts. For a completed key, send the first response and skip the work.",
   requires:
     "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed; or a retry added to a total and got a new response, and no write has the key",
   explains: [...SYMPTOMS],
@@ -171,7 +171,7 @@ function addedWithoutKey({ history, violation, attempts, successes, first, fault
   if (retry === undefined || !successes.includes(first) || isSameResponse(first, retry)) return null;
   const facts = [
     `${violation.message}.`,
-    `${name(retry)} got another response than ${name(first)}, from the same replica.`,
+    `${name(retry)} got a different response than ${name(first)}, from the same replica.`,
     "No write of a fault-free request was seen to contain the client’s key.",
   ];
   return { facts, attempts: [first, retry] };

@@ -1,4 +1,4 @@
-/** Repairs for a service that takes different requests for one, or one request for different ones. */
+/** Repairs for a service that treats different requests as the same, or the same request as different ones. */
 import { isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { excerpt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
@@ -59,7 +59,7 @@ export const compareBeforeTakeover: Repair = {
     if (successes.some(({ attempt }) => attempt.fingerprint === first.attempt.fingerprint)) return null;
     return {
       facts: [
-        `${name(first)} met a fault and never succeeded. The provider got a call for its payload.`,
+        `${name(first)} was hit by a fault and never succeeded. The provider got a call for its payload.`,
         `${name(second)} used its key with another payload, for which the provider got no call.`,
       ],
       attempts: [first, second],
@@ -69,10 +69,11 @@ export const compareBeforeTakeover: Repair = {
 
 export const canonicalPayloads: Repair = {
   id: "canonical-payloads",
-  title: "compare the meaning of payloads, not their spelling",
+  title: "compare the meaning of payloads, not their serialization",
   code: "fingerprint = sha256(canonical JSON)",
   text: "Parse the body, fill in defaults, sort the fields, and write each number in one way before you compare.",
-  requires: "an equal payload in another spelling was refused or executed, although identical retries are replayed",
+  requires:
+    "an equal payload in another serialization was refused or executed, although identical retries are replayed",
   evidence(incident) {
     const { first, last, history, controls, violation } = incident;
     const retry = violation.harm === "twice" ? executions(incident)[1] : isRejected(history, last) ? last : undefined;
@@ -81,7 +82,7 @@ export const canonicalPayloads: Repair = {
     if (control === undefined) return null;
     return {
       facts: [
-        `${name(retry)} sent the payload of ${name(first)} in another spelling (${retry.attempt.payload.name}).`,
+        `${name(retry)} sent the payload of ${name(first)} in another serialization (${retry.attempt.payload.name}).`,
         `An identical retry, ${name(control)}, succeeded and added no effect.`,
       ],
       attempts: [first, retry],
@@ -103,7 +104,7 @@ export const scopeByEndpoint: Repair = {
   id: "scope-by-endpoint",
   title: "keep the keys of each endpoint apart",
   code: "unique (endpoint, key)",
-  text: "One key or event id can reach several endpoints. That one of them has seen it says nothing about the others.",
+  text: "One key or event id can reach several endpoints. Each endpoint must process it, even if another one has already seen it.",
   requires:
     "a request with a key from another endpoint or query got that response or a mismatch, or a success without an effect",
   evidence: (incident) =>

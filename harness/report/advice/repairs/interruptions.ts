@@ -3,7 +3,7 @@
 import { counted } from "../../../core/counted.ts";
 import { hasResponse, isMarkedReplay, isRejected, name } from "../../../judge/evidence/responses.ts";
 import { isVariation } from "../../../judge/evidence/told-apart.ts";
-import { bodyOf, isBefore, isInDoubt, isInvalid, isSameResponse, overlap } from "../attempts.ts";
+import { bodyOf, hasUnknownOutcome, isBefore, isInvalid, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
@@ -54,7 +54,7 @@ export const finishFailedWork: Repair = {
   id: "finish-failed-work",
   title: "confirm a retry only if the work was done",
   code: "retry of an unfinished key: do the work, then respond",
-  text: "That a key or message id was seen does not mean that its work was committed.",
+  text: "A stored key or message id does not prove that its work was committed.",
   requires: "a request got an error or no response, its retry got a success, and there is no effect",
   evidence: (incident) => failedAndSkipped(incident),
 };
@@ -64,7 +64,7 @@ export const commitKeyWithEffect: Repair = {
   title: "commit the key and the effect in one transaction",
   code: "begin; insert the effect; complete the key; commit",
   text: "Then a failure leaves both or neither. After an error, free only a key that is not completed. If the keys are in another store, also write the key into a unique column of the effect, and let that decide.",
-  requires: "key and effect got out of step, and the statements or the key’s record show that they commit separately",
+  requires: "key and effect do not match, and the statements or the key’s record show that they commit separately",
   explains: [findEarlierEffect, finishFailedWork],
   evidence(incident) {
     const {
@@ -130,7 +130,7 @@ export const refusalLeavesNothing: Repair = {
       (one) => (isInvalid(one) || (one === incident.first && isVariation(one.attempt))) && isRejected(history, one),
     );
     const fresh = freshSuccesses(incident);
-    if (refused === undefined || faults.length > 0 || attempts.some(isInDoubt)) return null;
+    if (refused === undefined || faults.length > 0 || attempts.some(hasUnknownOutcome)) return null;
     if (fresh.some((one) => isBefore(one, refused))) return null;
     const isReplayed =
       fresh.every((one) => isSameResponse(one, fresh[0] ?? one)) &&
@@ -151,7 +151,7 @@ export const refusalLeavesNothing: Repair = {
 function failedAndRepeated(incident: Incident): Evidence | null {
   const pair = repeatedAfterFailure(incident);
   if (pair === null || incident.controls.repeatsWithoutFault() || (incident.effects?.length ?? 0) < 2) return null;
-  // A store that lost a completed key gives the same picture.
+  // A store that lost a completed key leaves the same evidence.
   if (hasLostStore(incident) && !("fact" in keyCommitOf(incident))) return null;
   return { facts: [retryFact(pair), effectsFact(incident)], attempts: pair };
 }
@@ -163,7 +163,7 @@ function failedAndSkipped(incident: Incident): Evidence | null {
     effects,
     faults,
   } = incident;
-  const hasFailed = isInDoubt(first) || isRejected(incident.history, first);
+  const hasFailed = hasUnknownOutcome(first) || isRejected(incident.history, first);
   if (retry === undefined || !hasFailed || effects?.length !== 0 || mayFinishLater(incident)) return null;
   // The retry may have done the work and lost it to a fault of its own.
   const hasOwnFault = faults.some(
@@ -173,7 +173,7 @@ function failedAndSkipped(incident: Incident): Evidence | null {
   return hasOwnFault ? null : { facts: [retryFact([first, retry]), effectsFact(incident)], attempts: [first, retry] };
 }
 
-/** The first request met a fault, and every success names the same one of the effects. */
+/** The first request was hit by a fault, and every success names the same one of the effects. */
 function nameOneEffect({ first, successes, effects, faults }: Incident): boolean {
   const ids = (effects ?? []).map(({ columns }) => columns["id"]);
   const named = /"id":\s*"?([\w-]+)/.exec(bodyOf(first))?.[1];

@@ -19,7 +19,7 @@ export const parkPoisonMessages: Repair = {
   id: "park-poison-messages",
   title: "move a message aside when it fails again and again",
   code: "x-dead-letter-exchange, x-delivery-limit: 5",
-  text: "The messages behind it must go on.",
+  text: "The messages behind it must still be processed.",
   requires: "a valid message was never acknowledged while a failing one was redelivered",
   evidence: stated,
 };
@@ -53,7 +53,7 @@ export const validateKeys: Repair = {
 
 export const sendRetryAfter: Repair = {
   id: "send-retry-after",
-  title: "tell a waiting client when to come back",
+  title: "tell a waiting client when to retry",
   code: "retry-after: 1",
   text: "Name a time after which the client can expect a final response, no longer than the lease.",
   requires: "a conflict had no Retry-After, or one that the contract does not allow",

@@ -67,7 +67,7 @@ export const confirmOnlyCharges: Repair = {
   id: "confirm-only-charges",
   title: "report success only for a charge that the provider has confirmed",
   code: "GET /charges?key=…",
-  text: "An error, a timeout, or an unknown charge is no success. Keep the operation open until the provider names the charge.",
+  text: "An error, a timeout, or an unknown charge is not a success. Keep the operation open until the provider names the charge.",
   requires: "a client got a success, and every call to the provider failed or was declined",
   evidence(incident) {
     const {

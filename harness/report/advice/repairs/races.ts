@@ -1,7 +1,7 @@
-/** Repairs for duplicates that take effect side by side. */
+/** Repairs for duplicates that take effect concurrently. */
 import { isConflict, isServerError, name } from "../../../judge/evidence/responses.ts";
 import type { FaultWindow } from "../../../model/run/history.ts";
-import { apart, bodyOf, CREDENTIAL_SCENARIO, isBefore, isInDoubt, overlap, statusOf } from "../attempts.ts";
+import { apart, bodyOf, CREDENTIAL_SCENARIO, hasUnknownOutcome, isBefore, overlap, statusOf } from "../attempts.ts";
 import { effectsFact, executions, freshSuccesses, mayFinishLater, type Pair, raced } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
@@ -26,7 +26,8 @@ export const handleDuplicateCollision: Repair = {
     )
       return null;
     const winner = attempts.find(
-      (one) => overlap(one, failed) && statusOf(one) !== null && !isInDoubt(one) && !isConflict(history.contract, one),
+      (one) =>
+        overlap(one, failed) && statusOf(one) !== null && !hasUnknownOutcome(one) && !isConflict(history.contract, one),
     );
     if (winner === undefined || incident.controls.failsAlone()) return null;
     return {
@@ -103,7 +104,7 @@ export const atomicTakeover: Repair = {
   evidence(incident) {
     const { first } = incident;
     const pair = raced(incident);
-    if (pair === null || pair.includes(first) || !isInDoubt(first) || !isBefore(first, pair[0])) return null;
+    if (pair === null || pair.includes(first) || !hasUnknownOutcome(first) || !isBefore(first, pair[0])) return null;
     // With equal responses, the failed request may have made one of the effects.
     if (executions(incident).length === 0 && first.attempt.condition !== "fails") return null;
     return { facts: [`${name(first)} failed.`, ...raceFacts(incident, pair)], attempts: [first, ...pair] };
@@ -120,7 +121,7 @@ export const atomicClaim: Repair = {
   evidence(incident) {
     const { attempts, faults, history } = incident;
     const pair = raced(incident) ?? lostRace(incident);
-    if (pair === null || faults.length > 0 || attempts.some((one) => isInDoubt(one) && isBefore(one, pair[0])))
+    if (pair === null || faults.length > 0 || attempts.some((one) => hasUnknownOutcome(one) && isBefore(one, pair[0])))
       return null;
     // Another credential or another version can hide a key without any race.
     if (history.scenario.id === CREDENTIAL_SCENARIO || history.faults.some(destroysState)) return null;
@@ -141,7 +142,7 @@ function lostRace(incident: Incident): Pair | null {
   const [winner] = freshSuccesses(incident);
   if (winner === undefined || mayFinishLater(incident) || executions(incident).length > 0) return null;
   const rivals = attempts.filter((one) => overlap(winner, one));
-  const rival = rivals.find(isInDoubt) ?? rivals[0];
+  const rival = rivals.find(hasUnknownOutcome) ?? rivals[0];
   if (rival === undefined || rivals.length + 1 < (effects?.length ?? 0)) return null;
   return rival.invokedAt < winner.invokedAt ? [rival, winner] : [winner, rival];
 }

@@ -27,7 +27,7 @@ export const storeWholeKeys: Repair = {
   id: "store-whole-keys",
   title: "store the whole key, or refuse it",
   code: "key text not null",
-  text: "Refuse a key that is too long before any work. Two keys that differ only at their end are two keys.",
+  text: "Refuse a key that is too long before any work. Two keys that differ only at their end are different keys.",
   requires: "two long keys that differ only at their end were confused, or only long keys have no record and no replay",
   explains: [separateKeySuffixes],
   evidence: (incident) => missingRecord(incident) ?? confused(incident, "end", "differ only in their last character"),

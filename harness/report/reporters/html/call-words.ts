@@ -1,4 +1,4 @@
-/** Words for what one operation did at one route of a dependency. */
+/** Describes the calls of one operation to one route of a dependency. */
 import type { StoryRoute } from "../../story.ts";
 import { counted } from "../counted.ts";
 import { timesOf } from "./nouns.ts";
@@ -13,7 +13,7 @@ export function callHeadline({ finding, noun, dependency, effects }: StoryRoute,
   return `One ${thing} ${noun === "mail" ? "sent" : "made"} ${counted(effects, noun)}`;
 }
 
-/** Null: the violation's own sentence says it best. */
+/** Null: use the message of the violation. */
 export function callEnding({ finding, dependency, route, effects, allowed }: StoryRoute): string | null {
   return finding === "twice"
     ? `${dependency} executed ${route} ${timesOf(effects)}, instead of ${allowed === 1 ? "once" : timesOf(allowed)}`

@@ -12,7 +12,7 @@ const TEXT_CHARACTERS_MAX = 4_000;
 export function clientPage(given: Report): string {
   const report = readable(given, TEXT_CHARACTERS_MAX);
   const causes = toldCauses(report);
-  const title = report.verdict === "pass" ? "No promise was broken" : "This run cannot tell";
+  const title = report.verdict === "pass" ? "No promise was broken" : "This run is inconclusive";
   const remarks = [...report.reasons, ...report.notes].map((text) => <p key={text}>{text}</p>);
   return documentOf(
     `${causes[0]?.title ?? title} · ${report.target}`,

@@ -1,4 +1,4 @@
-/** What was promised, beside what the books say. */
+/** Shows the promised number of effects beside the number that was found. */
 
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
@@ -10,7 +10,7 @@ import { countedIn } from "./picture-parts.ts";
 import { promisedFound } from "./promised-found.ts";
 import { shortened } from "./text-width.ts";
 
-/** More diamonds would not be counted by eye. */
+/** A reader could not count more diamonds at a glance. */
 const MARKS_MAX = 5;
 
 export function Counts({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {

@@ -1,4 +1,4 @@
-/** The two statements whose order decides: one request read before the other one wrote what it looked for. */
+/** Finds the two statements that cause the race: one request read a row before the other request wrote it. */
 import type { Story, StoryStep } from "../../story.ts";
 import { deedOf } from "./statement.ts";
 import { letterOf } from "./words.ts";
@@ -19,7 +19,7 @@ export function decisivePairOf({ steps, requests }: Story): DecisivePair | null 
       const deed = deedOf(step);
       return step.request !== read.request && deed.kind === "write" && deed.table === table;
     });
-    // Its reader must have gone on to write, or nothing came of what it saw.
+    // The request that read must write afterwards. Otherwise its read had no consequence.
     const wrote = steps.findLastIndex((step) => step.request === read.request && deedOf(step).kind === "write");
     return write === undefined || wrote < steps.indexOf(write) ? [] : [{ read, write }];
   });
@@ -29,6 +29,6 @@ export function decisivePairOf({ steps, requests }: Story): DecisivePair | null 
   return {
     read: pair.read,
     write: pair.write,
-    reason: `${letter(pair.read)} looked before ${letter(pair.write)} had written`,
+    reason: `${letter(pair.read)} read before ${letter(pair.write)} had written`,
   };
 }

@@ -1,4 +1,4 @@
-/** What proves a cause, for readers who want to see for themselves: statements, answers, books, and curl lines. */
+/** The evidence for a cause: statements, responses, database rows, and curl commands. */
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
@@ -15,7 +15,7 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
       {story !== null && story.steps.length > 0 && <Statements story={story} />}
       {story !== null && (
         <details>
-          <summary>The requests, their answers, and the books</summary>
+          <summary>The requests, their responses, and the database</summary>
           <Exchanges story={story} />
           <GroundTruthReader violation={violation} story={story} />
         </details>
@@ -24,7 +24,7 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
         <details id={`${id}-curl`}>
           <summary>{`The requests as ${counted(commands.length, "curl line")}`}</summary>
           <p class="soft">
-            Names that begin with <code>$</code> stand for the callers’ secrets. Played in {scenario}: {requirement}
+            Names that begin with <code>$</code> stand for the callers’ secrets. Found in {scenario}: {requirement}
           </p>
           <pre class="code">{commands.join("\n\n")}</pre>
         </details>
@@ -33,7 +33,7 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
   );
 }
 
-/** One command for each request of the picture, so that sending them shows the same. */
+/** One command for each request of the picture, so that sending them reproduces the failure. */
 export function curlsOf({ witnesses }: ReportedViolation, story: Story | null): readonly string[] {
   return (story?.requests ?? witnesses).map(({ curl }) => curl);
 }

@@ -1,4 +1,4 @@
-/** Each request beside the others, with its answer. What differs between two answers is marked. */
+/** Each request beside the others, with its response. What differs between two responses is marked. */
 import type { VNode } from "preact";
 import type { Story, StoryRequest } from "../../story.ts";
 import { anchorOf } from "./anchor.ts";
@@ -26,7 +26,7 @@ export function Exchanges({ story: { requests } }: { story: Story }): VNode {
 
 /** A history that is very long, or was read from a pipe, is not read again for its lines and headers. */
 function placeText({ lines = [] }: StoryRequest): string {
-  if (lines.length === 0) return ". Some headers of its answer are left out, see history.ndjson";
+  if (lines.length === 0) return ". Some headers of its response are left out, see history.ndjson";
   return `, ${lines.length === 1 ? "line" : "lines"} ${lines.join(" and ")} of history.ndjson`;
 }
 
@@ -39,7 +39,7 @@ function headerLines(headers: StoryRequest["headers"]): readonly string[] {
 }
 
 function Response({ request, other }: { request: StoryRequest; other: StoryRequest | undefined }): VNode {
-  // Between answers of two kinds everything differs, and marks would say nothing.
+  // Responses of different kinds differ everywhere, so marking the differences would not help.
   const isAlike = other?.answer.status === request.answer.status;
   const others = new Set(isAlike && other !== undefined ? linesOf(other) : linesOf(request));
   const Status = isAlike || other === undefined ? "span" : "mark";

@@ -1,4 +1,4 @@
-/** What the books hold for the operation, and what became of its key. */
+/** Shows the stored effects of the operation, and the final state of its key. */
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
 import type { Story, StoryEffect } from "../../story.ts";
@@ -25,13 +25,13 @@ export function GroundTruthReader({
             Key <code>{key}</code>,{" "}
           </>
         )}
-        {records === null ? "" : `in the books at the end: ${records.join(", ") || "no record"}. `}
+        {records === null ? "" : `in the database at the end: ${records.join(", ") || "no record"}. `}
         {more > 0 && `${more} more requests had this key.`}
       </p>
-      {effects !== null && <Rows title="The service’s own books" rows={effects} story={story} />}
+      {effects !== null && <Rows title="The effects in the database" rows={effects} story={story} />}
       {charges !== null && (
         <Rows
-          title={story.route ? `The effects at ${story.route.dependency}` : "The processor’s books"}
+          title={story.route ? `The effects at ${story.route.dependency}` : "The charges at the processor"}
           rows={charges}
           story={story}
         />
@@ -42,7 +42,7 @@ export function GroundTruthReader({
 
 function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffect[]; story: Story }): VNode {
   const columns = Object.keys(rows[0]?.columns ?? {});
-  if (rows.length === 0) return <p class="soft">{`${title} have nothing for this operation.`}</p>;
+  if (rows.length === 0) return <p class="soft">{`${title}: none for this operation.`}</p>;
   return (
     <Scrollable label={`${title}, ${story.violation}`}>
       <table class="small">
@@ -52,7 +52,7 @@ function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffec
             {columns.map((column) => (
               <th key={column}>{column}</th>
             ))}
-            <th>Told to the client</th>
+            <th>Reported to the client</th>
           </tr>
         </thead>
         <tbody>
@@ -75,5 +75,5 @@ function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffec
 
 function toldBy(request: string | null, { requests }: Story): string {
   const index = requests.findIndex(({ id }) => id === request);
-  return index < 0 ? "by no answer above" : `by the answer to ${letterOf(index)}`;
+  return index < 0 ? "by no response above" : `by the response to ${letterOf(index)}`;
 }

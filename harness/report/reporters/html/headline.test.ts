@@ -16,7 +16,7 @@ function head(sketch: HistorySketch): { readonly headline: string; readonly lead
   return { headline, lead: lead.replace(/<[^>]+>/g, "") };
 }
 
-test("a message that was processed twice, or lost, is named in words and not by its reference", () => {
+test("a message that was processed twice, or lost, is named in words and not by its marker", () => {
   const delivered = (): HistorySketch => new HistorySketch().receiver().attempt({}, 0, 20, answer(201));
   const twice = delivered().attempt({}, 1, 21, answer(201));
   const { headline, lead } = head(twice.books([effect("op", { id: "1" }), effect("op", { id: "2" })]));
@@ -25,7 +25,7 @@ test("a message that was processed twice, or lost, is named in words and not by 
   expect(head(delivered().books([])).headline).toBe("A confirmed order does not exist");
 });
 
-test("a key that two different requests used is not told as one request that was repeated", () => {
+test("a key that two different requests used is not described as one request that was repeated", () => {
   const sketch = new HistorySketch()
     .attempt({ body: '{"amount":1}' }, 0, 20, answer(201, { id: "1" }))
     .attempt({ body: '{"amount":2}', payload: { kind: "changed", field: "/amount" } }, 30, 50, answer(201, { id: "2" }))
@@ -46,7 +46,7 @@ test("a changed field that was overlooked is named with both values", () => {
     )
     .books([effect("op", { id: "1" })]);
   const { headline, lead } = head(sketch);
-  expect(headline).toBe("Another amount was taken for a retry");
+  expect(headline).toBe("Another amount was treated as a retry");
   expect(lead).toContain("the amount 9007199254740992 instead of 9007199254740993");
 });
 

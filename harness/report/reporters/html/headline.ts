@@ -34,14 +34,14 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "no-replay-across-mismatch": ({ harm }, story) =>
     harm === undefined
       ? "A used key with another payload was not refused as promised"
-      : `${changeOf(story)} was taken for a retry`,
-  "equal-requests-replay": "A retry in another spelling did not get the first response",
+      : `${changeOf(story)} was treated as a retry`,
+  "equal-requests-replay": "A retry that is serialized differently did not get the first response",
   "every-outcome-field-is-fingerprinted": (_, { thing }) => `A changed ${thing} was accepted under a used key`,
   "scopes-are-isolated": otherScope,
   "distinct-keys-stay-distinct": ({ harm }, { requests }) => {
     if (harm !== undefined) return "A response names the operation of another key";
     return (requests.at(-1)?.answer.status ?? 0) >= 400
-      ? "A request with a key of its own was refused"
+      ? "A request with a new key was refused"
       : "A new key got a response that is meant for a used one";
   },
   "missing-key-is-rejected": "A request without a key was not refused as promised",
@@ -54,7 +54,7 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "error-policy-is-kept": "After an error, the key is not treated as promised",
   "once-completed-always-completed": "A retry of a completed request got a different response",
   "every-key-resolves": unresolved,
-  "single-takeover": "A key whose holder had stalled got more than one result",
+  "single-takeover": "After a request stalled, its key got more than one result",
   "zombie-is-fenced": "A stalled request finished differently after its retry had succeeded",
   "duplicates-cause-no-server-error": ({ actual }) =>
     actual.startsWith("0 ") ? "A request got no response" : "A request got a server error",
@@ -115,7 +115,7 @@ function otherResponse({ message, actual }: ReportedViolation, story: Story): st
   return isCut(story) ? "A retry got only a part of the response" : "A retry got a different response";
 }
 
-/** The second answer is the beginning of the first one. */
+/** The second response is the beginning of the first one. */
 export function isCut({ requests: [first, second] }: Story): boolean {
   if (first === undefined || second === undefined || second.answer.body === "") return false;
   return second.answer.bytes < first.answer.bytes && first.answer.body.startsWith(second.answer.body);

@@ -56,7 +56,7 @@ describe("report.html in Chromium", { tags: "chromium" }, () => {
     }
   });
 
-  test("nothing is requested, and no script of an answer runs", async () => {
+  test("nothing is requested, and no script of a response runs", async () => {
     const { page, requests } = await opened();
     expect(requests).toEqual([pathToFileURL(file).href]);
     expect(await page.title()).toContain("One order was created twice");

@@ -1,4 +1,4 @@
-/** What no single request can be shown to have done: calls of the processor, and effects that no answer names. */
+/** The lane for events that cannot be tied to one request: processor calls, and effects that no response names. */
 import type { ReportedViolation } from "../../report.ts";
 import type { Story, StoryCall } from "../../story.ts";
 import { countedIn, type Mark } from "./picture-parts.ts";
@@ -13,14 +13,14 @@ const MARKS_MAX = 5;
 
 const RESULTS: Readonly<Record<string, string>> = {
   replayed: "charged before",
-  failed: "no answer",
+  failed: "no response",
   mismatch: "refused",
-  "in-flight": "still at work",
+  "in-flight": "in progress",
   found: "charge found",
   unknown: "no charge",
 };
 
-/** Null: the bars show it all. */
+/** Null: the bars of the requests already show everything. */
 export function laneOf(violation: ReportedViolation, story: Story): Lane | null {
   const { invariant, harm } = violation;
   if (/downstream|reexecution/.test(invariant)) {
@@ -41,7 +41,7 @@ export function laneOf(violation: ReportedViolation, story: Story): Lane | null 
   };
 }
 
-/** The first call may be repeated only after a question. */
+/** The first call may be repeated only after a status query. */
 function markOfCall({ kind, result }: StoryCall, index: number, calls: readonly StoryCall[]): Mark {
   const name = RESULTS[result] ?? result;
   if (kind === "query") return { kind: "statement", at: null, verb: "status query", name };

@@ -1,4 +1,4 @@
-/** Tells what the clients sent, what they got, and what the ground truth shows. It never says why. */
+/** Describes what the clients sent, what they got, and what the ground truth shows. It never says why. */
 
 import type { ComponentChildren } from "preact";
 import type { ReportedViolation } from "../../report.ts";
@@ -10,7 +10,7 @@ import { pluralOf } from "./nouns.ts";
 import { nameOf, senderOf } from "./sender.tsx";
 import { capitalized, durationText, letterOf, responseText } from "./words.ts";
 
-/** The sentence after the requests. Null: the violation's own sentence says it best. */
+/** The sentence after the requests. Null: use the message of the violation. */
 type Ending = ((violation: ReportedViolation, story: Story) => string | null) | null;
 
 const ENDINGS: Readonly<Record<InvariantId, Ending>> = {

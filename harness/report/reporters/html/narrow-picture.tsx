@@ -14,13 +14,13 @@ import { faultText, relationOf, responseText } from "./words.ts";
 
 const WIDTH = 350;
 const ROW = 74;
-/** So that the effect fits beside it. */
+/** A limit that leaves room for the effect beside the text. */
 const RELATION_CHARACTERS = 34;
 /** The height of a line of words. */
 const LINE = 20;
 const BAR_Y = 22;
 const BAR = 22;
-/** So that even the shortest request can be seen. */
+/** A minimum that keeps even the shortest request visible. */
 const BAR_MIN = 90;
 
 export function NarrowPicture({ violation, story }: { violation: ReportedViolation; story: Story }): VNode {

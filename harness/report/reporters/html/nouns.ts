@@ -1,8 +1,8 @@
-/** Grammar for the thing that a request creates, such as `order`. */
+/** Grammar for the resource that a request creates, such as `order`. */
 
 const PAID = /charge|payment|refund|transfer|payout|deposit/;
 
-/** The verb that people use for this thing. */
+/** The verb that people use for this resource. */
 export function madeOf(thing: string): string {
   return PAID.test(thing) ? "made" : thing === "operation" ? "carried out" : "created";
 }

@@ -1,4 +1,4 @@
-/** Where the parts of a picture stand: one lane for each replica, with as much room as the words need. */
+/** The layout of a picture: one lane for each replica, with as much room as the words need. */
 import type { Story, StoryFault } from "../../story.ts";
 import { decisivePairOf } from "./decisive-pair.ts";
 import type { Mark, Part } from "./picture-parts.ts";
@@ -24,7 +24,7 @@ export interface Layout {
   readonly xOf: Axis["xOf"];
   readonly endOf: (part: Part) => number;
   readonly markX: (part: Part, mark: Mark) => number;
-  /** Bars with statements have no room for their names, which then stand at the left. */
+  /** Bars with statements have no room for their names, which then go to the left. */
   readonly hasNamesInside: boolean;
   readonly bottom: number;
 }

@@ -6,9 +6,9 @@ import { deedOf, deedText, resultText } from "./statement.ts";
 import { durationText, letterOf } from "./words.ts";
 
 export interface Mark {
-  /** `excess`: one effect too many. `missing`: the answer promised it, and the books do not have it. */
+  /** `excess`: one effect too many. `missing`: the response promised it, and the database does not have it. */
   readonly kind: "statement" | "effect" | "excess" | "missing";
-  /** Null: only its place before the answer is known. */
+  /** Null: only its place before the response is known. */
   readonly at: number | null;
   readonly verb: string;
   readonly name: string;
@@ -24,16 +24,16 @@ export interface Part {
 export function partsOf(violation: ReportedViolation, story: Story): readonly Part[] {
   const isInLane = /downstream|reexecution/.test(violation.invariant) && violation.harm !== "twice";
   const all = isInLane ? [] : countedIn(violation, story);
-  // Effects that no answer names belong to no bar, unless a request without an answer explains them.
+  // Effects that no response names belong to no bar, unless a request without a response explains them.
   const effects = all.some(({ request }) => request !== null) ? all : [];
   const left = effects.filter(({ request }) => request === null);
   const owned = story.requests.map((request) => {
     const isOpen = (request.answer.status ?? 500) >= 500 && all.filter((one) => one.request !== null).length < 2;
-    // An effect that no answer names belongs to a request that got no answer.
+    // An effect that no response names belongs to a request that got no response.
     return effects.find((effect) => effect.request === request.id) ?? (isOpen ? left.shift() : undefined);
   });
   const times = story.requests.map((request) => commitOf(request, story));
-  // Without statements, the earlier answer tells which effect came first.
+  // Without statements, the earlier response shows which effect came first.
   const first = firstOf(
     owned,
     times.map((at, index) => at ?? story.requests[index]?.completedAt ?? null),
@@ -55,7 +55,7 @@ export function partsOf(violation: ReportedViolation, story: Story): readonly Pa
   });
 }
 
-/** The request whose effect came first. The others are too many. */
+/** The request whose effect came first. The other effects are duplicates. */
 function firstOf(owned: readonly (StoryEffect | undefined)[], times: readonly (number | null)[]): number {
   const indexes = owned.flatMap((effect, index) => (effect === undefined ? [] : [index]));
   return indexes.sort((one, other) => (times[one] ?? Infinity) - (times[other] ?? Infinity) || one - other)[0] ?? -1;
@@ -80,7 +80,7 @@ function statementsOf({ id }: StoryRequest, story: Story): readonly Mark[] {
   );
 }
 
-/** The books that this violation is about: the processor's, or the service's own. */
+/** The effects that this violation is about: those at the processor, or those in the service's database. */
 export function countedIn({ invariant }: ReportedViolation, { charges, effects }: Story): readonly StoryEffect[] {
   const isCharged = /downstream|reexecution/.test(invariant) && charges !== null;
   return (isCharged ? charges : effects) ?? [];
@@ -98,7 +98,7 @@ function isLost(
   return isRowMissing && attempts.includes(id) && status !== null && status < 300;
 }
 
-/** A broken promise without a mark of its own shows in the last answer. */
+/** A broken promise without a mark of its own shows in the last response. */
 export function isWrong({ invariant, harm }: ReportedViolation, { requests }: Story, request: StoryRequest): boolean {
   const isMarked = harm === "twice" || harm === "lost" || /downstream|reexecution|atomic/.test(invariant);
   const last = requests.at(-1);
@@ -111,7 +111,7 @@ export function overlapOf({ requests, faults }: Story): { from: number; to: numb
   const [first, ...others] = requests;
   const second = others.find((one) => first !== undefined && one.invokedAt < (first.completedAt ?? Infinity));
   if (first === undefined || second === undefined) return null;
-  // A process that stands still is not at work.
+  // A paused process does not count as in flight.
   if (faults.some(({ fault }) => fault === "pause-replica")) return null;
   const to = Math.min(first.completedAt ?? Infinity, second.completedAt ?? Infinity);
   if (!Number.isFinite(to)) return null;

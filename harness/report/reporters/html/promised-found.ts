@@ -1,4 +1,4 @@
-/** What was promised and what was found, each in a few words. The evidence below has the whole answers. */
+/** What was promised and what was found, each in a few words. The evidence below has the whole responses. */
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { isCut } from "./headline.ts";
@@ -32,9 +32,9 @@ function special(
   if (first === undefined || last === undefined) return null;
   switch (invariant) {
     case "distinct-keys-stay-distinct":
-      return { promised: "an answer of its own for each key", found: responseText(last) };
+      return { promised: "a separate response for each key", found: responseText(last) };
     case "no-replay-across-mismatch":
-      return harm === undefined ? null : { promised: "a refusal", found: `${responseText(last)}, the answer to A` };
+      return harm === undefined ? null : { promised: "a refusal", found: `${responseText(last)}, the response to A` };
     case "no-blind-reexecution":
       return { promised: "a status query before the second call", found: "a second call without a query" };
     case "one-downstream-operation":
@@ -50,18 +50,18 @@ function special(
       if (second === undefined) return null;
       if (isCut(story)) {
         return {
-          promised: `the whole answer, ${first.answer.bytes} bytes`,
+          promised: `the whole response, ${first.answer.bytes} bytes`,
           found: `only ${second.answer.bytes} bytes`,
         };
       }
-      return { promised: "the answer to A again", found: "another answer" };
+      return { promised: "the response to A again", found: "a different response" };
     }
     default:
       return null;
   }
 }
 
-/** Without JSON, plurals in brackets, and the vocabulary of the harness. */
+/** Without JSON, plurals in brackets, and Idemproof's own terms. */
 function plain(text: string, thing: string): string {
   const [, status] = /^(\d{3})(?: [{["<].*)?$/s.exec(text) ?? [];
   if (status !== undefined) return statusText(Number(status));

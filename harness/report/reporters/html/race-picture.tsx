@@ -93,7 +93,7 @@ interface BarProps {
   readonly story: Story;
   readonly y: number;
   readonly layout: Layout;
-  /** Its answer is what should not have been. */
+  /** Its response is the violation. */
   readonly isWrong: boolean;
 }
 

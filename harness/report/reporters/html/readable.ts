@@ -1,12 +1,12 @@
 /**
  * Makes all text of a report fit to be shown. Characters that are invisible or change the direction of text become
- * visible, so that no answer can look like something else. Long text is cut, and says how much was left out.
+ * visible, so that no response can look like something else. Long text is cut, and says how much was left out.
  */
 
 /** Joiners belong to the spelling of some languages, and to emoji. */
 const HIDDEN = /[\p{Cs}\p{Co}\p{Cn}\u2028\u2029]|(?![\u200c\u200d])\p{Cf}|(?![\t\n])\p{Cc}/gu;
 
-/** An answer may have thousands of headers. Our own objects are much smaller. */
+/** A response may have thousands of headers. Our own objects are much smaller. */
 const ENTRIES_MAX = 100;
 
 export function readable<Value>(value: Value, charactersMax: number): Value {

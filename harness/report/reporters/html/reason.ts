@@ -1,4 +1,4 @@
-/** The words on the red line of a picture: why the two things that it joins must not both be there. */
+/** The label of the red line in a picture. It says why the two items that the line joins are a violation. */
 
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
@@ -9,17 +9,17 @@ const REASONS: Readonly<Record<string, string>> = {
   "consumed-once": "one message, more than one effect",
   "one-downstream-operation": "one operation, more than one charge",
   "no-blind-reexecution": "the service did not ask about the first call",
-  "replay-is-identical": "one key, two different answers",
-  "once-completed-always-completed": "one key, two different answers",
+  "replay-is-identical": "one key, two different responses",
+  "once-completed-always-completed": "one key, two different responses",
   "no-replay-across-mismatch": "one key, two different requests, both accepted",
   "scopes-are-isolated": "two scopes, one response",
-  "distinct-keys-stay-distinct": "two keys, one answer",
+  "distinct-keys-stay-distinct": "two keys, one response",
   "every-outcome-field-is-fingerprinted": "the change was ignored",
 };
 
 const HARMS: Readonly<Record<string, string>> = {
   lost: "confirmed, but missing",
-  stuck: "still no final answer",
+  stuck: "still no final response",
   "fails-for-good": "the retry fails too",
 };
 

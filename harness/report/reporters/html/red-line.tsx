@@ -1,4 +1,6 @@
-/** The only red line of a picture. It joins the two things whose order, or whose being there together, is the defect. */
+/**
+ * The only red line of a picture. It joins the two items that show the defect, by their order or because both exist.
+ */
 import { line } from "d3-shape";
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
@@ -35,7 +37,7 @@ export function RedLine({ violation, story, layout }: RedLineProps): VNode | nul
     [round(lower.x), isFlat ? lower.y + BAR / 2 + 15 : lower.y + BAR / 2 - 15],
   ]);
   const half = widthOf(reason, "bold") / 2;
-  // Words that would hide the line stand beside it.
+  // A label that would hide the line goes beside it.
   const isShort = Math.abs(upper.x - lower.x) < 2 * half + 30;
   const wanted = isShort ? Math.max(upper.x, lower.x) + half + 14 : (upper.x + lower.x) / 2;
   const center = Math.min(Math.max(wanted, LEFT + half), WIDTH - half);
@@ -60,7 +62,7 @@ function endOfStep(step: StoryStep, { rows, xOf }: Layout): End | undefined {
   return row && { x: xOf(step.at), y: row.y };
 }
 
-/** The effects of the first and the last request. Without effects, their answers. */
+/** The effects of the first and the last request. Without effects, their responses. */
 function endsOf({ rows, xOf, endOf, markX }: Layout): readonly (End | undefined)[] {
   const parts = rows
     .flatMap(({ y, parts }) => parts.map((part) => ({ part, y })))

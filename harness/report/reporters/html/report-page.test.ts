@@ -30,7 +30,7 @@ test("a page names the harm, the requests that raced, the repair, and the comman
   expect(page).toContain('id="at-most-one-effect.1"');
 });
 
-test("a refused key is shown and sent beside the key that it was taken for, and its answer is red", () => {
+test("a refused key is shown and sent beside the key that it was confused with, and its response is red", () => {
   const page = pageOf(
     new HistorySketch()
       .attempt({ key: "order-abc", operation: "one" }, 0, 20, answer(201, { reference: "one" }))
@@ -41,7 +41,7 @@ test("a refused key is shown and sent beside the key that it was taken for, and 
   expect(page).toContain("The requests as 2 curl lines");
 });
 
-test("effects that no answer names are drawn below the requests, and not in them", () => {
+test("effects that no response names are drawn below the requests, and not in them", () => {
   const page = pageOf(
     new HistorySketch()
       .attempt({}, 0, 20, answer(201))
@@ -66,7 +66,7 @@ test("the calls of the processor are drawn in their order", () => {
   expect(page).toContain("A declined order was tried again</h1>");
 });
 
-test("what was found stands in words beside the headline, without the answer's JSON", () => {
+test("what was found is shown in words beside the headline, without the response's JSON", () => {
   const page = pageOf(
     new HistorySketch()
       .attempt({}, 0, 20, answer(500, { title: "oops" }))
@@ -89,7 +89,7 @@ test("a page allows no script and no style but its own", () => {
 
 const HOSTILE = "</script><img src=x onerror=alert(1)><!--<script>\u202egnp\u0000";
 
-test("text from a target stays text, and characters that hide or turn text are named", () => {
+test("text from a target stays text, and characters that hide or reverse text are named", () => {
   const page = pageOf(
     new HistorySketch()
       .attempt({ body: HOSTILE, key: HOSTILE }, 0, 20, answer(201, { id: HOSTILE }, { "x-any": HOSTILE }))

@@ -12,7 +12,7 @@ import { readable } from "./readable.ts";
 import { Top } from "./top.tsx";
 import { VerdictSection } from "./verdict-section.tsx";
 
-/** Longer texts are cut. The history has them whole. If the page is still too large, all texts are cut shorter. */
+/** Longer texts are cut. The history has the full texts. If the page is still too large, all texts are cut shorter. */
 const TEXT_CHARACTERS_MAX = [4_000, 400, 80];
 const PAGE_BYTES_MAX = 2_000_000;
 

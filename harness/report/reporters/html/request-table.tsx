@@ -31,7 +31,7 @@ export function RequestTable({ violation, story }: { violation: ReportedViolatio
                 <td>{request.replica}</td>
                 <td>{secondsText(request.invokedAt)}</td>
                 <td>{`${responseText(request)}, ${responseDetail(request)}`}</td>
-                <td>{marks.map(({ verb, name }) => `${verb} ${name}`).join("; ") || "none that an answer names"}</td>
+                <td>{marks.map(({ verb, name }) => `${verb} ${name}`).join("; ") || "none that a response names"}</td>
                 <td class="mono">{request.id}</td>
               </tr>
             ))}

@@ -7,7 +7,7 @@ export function nameOf({ method, path }: StoryRequest): VNode {
   return <code>{`${method} ${path}`}</code>;
 }
 
-/** Targets without callers, such as receivers of webhooks, are called by anyone. */
+/** Targets without callers, such as receivers of webhooks, get a general name for the sender. */
 export function senderOf({ caller }: StoryRequest, { isMessage }: Story): string {
   return isMessage || caller === "anyone" ? "The sender’s" : `${capitalized(caller)}’s`;
 }

@@ -6,7 +6,7 @@ import { Scrollable } from "./scrollable.tsx";
 import { resultText } from "./statement.ts";
 import { letterOf } from "./words.ts";
 
-/** The history has them all. */
+/** Further statements are only in the history. */
 const STEPS_MAX = 60;
 
 export function Statements({ story }: { story: Story }): VNode {
@@ -15,7 +15,7 @@ export function Statements({ story }: { story: Story }): VNode {
   const shown = steps.slice(0, STEPS_MAX);
   return (
     <details>
-      <summary>{`What the store was asked, in order: ${steps.length} statements`}</summary>
+      <summary>{`What the store received, in order: ${steps.length} statements`}</summary>
       {pair !== null && <p class="soft">{`${pair.reason}. These two statements are marked.`}</p>}
       <Scrollable label={`Statements of ${story.violation}`}>
         <table class="steps">

@@ -5,7 +5,7 @@ import { counted } from "../counted.ts";
 import { resultOf } from "../known-text.ts";
 import { toldCauses } from "../told-causes.ts";
 
-const VERDICTS = { pass: "Passed", fail: "Failed", inconclusive: "Cannot tell", skip: "Nothing checked" };
+const VERDICTS = { pass: "Passed", fail: "Failed", inconclusive: "Inconclusive", skip: "Nothing checked" };
 export const SHAPES = {
   pass: "M3 7.2l2.8 2.8L11 4.5",
   fail: "M4 4l6 6M10 4l-6 6",

@@ -9,7 +9,7 @@ import { Coverage, Facts, Remarks } from "./coverage.tsx";
 
 export function VerdictSection({ report }: { report: Report }): VNode {
   const { reasons, orders = [] } = report;
-  const played = orders.filter((one) => one.played > 0);
+  const ran = orders.filter((one) => one.played > 0);
   return (
     <section class="first" aria-labelledby="says">
       <h1 id="says">{headlineOf(report)}</h1>
@@ -24,7 +24,7 @@ export function VerdictSection({ report }: { report: Report }): VNode {
       <div class="next">
         <div>
           <h2>What this run proves</h2>
-          <Facts facts={[...provedBy(report), ...played.map((one) => scenariosRunText(one))]} />
+          <Facts facts={[...provedBy(report), ...ran.map((one) => scenariosRunText(one))]} />
           <Remarks report={report} />
         </div>
         <Coverage report={report} />
@@ -43,9 +43,9 @@ function headlineOf({ verdict, reasons, reconciliation: { counts, reason } }: Re
 
 function leadOf({ verdict, invariants, attempts, scenarios }: Report): string {
   const held = invariants.filter((one) => one.verdict === "pass").length;
-  const played = scenarios.filter((one) => one.verdict !== "skip").length;
+  const ran = scenarios.filter((one) => one.verdict !== "skip").length;
   const found = verdict === "pass" ? "No request broke a promise" : "No violation was found";
-  return `${found}: ${held} of ${invariants.length} invariants held in ${counted(attempts, "request")} of ${counted(played, "scenario")}.`;
+  return `${found}: ${held} of ${invariants.length} invariants held in ${counted(attempts, "request")} of ${counted(ran, "scenario")}.`;
 }
 
 function provedBy(report: Report): readonly string[] {

@@ -42,11 +42,11 @@ const NO_RESPONSE: Readonly<Record<string, string>> = {
   timeout: "client gave up",
   reset: "connection reset",
   closed: "connection closed",
-  truncated: "answer cut off",
+  truncated: "response cut off",
   open: "still open at the end",
 };
 
-/** What stands below the answer: how long it took, or why there is none. */
+/** The text below the response: how long it took, or why there is none. */
 export function responseDetail({ answer: { status, words }, invokedAt, completedAt }: StoryRequest): string {
   const after = completedAt === null ? "" : `after ${durationText(completedAt - invokedAt)}`;
   if (status !== null) return after;
@@ -104,8 +104,8 @@ const FAULTS: Readonly<Record<string, string>> = {
   delay: "the request is held back",
   throw: "an error in the middle of a request",
   hang: "the request hangs",
-  processor: "the processor declines, fails, or answers late",
-  "pause-replica": "the process stands still",
+  processor: "the processor declines, fails, or responds late",
+  "pause-replica": "the process is paused",
   "kill-replica": "the process is killed",
   "stop-replica": "the process is stopped",
   redeploy: "another version is deployed",
@@ -125,10 +125,10 @@ const FAULTS: Readonly<Record<string, string>> = {
   slicer: "the network sends small pieces",
   "slow-close": "connections close late",
   "reset-before-arrival": "the connection is reset before the request arrives",
-  "reset-after-execution": "the connection is reset before the answer",
-  "truncated-answer": "the answer is cut off",
+  "reset-after-execution": "the connection is reset before the response",
+  "truncated-answer": "the response is cut off",
   "black-hole-request": "the request gets lost",
-  "black-hole-answer": "the answer gets lost",
+  "black-hole-answer": "the response gets lost",
   "link-down": "the connection is down",
 };
 
