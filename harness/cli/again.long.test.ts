@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-/** The service of the target file, which is repaired without a change of the file. */
+/** Starts the service of the target file. A test can repair it without changing the file. */
 function serve(target: string): Promise<void> {
   const server = join(PROJECT, "dist", "targets", target, "server.js");
   return writeFile(join(directory, "server.mjs"), `await import(${JSON.stringify(server)});\n`);

@@ -15,7 +15,7 @@ import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { collect, several, upTo } from "./options/options.ts";
 import { repeatsOf } from "./repeats.ts";
 
-/** As often as a race needs to show again on most machines. */
+/** Enough repeats to reproduce a race on most machines. */
 const TIMES = 10;
 const TIMES_MAX = 1_000;
 
@@ -38,7 +38,12 @@ const MARKS: Readonly<Record<Outcome["result"], string>> = {
 export function againCommand(): Command {
   const command = new Command("again").argument("[target]", "only the failures of this target, by its name");
   return addEnvironmentOptions(command)
-    .option("--times <number>", "how many times to play each; the first failure ends it", upTo(TIMES_MAX), TIMES)
+    .option(
+      "--times <number>",
+      "how many times to replay each failure; it stops at the first repeat that fails",
+      upTo(TIMES_MAX),
+      TIMES,
+    )
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--header <line>", "for runs with --url: their headers again, 'name: value' (repeatable)", collect)
     .action(async (target: string | undefined, options: Options) => {
@@ -67,7 +72,7 @@ async function replayOpen(target: string | undefined, options: Options): Promise
   return exitCodeOf(results.includes("fail") ? "fail" : results.includes("inconclusive") ? "inconclusive" : "pass");
 }
 
-/** Null: the failure is of another target than the one that was asked for. */
+/** Null: the failure belongs to another target than the user chose. */
 async function outcomeOf(
   path: string,
   { violation }: OpenFailure,

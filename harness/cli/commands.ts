@@ -3,7 +3,7 @@ import type { Command } from "commander";
 
 export interface ListedCommand {
   readonly name: string;
-  /** The job that it serves: its heading in `--help`. */
+  /** Its heading in `--help`. */
   readonly group: string;
   /** What follows the name. */
   readonly usage: string;

@@ -31,7 +31,7 @@ export function contractCommand(): Command {
     });
 }
 
-/** Null: there is no run of this target as its file describes it now. Says so on stderr. */
+/** Null: no run matches the current target file. It prints the reason to stderr. */
 async function runOf(target: DescribedTarget, given: string): Promise<Report | null> {
   const path = existsSync(join(given, "report.json")) ? join(given, "report.json") : given;
   const without = (why: string): null => {

@@ -35,7 +35,7 @@ async function detect(path: string, options: Options): Promise<number> {
   if (Object.values(target.file.deliveries ?? {}).some(({ queue }) => queue !== undefined)) {
     throw new Failure(
       "usage",
-      `${path}: found messages of a queue, expected HTTP requests whose answers show a contract: test a consumer with \`run\``,
+      `${path}: found messages of a queue, expected HTTP requests whose responses show a contract: test a consumer with \`run\``,
     );
   }
   checkHosts(target.file, options.allowHost ?? []);

@@ -48,7 +48,7 @@ test("explore passes a correct service, and says what is left when its time is o
   );
 }, 60_000);
 
-test("a target that the lab did not start has no interleaving to run, which says why", async () => {
+test("a target that Idemproof did not start has no interleaving to run, which says why", async () => {
   const args = ["explore", "targets/reference/compose.yaml", "--report-dir", join(directory, "urls")];
   const { code, stdout, stderr } = await idemproof(args);
   expect({ code, stdout }).toEqual({ code: 3, stdout: "" });
@@ -69,7 +69,7 @@ test("a target with one replica is refused before it is started", async () => {
   expect(stderr).toContain("Set `start.replicas: 2`");
 });
 
-test("a history that ends below the floor is inconclusive, and says why", async () => {
+test("a history that ends before the minimum of interleavings is inconclusive, and says why", async () => {
   const history = await readFile(join(directory, "right", "history.ndjson"), "utf8");
   const path = join(directory, "below.ndjson");
   await writeFile(path, history.replace('"type":"explored",', '$&"belowFloor":"they need about --budget 90s",'));

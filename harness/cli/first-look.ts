@@ -1,4 +1,4 @@
-/** Starts a target for a few requests that show how it treats keys. What it writes to its logs is not kept. */
+/** Starts a target for a few requests that show how it treats keys. Its logs are not kept. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,7 +31,7 @@ export async function firstLook<Result>(
       signal,
       onStep: progress.step,
     });
-    progress.step("trying how the service treats keys");
+    progress.step("checking how the service treats keys");
     return await look(environment.target, signal).catch((error: unknown) => {
       signal.throwIfAborted();
       const ended = error instanceof Failure ? environment.target.ended() : null;

@@ -61,7 +61,7 @@ describe("a target file of the first release means what it meant:", () => {
       file: object;
       contract: { levels: Record<string, string> };
     };
-    // Keys that came later are allowed. How a contract is described promises nothing.
+    // Keys that came later are allowed. The description of a contract is not a promise, so it may change.
     const description = { title: expect.any(String), source: expect.any(String), asOf: expect.any(String) };
     // `strict` accused correct services by this rule. Now only a file that asks for it has it.
     const { "no-blind-reexecution": _, ...inherited } = before.contract.levels;

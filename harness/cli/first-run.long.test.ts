@@ -55,7 +55,7 @@ async function verdictsAfterWaiting(): Promise<Record<string, string>> {
   return Object.fromEntries(scenarios.map(({ id, verdict }) => [id, verdict]));
 }
 
-test("scenarios without links are played before Toxiproxy is there, and the others afterwards", {
+test("scenarios without links run before Toxiproxy is available, and the others afterwards", {
   tags: "toxiproxy",
 }, async () => {
   // The "build" copies the server of this machine, which this start fetches if there is none.
@@ -71,7 +71,7 @@ test("scenarios without links are played before Toxiproxy is there, and the othe
   });
 });
 
-test("if Toxiproxy turns out to be lacking, only the scenarios with links are inconclusive", async () => {
+test("if Toxiproxy is not available, only the scenarios with links are inconclusive", async () => {
   expect(await verdictsAfterWaiting()).toEqual({
     "missing-key": "pass",
     "declined-charge": "pass",

@@ -1,10 +1,10 @@
-/** Ctrl-C and `kill` end a run in order: it stops what it started, and judges what it recorded. */
+/** Ctrl-C and `kill` end a run cleanly: it stops what it started, and judges what it recorded. */
 import { setMaxListeners } from "node:events";
 
-/** Aborted by the first SIGINT or SIGTERM. A second one ends the process at once, and the keeper cleans up. */
+/** Aborted by the first SIGINT or SIGTERM. A second one ends the process at once, and the reaper cleans up. */
 export function interruption(): AbortSignal {
   const controller = new AbortController();
-  // Every server of every copy of the target waits for it. Node would take so many listeners for a leak, and warn.
+  // Every server of every environment listens to this signal. Node would warn about a leak with so many listeners.
   setMaxListeners(0, controller.signal);
   const signals = ["SIGINT", "SIGTERM"] as const;
   const stop = (): void => {

@@ -31,7 +31,7 @@ export async function keepUntilStopped(
   console.error("stopping the databases and replicas");
 }
 
-/** The failed scenarios of each copy of the target. */
+/** The failed scenarios of each environment. */
 function failedOn({ history, invariants }: Judgement): ReadonlyMap<StageName, readonly string[]> {
   const failed = new Set(invariants.flatMap(({ violations }) => violations.map(({ scenario }) => scenario)));
   const byStage = new Map<StageName, string[]>();
@@ -49,7 +49,7 @@ function copyLines(
 ): readonly string[] {
   const logs = join(relative(process.cwd(), directory), "logs", name === "calm" ? "" : name);
   return [
-    `  the copy that failed in ${scenarios.join(", ")}`,
+    `  the environment that failed in ${scenarios.join(", ")}`,
     ...urls.map((url, replica) => `    replica ${replica}  ${url.origin}`),
     ...databasesIn(STORES, databases).map((database) => `    ${database.name}   ${clientLine(database)}`),
     `    logs       ${logs}`,

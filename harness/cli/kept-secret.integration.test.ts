@@ -12,9 +12,9 @@ const EMAIL = "ann.miller@example.org";
 
 let directory = "";
 let server: Server;
-const answers = new Map<string, string>();
+const responses = new Map<string, string>();
 
-/** Repeats everything that it is told, as a careless service does. */
+/** Echoes everything that it receives, as a careless service does. */
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), "idemproof-kept-secret-"));
   server = createServer(async (request, response) => {
@@ -27,9 +27,9 @@ beforeAll(async () => {
       customer: { email: EMAIL },
       by: request.headers.authorization,
     };
-    const first = answers.get(key);
+    const first = responses.get(key);
     const status = first === undefined || first === body ? 201 : 422;
-    answers.set(key, first ?? body);
+    responses.set(key, first ?? body);
     response.writeHead(status, {
       "content-type": "application/json",
       ...(first && { "idempotency-replayed": "true" }),
@@ -71,7 +71,7 @@ test("values of the environment and personal data are in no output, and a run st
   const files = (await readdir(join(directory, "out"))).filter((name) => name !== "logs");
   const written = await Promise.all(files.map((name) => readFile(join(directory, "out", name), "utf8")));
   const everything = [stdout, stderr, ...written].join("\n");
-  expect([...answers.values()].join()).toContain(CARD);
+  expect([...responses.values()].join()).toContain(CARD);
   for (const secret of [...Object.values(ENV), url, CARD, EMAIL, "4242424242424243"]) {
     expect(everything.includes(secret), secret).toBe(false);
   }

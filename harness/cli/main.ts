@@ -13,7 +13,8 @@ const program = new Command("idemproof")
   })
   .showHelpAfterError("(idemproof --help lists the commands and their options)")
   .exitOverride();
-// Only a command that is named can run or show its options. A name after `help` or `--` counts too.
+// Loads only the commands that the arguments name, since no other can run or show its options. A name after `help` or
+// `--` counts too.
 const given = process.argv.slice(2).find((word) => word !== "help" && word !== "--");
 for (const { name, group, usage, description, load } of COMMANDS) {
   const command = name === given ? await load() : new Command(name).usage(usage);

@@ -22,7 +22,7 @@ const NOT_FROM_HERE = ["npm ci", "npm test", ZOO, BENCH, CLEANUP];
 
 let server: Server;
 let directory = "";
-const answers = new Map<string, string>();
+const responses = new Map<string, string>();
 
 /** A small API for the command with `--url`. It honours keys well enough to pass. */
 beforeAll(async () => {
@@ -46,10 +46,10 @@ afterAll(async () => {
 function answer(key: string, body: string, response: ServerResponse): ServerResponse {
   const type = { "content-type": "application/json" };
   if (!/^[\x21-\x7e]{1,255}$/.test(key)) return response.writeHead(400, type).end('{"error":"key"}');
-  const before = answers.get(key);
+  const before = responses.get(key);
   if (before !== undefined && before !== canonical(body))
     return response.writeHead(422, type).end('{"error":"reused"}');
-  answers.set(key, canonical(body));
+  responses.set(key, canonical(body));
   const headers = before === undefined ? type : { ...type, "idempotency-replayed": "true" };
   return response.writeHead(201, headers).end(JSON.stringify({ id: key }));
 }

@@ -38,7 +38,7 @@ test.each([
   expect(code).toBe(0);
 });
 
-test("a violation in a report of the first release is played again", async () => {
+test("a violation in a report of the first release is replayed", async () => {
   const report = join(FIXTURES, "format-1", "fail", "report.json");
   const args = ["at-most-one-effect.1", "--times", "1", "--report-dir", join(directory, "first")];
   const { stdout, stderr } = await idemproof(["replay", report, ...args]);

@@ -15,7 +15,8 @@ import type { Progress } from "../runner/progress.ts";
 import { progressOn } from "./output/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
 
-const OTHER_STATEMENTS = "the target now sends other statements than in the report; `explore` plays all their orders";
+const OTHER_STATEMENTS =
+  "the target now sends other statements than in the report; `explore` runs all their interleavings";
 
 interface Repeating extends EnvironmentChoices {
   readonly times: number;
@@ -25,7 +26,7 @@ interface Repeating extends EnvironmentChoices {
   readonly endsAtFailure?: boolean;
 }
 
-/** Plays a violation's scenario, or its order of statements, several times. */
+/** Runs the scenario or the interleaving of a violation several times. */
 export async function repeatsOf(
   replay: RecordedViolation,
   options: Repeating,
@@ -40,7 +41,7 @@ export async function repeatsOf(
   const { order } = replay.violation;
   if (order !== undefined) for (const repeat of await interleavingsRun(replay, order, options, signal)) add(repeat);
   while (order === undefined && repeats.length < options.times) {
-    const judgement = await played(replay, repeats.length + 1, options, signal);
+    const judgement = await runOnce(replay, repeats.length + 1, options, signal);
     if (judgement === null) break;
     add(repeatIn(judgement, replay.violation));
     if (options.endsAtFailure && countOf(repeats, "failed") > 0) break;
@@ -48,7 +49,7 @@ export async function repeatsOf(
   return repeats;
 }
 
-/** One run plays the order several times, each time with another key. */
+/** One run repeats the interleaving several times, each time with a new key. */
 async function interleavingsRun(
   replay: RecordedViolation,
   order: NonNullable<ReportedViolation["order"]>,
@@ -80,8 +81,8 @@ async function interleavingsRun(
   }
 }
 
-/** Plays the scenario once more. Null after an interruption, since half a run proves nothing. */
-async function played(
+/** Runs the scenario once more. Null after an interruption, since half a run proves nothing. */
+async function runOnce(
   replay: RecordedViolation,
   number: number,
   options: Repeating,

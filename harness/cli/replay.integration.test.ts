@@ -45,7 +45,7 @@ test("a violation of check-then-act shows again, with the plans of the run, and 
   const { code, stdout, stderr } = await replay([path, ID, "--times", "2"]);
   expect(stderr).toContain("\nrepeat 2 of 2: starting PostgreSQL\n");
   expect(stderr).toContain("[1/1] repeat 2 of 2: ");
-  expect(stdout).toContain("plays the whole scenario duplicates-at-once");
+  expect(stdout).toContain("runs the whole scenario duplicates-at-once");
   expect(stdout).toContain("seed 7, 3 rounds");
   expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^failed again in [12] of 2$/);
   expect(code).toBe(1);
@@ -83,7 +83,7 @@ test("a replay against a repaired target passes", async () => {
   expect(code).toBe(0);
 });
 
-test("an interrupted replay says how many repeats it played", async () => {
+test("an interrupted replay says how many repeats it ran", async () => {
   const main = join(import.meta.dirname, "main.js");
   const args = [main, "replay", path, ID, "--report-dir", join(directory, "interrupted")];
   const child = spawn(process.execPath, args, { cwd: PROJECT, stdio: ["ignore", "pipe", "ignore"] });

@@ -1,4 +1,4 @@
-/** `idemproof replay <report.json> <violation id>`: plays one scenario several times, and counts how often it fails. */
+/** `idemproof replay <report.json> <violation id>`: runs one scenario several times, and counts how often it fails. */
 
 import { resolve } from "node:path";
 import { Command } from "commander";
@@ -31,7 +31,7 @@ export function replayCommand(): Command {
     .argument("<report>", "a report.json of an earlier run")
     .argument("<violation>", "the id of a violation in it, such as at-most-one-effect.1");
   return addEnvironmentOptions(command)
-    .option("--times <number>", "how many times to play it", upTo(TIMES_MAX), 10)
+    .option("--times <number>", "how many times to run it", upTo(TIMES_MAX), 10)
     .option("--report-dir <path>", "a folder for each run's history and reports", folderPath, "reports/latest/replay")
     .option("--json", "print JSON")
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
@@ -62,10 +62,10 @@ function headOf({ report, recipe, violation, scenario, notes }: RecordedViolatio
   const lines = [
     `replay of ${violation.id} in ${report.target}: ${violation.message}`,
     violation.order !== undefined
-      ? `each repeat plays the same order of statements with a new key: ${interleavingTitle(violation.order)}`
+      ? `each repeat runs the same interleaving with a new key: ${interleavingTitle(violation.order)}`
       : violation.sequence !== undefined
         ? "each repeat runs the same generated sequence with new keys"
-        : `each repeat plays the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`,
+        : `each repeat runs the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`,
     ...notes.map((note) => `note: ${note}`),
   ];
   return `${lines.map(escaped).join("\n")}\n`;

@@ -28,7 +28,7 @@ export function reportCommand(): Command {
     });
 }
 
-/** A pipe has no folder for a report. */
+/** A history that comes from a pipe has no folder for the report. */
 async function folderOf(path: string): Promise<string> {
   return (await stat(path)).isFile() ? dirname(path) : ".";
 }

@@ -11,12 +11,12 @@ const SHORT = ["--quick", "--seed", "7", "--rounds", "1", "--concurrency", "4"];
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), "idemproof-choices-"));
-  failing = await played("check-then-act", "before", []);
+  failing = await runTarget("check-then-act", "before", []);
 });
 
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-function played(target: string, name: string, args: readonly string[]): Promise<Ran> {
+function runTarget(target: string, name: string, args: readonly string[]): Promise<Ran> {
   const report = ["--report-dir", join(directory, name)];
   const env = { GITHUB_ACTIONS: "true" };
   return idemproof(["run", target, ...SHORT, "--only", "duplicates-at-once", ...report, ...args], { env });
@@ -25,13 +25,13 @@ function played(target: string, name: string, args: readonly string[]): Promise<
 test("a service that already fails passes with its own report, and fails for what that report does not have", async () => {
   expect(failing.code).toBe(1);
   const before = join(directory, "before", "report.json");
-  const again = await played("check-then-act", "again", ["--known", before]);
+  const again = await runTarget("check-then-act", "again", ["--known", before]);
   expect(again.stdout).toContain("every violation is in the known reports");
   expect(again.code).toBe(0);
   const without = JSON.parse(await readFile(before, "utf8")) as Report;
   const passing = { ...without, verdict: "pass", causes: [], invariants: [], scenarios: [] };
   await writeFile(join(directory, "passing.json"), JSON.stringify(passing));
-  const newly = await played("check-then-act", "newly", ["--known", join(directory, "passing.json")]);
+  const newly = await runTarget("check-then-act", "newly", ["--known", join(directory, "passing.json")]);
   expect(newly.stdout).toContain("new: at-most-one-effect in duplicates-at-once, create-order");
   expect(newly.code).toBe(1);
   expect(newly.stderr).toMatch(/^::error title=check-then-act%3A .*::2 effects of .*%0Ain duplicates-at-once/m);
@@ -41,13 +41,13 @@ test("a service that already fails passes with its own report, and fails for wha
 });
 
 test("a repaired service names what was fixed", async () => {
-  const { code, stdout } = await played("reference", "fixed", ["--known", join(directory, "before", "report.json")]);
+  const { code, stdout } = await runTarget("reference", "fixed", ["--known", join(directory, "before", "report.json")]);
   expect(stdout).toContain("fixed: at-most-one-effect in duplicates-at-once, create-order");
   expect(code).toBe(0);
 });
 
 test("a run whose budget is spent before its first scenario is inconclusive, and names what it left out", async () => {
-  const { code, stdout } = await played("reference", "budget", ["--budget", "0.1s"]);
+  const { code, stdout } = await runTarget("reference", "budget", ["--budget", "0.1s"]);
   expect(stdout).toMatch(/left out, because the time of --budget was over: duplicates-at-once/);
   expect(code).toBe(3);
 });
@@ -67,7 +67,7 @@ test.each([
   [["targets/examples/express"], "fault-before-commit"],
   [["redis-expiry"], "store-evicts"],
   [["--url", "http://127.0.0.1:1", "--request", "POST /orders", "--body", "{}"], "client-network"],
-])("a dry run of %j names %s, as a run would play it", async (target, scenario) => {
+])("a dry run of %j names %s, as a run would run it", async (target, scenario) => {
   const { stdout } = await idemproof(["run", ...target, "--dry-run", "--json", "--only", scenario]);
   expect(JSON.parse(stdout)).toMatchObject({ scenarios: [scenario], skipped: [] });
 });

@@ -16,7 +16,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-/** A target like that of a user: the lab starts it and reads its database, but it has no failpoints. */
+/** A target like that of a user: Idemproof starts it and reads its database, but it has no failpoints. */
 async function withoutFailpoints(folder: string): Promise<string> {
   const text = await readFile(join(PROJECT, "targets", folder, "target.yaml"), "utf8");
   const file = parse(text.replaceAll(/(\.\.\/)+dist/g, join(PROJECT, "dist")), { merge: true }) as TargetFile;

@@ -31,7 +31,7 @@ export function addServerOptions(command: Command): Command {
   return command
     .option("--contract <id>", "what the API promises about its keys (default: strict)")
     .option("--port <number>", "listen on this port of 127.0.0.1 (default: a free one)", upTo(65_535, 0))
-    .option("--tls", "speak HTTPS, with a certificate of a test authority");
+    .option("--tls", "use HTTPS, with a certificate of a test authority");
 }
 
 export function addProgramOptions(command: Command): Command {
@@ -39,7 +39,7 @@ export function addProgramOptions(command: Command): Command {
     .usage("[options] [client.yaml] [-- command]")
     .argument("[words...]", "a client file, or -- and the command that starts the program, or both")
     .option("--url-variable <name>", "the variable in which the program gets the URL", variableName, URL_VARIABLE)
-    .option("--only <scenario>", "play only these scenarios, after the undisturbed one (repeatable)", several)
+    .option("--only <scenario>", "run only these scenarios, after the fault-free one (repeatable)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--known <report.json>", "fail only for violations that this earlier report lacks (repeatable)", collect)
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")

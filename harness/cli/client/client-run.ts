@@ -1,4 +1,6 @@
-/** A whole run of `client` or `stutter`: plays, reads the history back, judges it, and writes the reports. */
+/**
+ * A whole run of `client` or `stutter`: runs the scenarios, reads the history back, judges it, and writes the reports.
+ */
 import { join, resolve } from "node:path";
 import { knownReports } from "../../api/known-reports.ts";
 import { version } from "../../api/package.ts";
@@ -17,20 +19,20 @@ import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 
 /** Returns the exit code. */
 export async function runProgram(whole: ClientRunner, chosen: ChosenProgram, options: ProgramOptions): Promise<number> {
-  const play = narrowed(whole, options);
+  const run = narrowed(whole, options);
   const compared = await knownReports(options.known);
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
-  const played = scenarioRunReport(play, {
+  const running = scenarioRunReport(run, {
     ...chosen,
     port: options.port,
     directory,
     signal,
     onScenario: progress.scenario,
   });
-  const report = compared(await played.finally(progress.end));
+  const report = compared(await running.finally(progress.end));
   printReport(report, null, { json: options.json, directory });
   await writeReports(report, null, directory);
   printFolder({ json: options.json, directory });
@@ -38,20 +40,20 @@ export async function runProgram(whole: ClientRunner, chosen: ChosenProgram, opt
 }
 
 export async function scenarioRunReport(
-  play: ClientRunner,
+  run: ClientRunner,
   options: Omit<ClientRunOptions, "version">,
 ): Promise<Report> {
   await emptyOf(options.directory, RUN_FILES);
   await makeLogs(join(options.directory, "logs"));
-  return (await storedRun(await runClientScenarios(play, { ...options, version }))).report;
+  return (await storedRun(await runClientScenarios(run, { ...options, version }))).report;
 }
 
-/** The undisturbed scenario always stays: the judge compares the others with it. */
+/** The fault-free scenario always stays: the judge compares the others with it. */
 export function narrowed(
-  play: ClientRunner,
+  run: ClientRunner,
   { only, except = [] }: Pick<ProgramOptions, "only" | "except">,
 ): ClientRunner {
-  const known = play.scenarios.map(({ id }) => id);
+  const known = run.scenarios.map(({ id }) => id);
   const unknown = [...(only ?? []), ...except].filter((id) => !known.includes(id));
   if (unknown.length > 0) {
     throw new Failure(
@@ -61,5 +63,5 @@ export function narrowed(
   }
   const isChosen = (id: string): boolean =>
     id === UNDISTURBED || ((only ?? known).includes(id) && !except.includes(id));
-  return { ...play, scenarios: play.scenarios.filter(({ id }) => isChosen(id)) };
+  return { ...run, scenarios: run.scenarios.filter(({ id }) => isChosen(id)) };
 }

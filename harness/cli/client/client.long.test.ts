@@ -54,7 +54,7 @@ test("a client may ask for its order instead of sending it again", async () => {
   expect((await judged(program, ["--only", "still-in-progress"], "outcome: { exit: { 1: failed } }")).code).toBe(0);
 });
 
-test("in a batch, a refusal also strikes the first operation, and a kill the last", async () => {
+test("in a batch, a refusal also hits the first operation, and a kill the last", async () => {
   const program = "await post(); process.exit((await post(process.env.IDEMPROOF_OPERATION)).ok ? 0 : 1);";
   const { stdout } = await judged(program, ["--only", "refused,client-killed"], "outcome: { exit: { 0: succeeded } }");
   expect(stdout).toMatch(/✗ refused +outcome-is-told\n +✗ client-killed +one-key-per-operation/);
@@ -97,7 +97,7 @@ test("the outcome can come from the output, and silence is no pass", async () =>
   });
 });
 
-test("a client reaches a token endpoint and its own answers over TLS, and its secret stays out of all files", async () => {
+test("a client reaches a token endpoint and its own responses over TLS, and its secret stays out of all files", async () => {
   const file = `
 tls: true
 addresses: [auth]

@@ -10,7 +10,7 @@ export function clientCommand(): Command {
   return addProgramOptions(command)
     .option(
       "--timeout <time>",
-      `how long the client may neither send nor end (default: ${SILENCE_MS / 1000}s)`,
+      `how long the client may run without sending a request (default: ${SILENCE_MS / 1000}s)`,
       durationMs,
     )
     .action(async (words: readonly string[], options: ProgramOptions) => {

@@ -1,4 +1,4 @@
-/** `idemproof serve`: runs the lab's processor alone, as a mock that honours keys. */
+/** `idemproof serve`: runs only the mock processor, an API that supports idempotency keys. */
 
 import { once } from "node:events";
 import { Command, InvalidArgumentError } from "commander";
@@ -19,7 +19,7 @@ interface Options extends ServerOptions {
 }
 
 export function serveCommand(): Command {
-  const command = new Command("serve").argument("[client.yaml]", "a client file that says how the answers look");
+  const command = new Command("serve").argument("[client.yaml]", "a client file that describes the responses");
   const faults = Object.entries(RESPONSE_FAULTS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
   return addServerOptions(command)
     .option("--fault <names>", "what happens to the first requests with each key, such as lost,503", responseFaultsOf)
@@ -33,7 +33,7 @@ async function serve(path: string | undefined, options: Options): Promise<void> 
   const stopped = once(interruption(), "abort");
   const client = await readClient(path, options);
   await using reaper = new Reaper();
-  // A client file that shapes the success itself keeps that shape.
+  // If the client file defines the success response, that definition is used.
   const isStripe = client.contract.id === "stripe-v1" && client.file.answers.success === undefined;
   const api = mockApi(client, {
     mishaps: options.fault ?? [],

@@ -22,17 +22,17 @@ const SUITE = `
   process.exit((await count()) === (process.env.DEFECT === "runs once" ? 2 : before + 2) ? 0 : 1);`;
 
 function apiWith(defect: string) {
-  const answers = new Map<unknown, string | null>();
+  const responses = new Map<unknown, string | null>();
   let count = 0;
   return createServer(async ({ method, headers: { "idempotency-key": key } }, response) => {
     if (method === "GET") return response.end(String(count));
-    if (answers.get(key) === null) return response.writeHead(defect === "fails in flight" ? 500 : 409).end();
-    if (!answers.has(key)) {
-      if (defect !== "race") answers.set(key, null);
+    if (responses.get(key) === null) return response.writeHead(defect === "fails in flight" ? 500 : 409).end();
+    if (!responses.has(key)) {
+      if (defect !== "race") responses.set(key, null);
       await sleep(100);
-      answers.set(key, JSON.stringify({ id: ++count }));
+      responses.set(key, JSON.stringify({ id: ++count }));
     } else if (defect === "hidden effect") count += 1;
-    return response.writeHead(201).end(answers.get(key));
+    return response.writeHead(201).end(responses.get(key));
   });
 }
 

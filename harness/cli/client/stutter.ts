@@ -50,7 +50,7 @@ async function checkRunning(url: URL): Promise<void> {
   } catch (error) {
     throw new Failure(
       "not-ready",
-      `--to: nothing answers at ${url.origin} (${messageOf(error)}). Start the API first`,
+      `--to: nothing responds at ${url.origin} (${messageOf(error)}). Start the API first`,
       { cause: error },
     );
   } finally {

@@ -45,9 +45,9 @@ export function matrixCommand(): Command {
     "target files, folders with a target.yaml, or names from `idemproof list targets`",
   );
   return addEnvironmentOptions(addSizeOptions(command))
-    .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
+    .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
-    .option("--timeout <ms>", "how long to wait for an answer", upTo(600_000), 10_000)
+    .option("--timeout <ms>", "how long to wait for a response", upTo(600_000), 10_000)
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--resume", "keep the finished runs in the report folder whose target file and options are unchanged")
     .option("--report-dir <path>", "the folder for the matrix and each run", folderPath, "reports/latest/matrix")

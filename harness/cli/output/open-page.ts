@@ -6,7 +6,7 @@ const OPENERS: Readonly<Record<string, readonly [command: string, ...first: stri
   win32: ["cmd", "/c", "start", ""],
 };
 
-/** Without a desktop there is no browser to open. That changes no verdict, so it is only said. */
+/** Without a desktop there is no browser to open. That changes no verdict, so it only prints a message. */
 export async function openPage(path: string): Promise<void> {
   const [command, ...first] = OPENERS[process.platform] ?? ["xdg-open"];
   const isOpen = await new Promise<boolean>((settle) => {
@@ -15,5 +15,6 @@ export async function openPage(path: string): Promise<void> {
     opener.once("spawn", () => settle(true));
     opener.unref();
   });
-  if (!isOpen) console.error(`idemproof: ${command} is not there to open the report. Open ${path} in a browser`);
+  if (!isOpen)
+    console.error(`idemproof: ${command} was not found, so the report was not opened. Open ${path} in a browser`);
 }

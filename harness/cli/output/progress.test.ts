@@ -21,7 +21,7 @@ function logOfFiveMinutes(verbose: string): readonly string[] {
   return lines;
 }
 
-test("a log gets the start of a run and signs of life until its end", () => {
+test("a log gets the start of a run and heartbeat lines until its end", () => {
   expect(logOfFiveMinutes("0")).toEqual(["starting\n", "[1/50] title\n", "still running: [40/50] title\n"]);
 });
 

@@ -32,7 +32,7 @@ function barOn(stream: Stream): ShownProgress {
   };
 }
 
-/** Prints the first step, the first scenario, and then only signs of life. */
+/** Prints the first step, the first scenario, and then only a periodic "still running" line. */
 function heartbeat(print: (text: string) => void): ShownProgress {
   let latest = "";
   let hasScenario = false;

@@ -37,7 +37,7 @@ function inYaml(value: unknown): string {
   return stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trimEnd();
 }
 
-/** An answer that is known by its status alone is written as that status. */
+/** A response that is matched only by its status is written as that status. */
 function respondAlone(value: unknown): unknown {
   return isMap(value) && Object.keys(value).join() === "status" ? value["status"] : value;
 }

@@ -12,7 +12,7 @@ const BY_FAILURE: Record<FailureCode, number> = {
   "target-lost": exitCodes.usage,
 };
 
-/** Prints the error. Only a bug of the harness comes with a stack, since the user cannot correct it. */
+/** Prints the error. Only a bug in Idemproof comes with a stack, since the user cannot correct it. */
 export function reportFailure(error: unknown): number {
   if (error instanceof Failure) {
     const prefix = error.code === "unavailable" ? "skipped: " : "";
@@ -23,7 +23,7 @@ export function reportFailure(error: unknown): number {
     console.error("idemproof: interrupted");
     return exitCodes.interrupted;
   }
-  console.error(`idemproof: this is a bug of idemproof, please report it: ${safe(messageOf(error))}`);
+  console.error(`idemproof: this is a bug in Idemproof, please report it: ${safe(messageOf(error))}`);
   if (error instanceof Error && error.stack) console.error(safe(error.stack));
   return exitCodes.harness;
 }

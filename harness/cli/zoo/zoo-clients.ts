@@ -39,7 +39,7 @@ export async function judgedClient(
   { id, file, violates: declared, seenIn }: ZooClient,
   options: { readonly quick?: boolean; readonly directory: string; readonly signal: AbortSignal },
 ): Promise<ClientRow> {
-  console.error(`playing ${id}`);
+  console.error(`running ${id}`);
   const directory = join(options.directory, id);
   const client = await readClient(FOLDER);
   const command = [...(file.endsWith(".py") ? ["python3", "-B"] : [process.execPath]), join(FOLDER, file)];

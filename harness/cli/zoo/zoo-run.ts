@@ -38,7 +38,7 @@ export async function judged(
     declared,
     possible,
     repair,
-    // The scenarios of a whole run can show a more everyday consequence of the defect first.
+    // The scenarios of a whole run can show a more common consequence of the defect first.
     advised: options.quick ? advised.slice(0, 1) : advised,
     violated: judgement.invariants.filter(({ result }) => result === "fail").map(({ invariant }) => invariant.id),
     verdict: judgement.result,
@@ -49,7 +49,7 @@ export async function judged(
   };
 }
 
-/** With `--quick`, a broken target only plays the scenarios that show its defect. */
+/** With `--quick`, a broken target runs only the scenarios that show its defect. */
 function chosenOf(all: readonly Scenario[], seenIn: readonly string[], { quick }: SizeOptions): readonly Scenario[] {
   return quick && seenIn.length > 0 ? all.filter(({ id }) => seenIn.includes(id)) : all;
 }

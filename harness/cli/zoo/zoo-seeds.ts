@@ -56,7 +56,7 @@ function seedsFrom(first: number, count: number): readonly number[] {
   return Array.from({ length: count }, (_, index) => (first + index) % (SEED_MAX + 1));
 }
 
-/** Keeps the reports only where the harness was wrong. Those of all runs would fill gigabytes. */
+/** Keeps the reports only where Idemproof was wrong. The reports of all runs would fill gigabytes. */
 async function withEach(
   seeds: readonly number[],
   target: ZooTarget,

@@ -1,4 +1,4 @@
-/** `idemproof zoo`: proves that the harness finds mistakes. It must accuse every broken target, and never the reference. */
+/** `idemproof zoo`: proves that Idemproof finds defects. Every broken target must fail, and the reference must pass. */
 import { join, resolve } from "node:path";
 import { Command, Option } from "commander";
 import type { EnvironmentChoices } from "../../api/backends.ts";
@@ -38,7 +38,7 @@ export function zooCommand(): Command {
     .option("--target <id>", "run only these targets (repeatable, or separated by commas)", several)
     .option(
       "--seeds <number>",
-      "run each target with so many seeds, and print how often it was caught (the first one is --seed)",
+      "run each target with this many seeds, and print how often it was caught (the first one is --seed)",
       upTo(SEEDS_MAX),
     )
     .addOption(new Option("--clients", "run the broken and the correct clients instead").conflicts("seeds"))
@@ -57,7 +57,7 @@ async function runZoo(options: Options): Promise<number> {
   await using _ = await ReportDirectory.claim(directory);
   const runOptions = { ...options, scenarios, directory, signal };
   if (options.seeds === undefined) return runOnce(zoo, runOptions);
-  // The reference takes longer than the others, so that it only runs with many seeds if it is meant.
+  // The reference takes longer than the others, so it runs with many seeds only if the user chooses it.
   const withReference = options.target === undefined || options.target.includes(REFERENCE);
   return countCatches(withReference ? [...zoo, REFERENCE_TARGET] : zoo, { ...runOptions, seeds: options.seeds });
 }
