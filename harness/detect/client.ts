@@ -1,4 +1,7 @@
-/** Sends the requests from which a service is explored. They are built as those of a run are, so that both get the same answers. */
+/**
+ * Sends the requests that probe a service. They are built like the requests of a run, so that both get the same
+ * responses.
+ */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { burst } from "../burst/burst.ts";
@@ -20,9 +23,9 @@ import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "./traffic.ts";
 /** How often a new operation is tried while it gets server errors. */
 const ERROR_TRIES = 3;
 const SHOWN_CHARACTERS = 100;
-/** Of all clients together: requests that are sent again after a 429 or an expired token. */
+/** The limit, for all clients together, of requests that are sent again after a 429 or an expired token. */
 const REPEATS_MAX = 20;
-/** The same after server errors. */
+/** The same limit for requests that are sent again after a server error. */
 const ERROR_REPEATS_MAX = 100;
 export const ALL_REPEATS_MAX = REPEATS_MAX + ERROR_REPEATS_MAX;
 
@@ -39,7 +42,7 @@ export interface Exchange {
   readonly isRefusal: boolean;
   /** A 5xx, or no response. */
   readonly isError: boolean;
-  /** The answer in one short line. */
+  /** The response in one short line. */
   readonly shown: string;
 }
 
@@ -72,7 +75,7 @@ export class Client {
     this.#builder = new AttemptBuilder(stage, "look");
   }
 
-  /** For the first operation of the target. Its callers log in, and make what must exist first. */
+  /** For the first operation of the target. Its callers log in, and run their `setup`. */
   static async open(traffic: Traffic, target: Target): Promise<Client> {
     const { urls, signal } = traffic;
     const sessions = new CallerSessions({
@@ -91,7 +94,10 @@ export class Client {
     return new Client(this.traffic, target, endpoint, this.#sessions);
   }
 
-  /** Runs the `setup` of an operation once. Throws what it got: a run would repeat it for 20 seconds after a 5xx. */
+  /**
+   * Runs the `setup` of an operation once, and throws if it fails. A run would instead retry it for 20 seconds after a
+   * 5xx.
+   */
   async trySetup(): Promise<void> {
     const { setup } = this.operation;
     if (setup === undefined) return;
@@ -126,7 +132,10 @@ export class Client {
     return this.sendNew(() => ({ operation, key: `\${uuid:${randomUUID()}}` }));
   }
 
-  /** After a server error, it sends the next plan. A sporadic error must not pass for the rule, and must not be lost. */
+  /**
+   * After a server error, it sends the next plan. A sporadic error is recorded, and is not mistaken for the usual
+   * behaviour.
+   */
   async sendNew(next: () => Partial<AttemptPlan>): Promise<Exchange> {
     const errors: string[] = [];
     for (;;) {
@@ -183,7 +192,10 @@ export class Client {
     return landed.map(({ outcome }) => this.#exchangeOf(plan, built, outcome));
   }
 
-  /** As the first caller. A link of the service may begin with the path of its URL, which is added to every request. */
+  /**
+   * Sends a GET as the first caller. A link from the service may already begin with the base path that is added to
+   * every request.
+   */
   async get(link: string): Promise<Responded> {
     const base = this.traffic.urls[0]?.pathname.replace(/\/$/, "") ?? "";
     const path = link.startsWith(`${base}/`) ? link.slice(base.length) : link;

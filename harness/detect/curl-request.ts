@@ -12,9 +12,9 @@ export interface CurlRequest {
   readonly sample: Sample;
 }
 
-/** Headers that every client writes for itself. */
+/** Headers that every client sets by itself. */
 const OWN_HEADERS = /^(content-length|connection|accept-encoding|sec-.*|priority)$/i;
-/** Without these options the request would be another one, or go to another server. */
+/** Ignoring these options would change the request, or send it to another server. */
 const UNSUPPORTED: readonly (readonly [names: RegExp, advice: string])[] = [
   [/^(form|form-string|upload-file)$/, "a JSON body or a form with -d: write the target file by hand for others"],
   [/^(config|variable|expand-.*|next|request-target)$/, "one request with all its options in the command"],
@@ -80,7 +80,10 @@ function basic(user: string): string {
   const plain = user.replaceAll(/\$\{env:(\w+)\}/g, (_, name: string) => {
     const value = process.env[name];
     if (value !== undefined) return value;
-    throw new Failure("usage", `found $${name} in the user of the curl command, expected the environment to have it`);
+    throw new Failure(
+      "usage",
+      `found $${name} in the user of the curl command, expected this environment variable to be set`,
+    );
   });
   return `Basic ${Buffer.from(plain.includes(":") ? plain : `${plain}:`).toString("base64")}`;
 }

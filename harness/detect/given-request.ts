@@ -1,4 +1,7 @@
-/** A request that the user gave: tells a form from JSON, finds the key, and keeps the caller's headers apart. */
+/**
+ * A request that the user gave: detects whether its body is a form or JSON, finds the key, and keeps the caller's
+ * headers apart.
+ */
 import { Failure } from "../core/fail.ts";
 import { parseJson, pointerTo, valueAt } from "../core/json.ts";
 import { withValue } from "../core/payload-text.ts";
@@ -68,7 +71,7 @@ function keyIn({ path, headers, body }: Sample): KeyPlace | null {
   return field === undefined ? null : { body: field.pointer };
 }
 
-/** An id of the request may be its key, or only serve tracing. The service has to show which. */
+/** An id of the request may be its key, or only a tracing id. The behaviour of the service decides. */
 function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
   const header = Object.keys(headers).find((name) => LIKELY_KEY.test(name));
   if (header !== undefined) return { header };
@@ -76,7 +79,7 @@ function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
   return field === undefined ? null : { body: field.pointer };
 }
 
-/** Else a request "without a key" would have the key of the sample. */
+/** Removes the key. Otherwise a request "without a key" would still have the key of the sample. */
 export function withoutKey(sample: Sample, key: KeyPlace): Sample {
   const fields = parseJson(sample.body);
   if (!("body" in key) || !isMap(fields) || valueAt(fields, key.body) === undefined) return sample;

@@ -1,11 +1,11 @@
-/** Tells whether two answers are about one operation, also where a replay is not the same text. */
+/** Decides whether two responses are about one operation, also where a replay is not the same text. */
 import { isDeepStrictEqual } from "node:util";
 import { parseJson, valueAt } from "../core/json.ts";
 import type { Exchange } from "./client.ts";
 import { leavesIn, nameAt, operationName } from "./sample.ts";
 
 const ID = /(^|-)(id|sid|uuid|guid|number|no|token|ref|reference)$/;
-/** These name an attempt. */
+/** These fields identify an attempt, not an operation. */
 const OF_AN_ATTEMPT = /request|trace|correlation|span|debug/i;
 /** A second effect may keep every id and only raise a number, as in a cart. */
 const AMOUNT = /\/(quantity|qty)$|^\/amount$/i;
@@ -13,12 +13,12 @@ const AMOUNT = /\/(quantity|qty)$|^\/amount$/i;
 export class Identity {
   /** JSON pointers of the ids that the service gave to the operation. */
   readonly ids: readonly string[];
-  /** False: all operations get one answer, so that a replay cannot be told from an execution. */
+  /** False: all operations get the same response, so a replay looks like a new execution. */
   readonly isVisible: boolean;
 
   readonly #amounts: readonly string[];
 
-  /** From the answers to two operations. */
+  /** From the responses to two operations. */
   constructor(one: Exchange, other: Exchange) {
     const theirs = parseJson(other.answer.body.text);
     this.ids = leavesIn(one.answer.body.text)

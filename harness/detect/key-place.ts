@@ -20,7 +20,7 @@ export function isKeyField(name: string): boolean {
   return /^idempoten(cy|ce|t)[_-]?(key|token|id|guid)$/i.test(name);
 }
 
-/** Equal for equal places. */
+/** Describes the place. Equal places get the same text. */
 export function placeInWords(place: KeyPlace): string {
   if ("path" in place) return "path";
   return "header" in place ? `header ${place.header.toLowerCase()}` : `field ${place.body}`;

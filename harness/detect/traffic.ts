@@ -31,7 +31,7 @@ export function timeoutOf({ slowestMs }: Traffic): number {
   return slowestMs === 0 ? most : Math.min(most, Math.max(least, Math.round(timesSlowest * slowestMs)));
 }
 
-/** Throws if nothing listens there. */
+/** Throws if nothing listens at the URL. */
 export async function sendCounted(traffic: Traffic, request: HttpRequest, replica = 0): Promise<Outcome> {
   const url = traffic.urls[replica];
   if (url === undefined) throw new Error("there is no URL");

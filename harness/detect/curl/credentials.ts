@@ -73,7 +73,7 @@ function inBody(body: string, move: Move): string {
   }, body);
 }
 
-/** The user's shell may have filled in a variable. The file then names that one. */
+/** The user's shell may have filled in a variable. The target file then uses the name of that variable. */
 function variableFor(value: string, name: string, env: Environment): string {
   const known = Object.keys(env).find((one) => env[one] === value && /^\w+$/.test(one) && isCredentialHeader(one));
   const usual = `IDEMPROOF_AUTH_${name.toUpperCase().replaceAll(/\W/g, "_")}`;

@@ -1,7 +1,7 @@
 /** The options of a curl command, each under its long name and with its value. */
 
 export interface CurlOption {
-  /** Without dashes. A word that is no option is a `url`. */
+  /** Without dashes. A word that is not an option is a `url`. */
   readonly name: string;
   readonly value: string;
 }

@@ -1,4 +1,4 @@
-/** The tables that may hold the effects of an operation, by the rows in which one request left its reference. */
+/** Finds the tables that may hold the effects of an operation, from the rows that contain the marker of one request. */
 
 import type { SqlSyntax } from "../../stores/sql-syntax.ts";
 import { bare, type Cell, holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
@@ -8,11 +8,11 @@ import { type Records, recordsIn, traces } from "./records.ts";
 
 export interface Ledger {
   readonly table: string;
-  /** The SQL that gives the reference. */
+  /** The SQL that gives the marker. */
   readonly reference: string;
   /** Chooses one of several rows of an operation, as with double entry. Null: there is one. */
   readonly condition: string | null;
-  /** Columns that a run can compare with the answer. */
+  /** Columns that a run can compare with the response. */
   readonly columns: readonly string[];
   /** Columns that hold a number of the request. */
   readonly numbers?: readonly string[];
@@ -20,7 +20,7 @@ export interface Ledger {
   readonly total?: string;
   /** Where the keys are, if the effects are here. */
   readonly records: Records;
-  /** The reference is a short id from this step of `setup`. Other steps may give the same ids. */
+  /** The marker is a short id from this step of `setup`. Other steps may give the same ids. */
   readonly counter?: string;
 }
 
@@ -72,7 +72,8 @@ export function ledgersIn(
 function referenceIn(row: WrittenRow, { reference, key }: Exchange, dialect: SqlSyntax): string | null {
   const whole = row.cells.find(({ text }) => text === reference);
   if (whole !== undefined) return whole.column;
-  // JSON beside the key is the stored request or answer. It is there once however often the operation took effect.
+  // JSON beside the key is the stored request or response. It exists once, no matter how often the operation took
+  // effect.
   if (holds(row, traces(key))) return null;
   for (const { column, text } of row.cells.filter(({ type }) => type.startsWith("json"))) {
     const leaf = leavesIn(text ?? "").find(({ value }) => value === reference);
@@ -81,7 +82,7 @@ function referenceIn(row: WrittenRow, { reference, key }: Exchange, dialect: Sql
   return null;
 }
 
-/** Only the id and fields of the request: other columns, such as a state, may change after the answer. */
+/** Only the id and fields of the request: other columns, such as a state, may change after the response. */
 function responseColumns(
   { cells }: WrittenRow,
   { answer, reference }: Exchange,

@@ -69,12 +69,12 @@ function stateOf(first: WrittenRow, last: WrittenRow): readonly [sql: string, co
     words.find((cell) => ![null, cell.text].includes(before(cell)));
   if (state !== undefined) return [state.column, state.text ?? ""];
   const filled = last.cells.filter(({ text }) => text !== null);
-  const answer =
+  const response =
     first === last
       ? filled.find(({ column }) => RESPONSE.test(column) && !/request/i.test(column))
       : filled.find((cell) => before(cell) === null);
   return [
-    answer === undefined ? "'completed'" : `case when ${answer.column} is null then 'started' else 'completed' end`,
+    response === undefined ? "'completed'" : `case when ${response.column} is null then 'started' else 'completed' end`,
     "completed",
   ];
 }

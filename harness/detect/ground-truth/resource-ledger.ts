@@ -16,7 +16,7 @@ interface Place {
 
 type Marks = Readonly<Record<string, string | number>>;
 
-/** A shorter value is in other columns by chance, so only the name of a column can suggest it. */
+/** A shorter value can occur in other columns by chance, so only the name of a column can suggest it. */
 const DISTINGUISHING_CHARACTERS = 8;
 /** Two operations, and one of them again with another key. */
 export const RESOURCE_REQUESTS = 3;

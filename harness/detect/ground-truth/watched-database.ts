@@ -1,6 +1,6 @@
 /**
- * Shows which rows a request wrote. The change stream does so without reading a table. A search of all tables stands in where
- * the server has no stream, and for unlogged tables. Nothing is written.
+ * Shows which rows a request wrote. The change stream does so without reading a table. A search of all tables is the
+ * fallback for a server without a stream, and for unlogged tables. Nothing is written.
  */
 import { Failure, messageOf } from "../../core/fail.ts";
 import { QueryFailed } from "../../probes/query-failed.ts";
@@ -12,7 +12,7 @@ import { holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
 
 /** A table of a database in use can be long, and the machine can be busy. */
 const STATEMENT_MS = 10_000;
-/** One request writes no more rows to one table. */
+/** The most rows that one request is expected to write to one table. */
 const FOUND_MAX = 20;
 /** The newest rows of the stream that stay in memory. */
 const KEPT_MAX = 50_000;
@@ -56,7 +56,7 @@ export class WatchedDatabase implements AsyncDisposable {
       : "seen in the change stream";
   }
 
-  /** The rows that were written since the last look. Empty without a stream. */
+  /** The rows that were written since the last call. Empty without a stream. */
   async changes(): Promise<readonly WrittenRow[]> {
     const rows = typeof this.#stream === "string" ? [] : await this.#stream.read();
     this.#kept = this.#kept.concat(rows).slice(-KEPT_MAX);
@@ -78,7 +78,7 @@ export class WatchedDatabase implements AsyncDisposable {
     return (await this.queryAll([sql]))[0] ?? [];
   }
 
-  /** In a transaction that can only read, as a run reads the books. */
+  /** Runs in a read-only transaction, as a run does when it reads the database. */
   async queryAll(queries: readonly string[]): Promise<readonly (readonly Row[])[]> {
     if (queries.length === 0) return [];
     try {

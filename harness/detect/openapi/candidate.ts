@@ -1,4 +1,7 @@
-/** Turns an operation of a document into requests that can be tried: parameters get values, and what they name is made first. */
+/**
+ * Turns an operation of a document into requests that can be tried: parameters get values, and the resources that they
+ * name are created first.
+ */
 import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
 import { withoutKey } from "../given-request.ts";
 import type { KeyPlace } from "../key-place.ts";
@@ -15,8 +18,8 @@ const TURNS = [0, 1, 2];
 const PREPARED_MAX = 6;
 
 /**
- * `writes`: all operations of the document. One of them may make what this one needs. `mayInvent`: a parameter of the path that
- * none makes gets an example, which may name something real.
+ * `writes`: all operations of the document. One of them may create a resource that this one needs. `mayInvent`: a path
+ * parameter that no operation creates gets an example value, which may name a real resource.
  */
 export function candidateOf(write: Write, place: KeyPlace, writes: readonly Write[], mayInvent = true): Candidate {
   const all = bodiesOf(write);
@@ -52,7 +55,7 @@ function nameOf({ operation, path, ownPath, method }: Write): string {
   return id.replace(suffix, "") || id;
 }
 
-/** A key inside a map stands below the name that the example gives to its entry. */
+/** A key inside a map is below the name that the example gives to its entry. */
 function inExample(place: KeyPlace, body: string): KeyPlace {
   if (!("body" in place)) return place;
   const [map = "", rest] = place.body.split(`/${ENTRY}`);

@@ -1,6 +1,6 @@
 /**
- * Reads an OpenAPI document with the files that it refers to. A reference to a URL is never fetched: the document may be a
- * stranger's. All files become one document first.
+ * Reads an OpenAPI document with the files that it refers to. A reference to a URL is never fetched: the document may
+ * be untrusted. All files become one document first.
  */
 import { readFile, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
@@ -21,7 +21,7 @@ export interface ApiDocument {
 
 /** The largest documents of payment APIs have a tenth of this. */
 const BYTES_MAX = 64 * 1024 * 1024;
-/** The text, its values, and the set of them that the search for references makes. */
+/** Memory for the text, its parsed values, and the set that the search for references builds. */
 const HEAP_PER_BYTE = 20;
 const FILES = "x-idemproof-files";
 const REMOTE = /^([a-z][a-z0-9+.-]*:|\/\/|\\\\)/i;

@@ -32,7 +32,7 @@ export function onlyReads(write: Described): boolean {
   return !isCreation && !isUpsert && [verb, wordsIn(last)[0] ?? ""].some((word) => READS.test(word));
 }
 
-/** The lowest is most worth a test. */
+/** The operation with the lowest rank is the most important to test. */
 export function rankOf(write: Described): number {
   const { method, ownPath } = write;
   const isAside = wordsIn(fixedPart(write)).some((word) => SERVES_THE_API.test(word));

@@ -28,7 +28,7 @@ const DESCRIBES_A_KEY = /idempoten(cy|t) (key|token|identifier|check)|for idempo
 const IN_A_FILTER = /(filters?|where|query|criteria|search)\//i;
 const HEADER_IN_PROSE = /\b(?:x-)?idempotency-key\b/i;
 
-/** Those that are most worth a test come first. Searches are left out. */
+/** The most important ones to test come first. Searches are left out. */
 export function writesOf(root: Written): readonly Write[] {
   const writes = Object.entries(mapOf(root["paths"])).flatMap(([path, item]) =>
     METHODS.filter((method) => method.toLowerCase() in mapOf(item)).map((method) =>
@@ -143,9 +143,9 @@ export function successOf(
 
 /** What suggests that an API takes keys although no operation declares one. Null: nothing. */
 export function hintAtKeys(root: Written, writes: readonly Write[]): string | null {
-  const answers = writes.map((write) => successOf(write));
-  if (answers.some(({ headers }) => headers.some(isKeyHeader))) return "its answers have a header for one";
-  if (answers.some(({ fields }) => fields.some(({ pointer }) => isKeyField(nameAt(pointer)))))
-    return "its answers have a field for one";
+  const responses = writes.map((write) => successOf(write));
+  if (responses.some(({ headers }) => headers.some(isKeyHeader))) return "its responses have a header for one";
+  if (responses.some(({ fields }) => fields.some(({ pointer }) => isKeyField(nameAt(pointer)))))
+    return "its responses have a field for one";
   return HEADER_IN_PROSE.test(String(mapOf(root["info"])["description"])) ? "its introduction names one" : null;
 }

@@ -19,7 +19,7 @@ export function resolveReferences(root: object): readonly string[] {
   const resolved = (holder: unknown): unknown => {
     if (!isMap(holder) || typeof holder["$ref"] !== "string") return holder;
     const reference = holder["$ref"];
-    // First, so that a circle of references ends.
+    // This comes first, so that circular references do not loop forever.
     delete (holder as Holder)["$ref"];
     if (!reference.startsWith("#")) return holder;
     const pointer = percentDecoded(reference.slice(1));

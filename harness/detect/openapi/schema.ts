@@ -9,7 +9,7 @@ export interface Field {
   readonly schema: Written;
 }
 
-/** Keys stand no deeper. Schemas that refer to each other grow fast with each level. */
+/** Keys are not nested deeper. Schemas that refer to each other grow fast with each level. */
 const LEVELS_MAX = 3;
 const SAMPLE_LEVELS_MAX = { required: 8, all: 3 };
 /** The name that a sample gives to an entry of a map. */

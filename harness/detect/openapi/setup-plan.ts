@@ -1,6 +1,6 @@
 /**
- * Proposes `setup` from a document: `POST /payments` makes the `{id}` of `/payments/{id}/capture`, and the `payment_id` of a
- * body. What these requests need is made before them.
+ * Proposes `setup` from a document: `POST /payments` creates the `{id}` of `/payments/{id}/capture`, and the
+ * `payment_id` of a body. The resources that these requests need are created before them.
  */
 import { parseJson, stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
@@ -37,7 +37,7 @@ export interface PlanOptions {
 
 interface Plan extends PlanOptions {
   readonly steps: Map<string, Written>;
-  /** Those whose needs are being planned. */
+  /** The operations whose setup is being planned right now. */
   readonly open: readonly Write[];
 }
 
@@ -48,7 +48,7 @@ interface Maker {
   readonly idName: string | null;
 }
 
-/** A document can have thousands of operations, and each of them asks. */
+/** Cached, because a document can have thousands of operations, and each of them needs this list. */
 const makersOf = new WeakMap<readonly Write[], readonly Maker[]>();
 
 /** Null: no other operation makes what this one needs. */

@@ -55,7 +55,10 @@ export function nearest(contracts: readonly Contract[], observations: readonly O
   return ranked(all, ({ agreeing, of }) => DIFFERENCE_WEIGHT * (of - agreeing) - agreeing).slice(0, NEAREST);
 }
 
-/** Of several allowed values any is right. A contract that leaves a promise open allows all but a second effect. */
+/**
+ * If the contract allows several values, any of them agrees. If it leaves a promise undocumented, everything but a
+ * second effect agrees.
+ */
 function agrees(claimed: unknown, { promise, value, actual, isOpen, fits }: Observation): boolean {
   if (claimed === "undocumented") return promise !== "inFlight.answers" || actual === undefined;
   if (fits !== undefined) return fits(claimed);

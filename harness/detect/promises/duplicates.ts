@@ -4,7 +4,7 @@ import { retrySignalOf, USUAL_CONFLICTS } from "../../model/target/retry-signal.
 import type { Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 
-const ENVIRONMENTS = 5;
+const DUPLICATES_PER_BURST = 5;
 const BURSTS = 4;
 
 export async function ofDuplicates({ client, identity }: Trial): Promise<readonly Observation[]> {
@@ -13,7 +13,7 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   let error: Exchange | undefined;
   for (let burst = 0; burst < BURSTS; burst += 1) {
     const all = await client.sendTogether(
-      ENVIRONMENTS,
+      DUPLICATES_PER_BURST,
       burst === 0 && client.operation.slow !== undefined ? { condition: "slow" } : {},
     );
     const [winner, ...others] = all.filter(({ isSuccess }) => isSuccess);
@@ -25,28 +25,32 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   const isFinal = ({ answer }: Exchange): boolean => retrySignalOf(client.target.contract, answer) === "final";
   const conflicts = refusals.filter((one) => !isFinal(one));
   const final = refusals.find(isFinal);
-  let answers = ofResponses(conflicts);
+  let responses = ofResponses(conflicts);
   if (final !== undefined) {
-    answers = withHarm(answers, `a duplicate of a success got ${final.shown}`, "duplicates get a final refusal");
+    responses = withHarm(responses, `a duplicate of a success got ${final.shown}`, "duplicates get a final refusal");
   }
   if (error !== undefined) {
-    answers = withHarm(answers, `a duplicate at the same moment got ${error.shown}`, "duplicates get a server error");
+    responses = withHarm(
+      responses,
+      `a duplicate at the same moment got ${error.shown}`,
+      "duplicates get a server error",
+    );
   }
   if (isRace) {
-    answers = withHarm(
-      answers,
+    responses = withHarm(
+      responses,
       "duplicates at the same moment got different successes",
       "duplicates get different successes",
     );
   }
-  return [answers, ofRetryAfter(conflicts)];
+  return [responses, ofRetryAfter(conflicts)];
 }
 
 function ofResponses(conflicts: readonly Exchange[]): Observation {
   const [conflict] = conflicts;
   // A service that holds duplicates back may still refuse them after a longer wait.
   if (conflict === undefined) {
-    const seen = `no duplicate was told to wait in ${BURSTS} bursts of ${ENVIRONMENTS}. Write [] if duplicates always wait`;
+    const seen = `no duplicate was told to wait in ${BURSTS} bursts of ${DUPLICATES_PER_BURST}. Write [] if duplicates always wait`;
     return unseen("inFlight.answers", seen);
   }
   const patterns = conflicts.map(
@@ -58,7 +62,7 @@ function ofResponses(conflicts: readonly Exchange[]): Observation {
   };
 }
 
-/** Harm never becomes a promise. */
+/** Harmful behaviour is never written as a promise. */
 function withHarm({ promise, value, seen, isOpen }: Observation, happened: string, actual: string): Observation {
   return { promise, value, seen: `${happened}, which a run reports${isOpen ? "" : `; ${seen}`}`, actual };
 }

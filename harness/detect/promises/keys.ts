@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { Client, Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 
-/** No publisher allows longer keys, and every web server takes such a header. */
+/** No publisher allows longer keys, and every web server accepts such a header. */
 const LENGTH_MAX = 1_025;
 /** The shortest key that a run sends, unless keys are UUIDs. */
 const SHORT = 17;
@@ -64,12 +64,12 @@ function ofMissing(missing: Exchange): Observation {
 
 function ofMalformed(bad: Readonly<Record<string, Exchange>>): Observation {
   const seen = Object.entries(bad)
-    .map(([what, { answer }]) => `${what}: ${answer.status || "no answer"}`)
+    .map(([what, { answer }]) => `${what}: ${answer.status || "no response"}`)
     .join("; ");
   const all = Object.values(bad);
   if (all.every(({ isRefusal }) => isRefusal)) return answered("key.malformed", all, seen);
   if (all.some(({ isError }) => isError)) {
-    // The scenario sends all these keys, and would report one that the service takes on purpose.
+    // The scenario sends all these keys, and would report one that the service accepts on purpose.
     const isChecked = !all.some(({ isSuccess }) => isSuccess);
     const refusals = all.filter(({ isRefusal }) => isRefusal).map(({ answer }) => answer.status);
     return {
@@ -85,7 +85,7 @@ function ofMalformed(bad: Readonly<Record<string, Exchange>>): Observation {
 async function ofFormat(client: Client, short: Exchange): Promise<Observation> {
   const promise = "key.format";
   const other = await sendWith(client, () => (short.isSuccess ? `${newKey(SHORT)}:!~` : newKey(36)));
-  const seen = `a short key that is no UUID: ${short.answer.status}; one ${short.isSuccess ? "with punctuation" : "as long as a UUID"}: ${other.answer.status}`;
+  const seen = `a short key that is not a UUID: ${short.answer.status}; one ${short.isSuccess ? "with punctuation" : "as long as a UUID"}: ${other.answer.status}`;
   const isDecided = short.isSuccess ? other.isSuccess : short.isRefusal && other.isRefusal;
   return { promise, value: short.isSuccess ? "visible-ascii" : "uuid", seen, ...(!isDecided && { isOpen: true }) };
 }
@@ -93,7 +93,7 @@ async function ofFormat(client: Client, short: Exchange): Promise<Observation> {
 function ofLength(tooLong: Exchange | null): Observation {
   if (tooLong === null) return unseen("key.maxLength", `a key of ${LENGTH_MAX} characters was accepted`);
   const value = tooLong.key.length - 1;
-  // A run sends keys of the longest promised length, so this value keeps the error in it.
+  // A run sends keys of the longest promised length, so this value makes the run show the error.
   if (tooLong.isError) {
     const seen = `a key of ${value + 1} characters got ${tooLong.shown}, which a run reports. Write \`maxLength: ${value}\` when it gets a 4xx, or to accept this`;
     return { promise: "key.maxLength", value: value + 1, actual: value, seen };

@@ -39,7 +39,10 @@ export interface Observation {
   readonly value: unknown;
   /** What the service did. */
   readonly seen: string;
-  /** What it does instead of `value`. That would hurt a client, so it is not written as a promise, and a run reports it. */
+  /**
+   * What the service does instead of `value`. It would harm a client, so it is not written as a promise, and a run
+   * reports it.
+   */
   readonly actual?: unknown;
   /** Nothing was seen that decides it. */
   readonly isOpen?: true;
@@ -58,7 +61,7 @@ export function unseen(promise: PromiseName, seen: string): Observation {
   return { promise, value: UNSEEN[promise], seen, isOpen: true };
 }
 
-/** A promise that lists answers. */
+/** A promise that lists responses. */
 export function answered(promise: PromiseName, exchanges: readonly Exchange[], seen: string): Observation {
   return {
     promise,

@@ -9,8 +9,8 @@ import { trafficTo } from "../traffic.ts";
 import { compared, nearest } from "./compare.ts";
 import { contractFrom, observe } from "./observe.ts";
 
-const answer = (status: number, headers = {}) => ({ status, headers, body: { code: `code-${status}` } });
-const USUAL: Page = { header: "Idempotency-Key", compares: "payload", mismatch: answer(422) };
+const response = (status: number, headers = {}) => ({ status, headers, body: { code: `code-${status}` } });
+const USUAL: Page = { header: "Idempotency-Key", compares: "payload", mismatch: response(422) };
 
 async function observed(page: Page) {
   await using server = await publishedServer(page);
@@ -45,16 +45,16 @@ test.concurrent.each<readonly [string, Partial<Page>, object]>([
   ],
   [
     "a key in the body",
-    { header: "/meta/key", longest: 45, missing: answer(400) },
+    { header: "/meta/key", longest: 45, missing: response(400) },
     { "key.missing": [400], "key.maxLength": 45, "key.malformed": "undocumented", mismatch: [422] },
   ],
   ["a key in quotes", { isQuoted: true, longest: 64 }, { "key.maxLength": 64, "key.malformed": [400] }],
   ["keys in any case", { storedKey: (key) => key.toLowerCase() }, { "key.caseSensitive": "undocumented" }],
-  ["compared bytes", { compares: "bytes", mismatch: answer(409) }, { fingerprint: "raw", mismatch: [409] }],
+  ["compared bytes", { compares: "bytes", mismatch: response(409) }, { fingerprint: "raw", mismatch: [409] }],
   ["stored errors", { keeps: () => true }, { "stored.validation": ["stored"] }],
   [
     "refused duplicates",
-    { inFlight: answer(425, { "retry-after": "1" }) },
+    { inFlight: response(425, { "retry-after": "1" }) },
     { "inFlight.answers": [425], "inFlight.retryAfter": "required" },
   ],
   [
@@ -69,7 +69,7 @@ test.concurrent.each<readonly [string, Partial<Page>, object]>([
   [
     "no memory",
     { keeps: () => false },
-    { "replay.body": "a retry is not answered as the first request", mismatch: "undocumented" },
+    { "replay.body": "a retry does not get the first response", mismatch: "undocumented" },
   ],
 ])("it reads the contract of a service with %s", async (_, page, expected) => {
   const lines = compared(strict, await observed({ ...USUAL, ...page }));
@@ -85,7 +85,7 @@ test.concurrent("an ignored payload is never written as a promise, and agrees on
   expect(contracts.find(({ id }) => id === nearest(contracts, seen)[0]?.id)?.mismatch).toBe("undocumented");
 });
 
-test.concurrent("an answer agrees with a contract by its body too", async () => {
+test.concurrent("a response agrees with a contract by its body too", async () => {
   const seen = await observed(USUAL);
   const agrees = (value: string) =>
     compared({ ...strict, mismatch: [{ status: 422, pointer: "/code", value }] }, seen).find(
@@ -94,7 +94,7 @@ test.concurrent("an answer agrees with a contract by its body too", async () => 
   expect([agrees("code-422"), agrees("other")]).toEqual([true, false]);
 });
 
-test("keys that are no UUIDs contradict only a contract that refuses them", () => {
+test("keys that are not UUIDs contradict only a contract that refuses them", () => {
   const seen = [{ promise: "key.format", value: "visible-ascii", seen: "" } as const];
   const agrees = (malformed: typeof strict.key.malformed) =>
     compared({ ...strict, key: { ...strict.key, format: "uuid", malformed } }, seen).every((line) => line.agrees);
@@ -104,7 +104,7 @@ test("keys that are no UUIDs contradict only a contract that refuses them", () =
 test.concurrent("a file promises only what all its operations keep", async () => {
   const seen = await Promise.all([
     observed(USUAL),
-    observed({ ...USUAL, missing: answer(400), mismatch: answer(409), longest: 40 }),
+    observed({ ...USUAL, missing: response(400), mismatch: response(409), longest: 40 }),
   ]);
   const lines = Object.fromEntries(contractFrom(seen.flat()).map(({ promise, value }) => [promise, value]));
   expect(lines).toMatchObject({ "key.missing": "undocumented", "key.maxLength": 40, mismatch: [422, 409] });

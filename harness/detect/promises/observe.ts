@@ -55,7 +55,7 @@ export async function observe(client: Client, earlier?: Client): Promise<readonl
     retry = await client.send({ operation: first.operation });
   }
   const found = [...ofReplay(trial, retry), ...(await ofKeys(trial))];
-  // Without a replay, a conflict or a mismatch cannot be told from what every retry gets.
+  // Without a replay, a conflict or a mismatch looks the same as the response that every retry gets.
   if (!trial.identity.isSame(first, retry)) return found.filter(({ promise }) => promise !== "key.caseSensitive");
   const [, caller] = Object.keys(client.target.file.callers);
   found.push(...(await ofPayloads(trial)), ...(await ofDuplicates(trial)));

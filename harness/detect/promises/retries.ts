@@ -10,12 +10,12 @@ const MARKER = /replay|idempot|repeat|duplicate|cached?$/i;
 export function ofReplay({ first, identity }: Trial, retry: Exchange): readonly Observation[] {
   const [before, after] = [first.answer, retry.answer];
   if (!identity.isSame(first, retry)) {
-    const seen = `a retry ${retry.isSuccess ? "got another answer than the first request" : `got ${retry.shown}`}, which a run reports`;
+    const seen = `a retry ${retry.isSuccess ? "got a different response than the first request" : `got ${retry.shown}`}, which a run reports`;
     const done = JSON.stringify(errorCodeOf(after) ?? after.status);
     const advice = retry.isRefusal
       ? `. If this means "already done", write \`statuses: [${done}]\` below \`replay\``
       : "";
-    const actual = "a retry is not answered as the first request";
+    const actual = "a retry does not get the first response";
     return [
       { promise: "replay.body", value: retry.isSuccess ? "verbatim" : "current-state", seen: seen + advice, actual },
     ];
@@ -29,7 +29,7 @@ export function ofReplay({ first, identity }: Trial, retry: Exchange): readonly 
     {
       promise: "replay.body",
       value: isVerbatim ? "verbatim" : "current-state",
-      seen: `a retry got ${isVerbatim ? "the same bytes" : "the same operation in other bytes"}`,
+      seen: `a retry got ${isVerbatim ? "the same bytes" : "the same operation with different bytes"}`,
       fits: (claimed) => isVerbatim || claimed === "current-state",
     },
     {

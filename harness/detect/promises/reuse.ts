@@ -55,16 +55,17 @@ async function ofSpellings({ client, identity, first }: Trial): Promise<Observat
   const spellings = spellingsOf(operation, { ...target.contract, fingerprint: "canonical" }).filter(
     ({ name }) => name === "reordered" || (name === "spaced" && operation.request.form === undefined),
   );
-  if (spellings.length === 0) return unseen("fingerprint", "not tried: the body has no other spelling");
-  const answers: Exchange[] = [];
+  if (spellings.length === 0) return unseen("fingerprint", "not tried: the body cannot be serialized in another way");
+  const responses: Exchange[] = [];
   for (const spelling of spellings)
-    answers.push(await client.send({ operation: first.operation, payload: { kind: "spelling", ...spelling } }));
-  const seen = `the same fields, ${answers.map(({ answer }, index) => `${spellings[index]?.name}: ${answer.status}`).join("; ")}`;
-  if (answers.every((one) => identity.isSame(first, one))) return { promise: "fingerprint", value: "canonical", seen };
-  if (answers.every(({ isRefusal }) => isRefusal)) return { promise: "fingerprint", value: "raw", seen };
+    responses.push(await client.send({ operation: first.operation, payload: { kind: "spelling", ...spelling } }));
+  const seen = `the same fields, ${responses.map(({ answer }, index) => `${spellings[index]?.name}: ${answer.status}`).join("; ")}`;
+  if (responses.every((one) => identity.isSame(first, one)))
+    return { promise: "fingerprint", value: "canonical", seen };
+  if (responses.every(({ isRefusal }) => isRefusal)) return { promise: "fingerprint", value: "raw", seen };
   return {
     ...unseen("fingerprint", seen),
-    fits: (claimed) => claimed !== "canonical" || !answers.some(({ isRefusal }) => isRefusal),
+    fits: (claimed) => claimed !== "canonical" || !responses.some(({ isRefusal }) => isRefusal),
   };
 }
 
@@ -84,7 +85,7 @@ export async function ofScope(
   const isFirst = ({ answer }: Exchange): boolean => answer.body.text === retry.answer.body.text;
   const isOwn = own.answer.body.text.includes(own.reference) || (isFirst(first) && !isFirst(own));
   if (own.isSuccess && isOwn) return { promise, value: ["separate"], seen: seenAs(own) };
-  // That request had another reference, which may be all that the service objected to.
+  // That request had another marker, which may be the only reason for the refusal.
   const equal = await other.send({ ...plan, operation: first.operation });
   if (own.isRefusal && equal.isRefusal) return { promise, value: ["mismatch"], seen: seenAs(equal) };
   const isShared =
@@ -94,7 +95,7 @@ export async function ofScope(
     promise,
     value: ["separate", "mismatch"],
     actual: ["shared"],
-    seen: `${seenAs(equal)} with the first answer, which a run reports. Write \`[shared]\` if you mean this`,
+    seen: `${seenAs(equal)} with the first response, which a run reports. Write \`[shared]\` if you mean this`,
   };
 }
 

@@ -4,27 +4,27 @@ import type { Given, Proposal } from "./proposal.ts";
 
 const NAMED = 3;
 
-/** The three that add most. */
+/** Returns the three additions that add the most checks. */
 export function additionsTo({ place, own = {} }: Given, { effects, operations, tables }: Proposal): readonly string[] {
   const isStarted = "start" in place;
   const lacks = (...path: readonly string[]): boolean => valueIn(own, path) === undefined;
   const all = [
     effects.isOff &&
       own["effects"] === undefined &&
-      `\`effects\`: a run then counts what really happened${tables === null ? ", instead of trusting the answers" : " by a query of yours"}`,
+      `\`effects\`: a run then counts what really happened${tables === null ? ", instead of trusting the responses" : " by a query of yours"}`,
     operations.some(({ lines }) => lines["pending"]?.isOff) &&
-      "`pending`: a run then waits for the job behind an answer 202",
+      "`pending`: a run then waits for the job behind a 202 response",
     operations.some(
       ({ name, lines }) => Object.keys(lines.outcome.value).length === 0 && lacks("operations", name, "outcome"),
     ) && "`outcome`: a run then sends other payloads with a used key",
     !isStarted &&
-      "`start` instead of `urls`: a run then kills replicas, disturbs the database, and plays the orders of statements",
+      "`start` instead of `urls`: a run then kills replicas, injects database faults, and runs interleavings of statements",
     Object.keys(mapIn(own, ["callers"])).length < 2 &&
       "a second caller: a run then checks that callers do not share keys",
     isStarted &&
       lacks("contract", "leaseMs") &&
       "`contract.leaseMs`, with a lease of a second or two: a run then checks the takeover of a key whose request died",
-    !isStarted && "`slow`: a run then sends retries while the first request is at work",
+    !isStarted && "`slow`: a run then sends retries while the first request is in progress",
     lacks("contract", "retentionMs") &&
       "`contract.retentionMs`, with a retention of 30 seconds or less: a run then checks when a key expires",
   ];

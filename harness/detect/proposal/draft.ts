@@ -24,10 +24,10 @@ export interface Draft {
   withKey(key: KeyForm): Draft;
 }
 
-/** Keys of a partial file that change how the service is started or spoken to. */
+/** Keys of a partial file that change how the service is started or called. */
 const USED_KEYS = ["processor", "dependencies", "http2", "redact"];
 
-/** Throws a `usage` failure if no target file could say this. */
+/** Throws a `usage` failure if no target file could describe this. */
 export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Written = {}): DescribedTarget {
   const { name, place, own = {}, directory = process.cwd() } = given;
   const contract = mapIn(own, ["contract"]);
@@ -112,7 +112,8 @@ function refusedWith(refused?: Exchange): never {
 function adviceOn(status: number): string {
   if (status === 401 || status === 403)
     return "give credentials in `callers`, or with --header 'authorization: Bearer …'";
-  if (status === 404 || status === 405) return "correct the method and the path, and make what they name with `setup`";
+  if (status === 404 || status === 405)
+    return "correct the method and the path, and create the resources in the path with `setup`";
   if (status >= 300 && status < 400) return "give the path to which the service redirects";
   return "correct the body of the request";
 }

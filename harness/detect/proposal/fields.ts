@@ -11,7 +11,7 @@ import type { Line } from "./proposal.ts";
 const FIELDS_MAX = 12;
 /** Two for `outcome`, and one for `invalid`. */
 export const REQUESTS_PER_FIELD = 3;
-/** These decide the outcome, whether or not an answer shows them. */
+/** These decide the outcome, whether or not a response shows them. */
 const DECISIVE = /amount|price|total|quantity|currency/i;
 
 /** Each field with another value that is probably valid. */
@@ -75,7 +75,9 @@ export async function outcomeOf(
   };
 }
 
-/** In the answer and in the rows of an operation. Ids count up, and would meet a small number by chance. */
+/**
+ * The values in the response and in the rows of an operation. Ids count up, and could equal a small number by chance.
+ */
 async function valuesAfter(
   { answer, reference }: Exchange,
   database: WatchedDatabase | null,

@@ -24,8 +24,8 @@ export function withoutGroundTruth(seen: string, on = "postgres://user@127.0.0.1
   };
 }
 
-/** `kept`: a run demands the effects of all operations of a file or of none. `on` names the database in the file. */
-export async function booksOf(
+/** `kept`: a run requires the effects of all operations of a file or of none. `on` names the database in the file. */
+export async function groundTruthOf(
   operations: readonly TriedOperation[],
   database: WatchedDatabase,
   on: string,

@@ -1,4 +1,6 @@
-/** Proposes `pending` for an operation that is answered with 202: follows its job until the state says that it has ended. */
+/**
+ * Proposes `pending` for an operation that responds with 202: follows its job until the state says that it has ended.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, Exchange } from "../client.ts";
 import { type Leaf, leavesIn, nameAt, ranked, type Written } from "../sample.ts";
@@ -11,7 +13,7 @@ export interface Job {
 }
 
 const WITHIN_MS = 30_000;
-/** Before each question. Together they are about `WITHIN_MS`. */
+/** The wait before each poll. Together they are about `WITHIN_MS`. */
 const WAITS_MS = [0, 50, 100, 200, 400, 800, 1_500, 3_000, 6_000, 8_000, 10_000];
 const LINKS_MAX = 4;
 export const JOB_REQUESTS_MAX = WAITS_MS.length + LINKS_MAX;
@@ -48,10 +50,10 @@ export async function jobOf(client: Client, accepted: Exchange): Promise<Job> {
       ms: performance.now() - from,
     };
   }
-  return off("the answer 202 led to no job with a state");
+  return off("the 202 response led to no job with a state");
 }
 
-/** Only paths: the service is asked, whichever host a link names. */
+/** Returns only paths. Requests go to the service, whatever host a link names. */
 function linksIn({ answer, path }: Exchange): readonly { readonly path: string; readonly way: Written }[] {
   const leaves = leavesIn(answer.body.text);
   const base = `http://localhost${path}`;
@@ -75,7 +77,7 @@ function linksIn({ answer, path }: Exchange): readonly { readonly path: string; 
   ];
 }
 
-/** Null: the first answer showed no state. */
+/** Null: the first response showed no state. */
 async function lastState(client: Client, path: string): Promise<Leaf | null> {
   let last: Leaf | null = null;
   for (const ms of WAITS_MS) {

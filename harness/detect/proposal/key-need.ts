@@ -45,7 +45,7 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   const missing = await client.send({ key: null });
   const reused = await changed.send(hasSetup ? { operation: first.operation } : { key: first.key });
   const byEffect = isSameEffect
-    ? "its effect is idempotent: the same request with another key got the same answer, and no further change was seen"
+    ? "its effect is idempotent: the same request with another key got the same response, and no further change was seen"
     : null;
   return {
     needless: isOtherEffect ? null : (needlessByMethod(client.operation.request) ?? byEffect),

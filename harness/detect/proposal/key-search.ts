@@ -29,7 +29,7 @@ export async function withKeyFound(draft: Draft): Promise<Draft> {
     if (!first.isSuccess && one === draft) return draft;
     if (!first.isSuccess) continue;
     const retry = await client.send({ operation: first.operation });
-    // A server error may be sporadic, or be how the service meets a used key.
+    // A server error may be sporadic, or be the service's response to a used key.
     if (retry.isError) failing ??= { ...one, first };
     if (retry.isRefusal || new Identity(first, draft.first).isSame(first, retry)) return { ...one, first };
   }

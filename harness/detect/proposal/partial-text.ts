@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isMap, isScalar, type Pair, parseDocument, type YAMLMap } from "yaml";
 import { valueIn } from "../../target-file/file-value.ts";
 
-/** Maps that `init` adds keys to. Every other value is the user's alone, or else `init`'s alone. */
+/** Maps that `init` adds keys to. Every other value comes entirely from the user or entirely from `init`. */
 const SHARED =
   /^(start(\/env)?|callers(\/[^/]+(\/(setup|headers))?)?|operations(\/[^/]+)?|contract(\/(key|scope|replay|inFlight|stored))?)$/;
 /** `init` starts from the user's value here, and may have to change it: it places `${operation}`, for example. */

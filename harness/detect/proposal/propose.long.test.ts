@@ -27,7 +27,7 @@ interface Shape {
   readonly body?: object;
   /** The `setup` of the first operation, and its path. */
   readonly prepared?: Pick<Sample, "ownSetup" | "path">;
-  /** It ignores keys, and all its answers are equal. */
+  /** It ignores keys, and all its responses are equal. */
   readonly isKeyless?: boolean;
 }
 
@@ -155,7 +155,7 @@ describe.concurrent.each([
     expect(records).toMatchObject({ isOff: true, seen: expect.stringContaining("seen has the key only as a hash") });
   });
 
-  test("a table with one row for two effects is not taken, and a reference may stand in JSON of an unlogged table", async () => {
+  test("a table with one row for two effects is not taken, and a marker may be in JSON of an unlogged table", async () => {
     const { file } = await proposalFor(user, {
       tables: "create table carts (reference text primary key); create unlogged table sales (document jsonb)",
       writes: {

@@ -7,7 +7,7 @@ import type { Observation } from "../promises/observation.ts";
 import { contractFrom } from "../promises/observe.ts";
 import type { Candidate } from "../sample.ts";
 import { otherValues } from "./fields.ts";
-import { booksOf, withoutGroundTruth } from "./ground-truth.ts";
+import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
 import { PENDING_EXAMPLE } from "./job.ts";
 import type { Proposal, ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./reference.ts";
@@ -51,7 +51,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   const { kept, ...books } =
     explored.database === null || explored.given.own?.["effects"] !== undefined
       ? { ...withoutGroundTruth(NO_DATABASE), kept: tried }
-      : await booksOf(tried, explored.database, on);
+      : await groundTruthOf(tried, explored.database, on);
   for (const { line } of tried.filter((one) => !kept.includes(one))) {
     problems.push(
       `${line}: its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`,
@@ -77,7 +77,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   };
 }
 
-/** The service refused a UUID with its dashes, and nothing else measured the length. */
+/** The service refused a UUID with its dashes, and no other request measured the length. */
 function shortKeys(tried?: TriedOperation): readonly Observation[] {
   const value = tried?.key.maxLength;
   if (value === undefined || tried?.observations.some(({ promise }) => promise === "key.maxLength")) return [];
@@ -88,7 +88,7 @@ export function untriedProposal(candidates: Candidates): Proposal {
   return {
     key: { value: candidates[0].key, seen: "not tried" },
     operations: candidates.map(untried),
-    // Without the books, only equal answers show that a retry was not executed.
+    // Without a database, only equal responses show that a retry was not executed.
     contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
     ...withoutGroundTruth(NO_DATABASE),
     tables: null,

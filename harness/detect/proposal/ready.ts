@@ -18,11 +18,11 @@ const PATHS = [
   ...["/status", "/ping", "/api/health", "/", "/version", "/robots.txt", "/openapi.json"],
 ];
 const HINTS_MAX = 4;
-/** Before each round. A service may respond with 503 while it warms up. */
+/** The wait before each round. A service may respond with 503 while it warms up. */
 const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
 export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 3);
 
-/** `path`: that of an operation. Express answers OPTIONS for every route. `hints`: paths from a document. */
+/** `path`: that of an operation. Express responds to OPTIONS for every route. `hints`: paths from a document. */
 export async function readyRequest(traffic: Traffic, path: string, hints: readonly string[] = []): Promise<string> {
   const bases = [/^\/[\w-]+(?=\/)/, /^.*?\/v\d+(?=\/)/].flatMap((base) => base.exec(path) ?? []);
   const paths = new Set([...hints.slice(0, HINTS_MAX), ...PATHS, ...bases.map((base) => `${base}/health`)]);

@@ -21,13 +21,13 @@ export interface Referenced {
   readonly sent: Exchange;
   /** The likeliest first. */
   readonly ledgers: readonly Ledger[];
-  /** What the ledgers hold for one operation instead of its reference: a value of its `setup`. */
+  /** What the ledgers hold for one operation instead of its marker: a value of its `setup`. */
   readonly mark?: string;
 }
 
 interface Spot {
   readonly sample: Sample;
-  /** Its name says that people write what they like there. */
+  /** Its name says that it holds free text. */
   readonly isFreeText: boolean;
   /** The sample did not have the field, so the service may ignore it. */
   readonly isAdded: boolean;
@@ -78,7 +78,7 @@ export function spotsIn(sample: Sample, { key, choices = {}, spareTexts = [] }: 
     }));
 }
 
-/** `jobMs`: how long the work goes on after an answer. */
+/** `jobMs`: how long the work goes on after a response. */
 export async function findReference(
   draft: Draft,
   candidate: Candidate,
@@ -86,7 +86,7 @@ export async function findReference(
   jobMs: number,
 ): Promise<Referenced> {
   const { ownSetup } = draft.sample;
-  // The rows of such a setup have the reference too, and would pass for effects.
+  // The rows of such a setup contain the marker too, and would be mistaken for effects.
   const isInSetup = JSON.stringify(ownSetup ?? {}).includes(OPERATION);
   const byText = await findText(draft, candidate, isInSetup ? null : database, jobMs);
   if (ownSetup === undefined || database === null || byText.ledgers.length > 0) return byText;
@@ -118,7 +118,7 @@ async function findText(
   return late ?? plain ?? { sample: draft.sample, sent: draft.first, ledgers: [] };
 }
 
-/** An effect may be written a moment after its answer. */
+/** An effect may be written a moment after its response. */
 async function lateLedgers(
   draft: Draft,
   waiting: readonly Referenced[],
@@ -133,8 +133,8 @@ async function lateLedgers(
 }
 
 /**
- * A table that has one row for two effects, such as that of customers, would hide every duplicate. One that gets a row with
- * each retry would accuse a correct service, unless it is the only one. Null: no table has the reference yet.
+ * A table that has one row for two effects, such as that of customers, would hide every duplicate. One that gets a row
+ * with each retry would accuse a correct service, unless it is the only one. Null: no table has the marker yet.
  */
 async function checkedLedgers(
   draft: Draft,

@@ -1,4 +1,4 @@
-/** Two processes without a shared store are two services. A run with both would accuse a correct one. */
+/** Two processes without a shared store are two services. A run with both would raise a false alarm. */
 import { Failure } from "../../core/fail.ts";
 import { Identity } from "../identity.ts";
 import { sendSettled } from "../promises/settled.ts";

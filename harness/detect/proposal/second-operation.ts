@@ -1,6 +1,6 @@
 /**
- * A `setup` gives each operation a new resource, so a run never sends a second refund for one payment. If that refund gets a
- * server error, the proposal must not step around it.
+ * A `setup` gives each operation a new resource, so a run never sends a second refund for one payment. If that refund
+ * gets a server error, the proposal must not hide it.
  */
 import type { Candidate, Written } from "../sample.ts";
 import type { TriedOperation } from "./tried-operation.ts";
@@ -13,7 +13,7 @@ export async function withSecondOperation(tried: TriedOperation, { own }: Candid
   const second = await client.sendTwin(first);
   if (!first.isSuccess || !second.isError) return tried;
   const seen = `a second operation on one resource, with a new key, got ${second.shown}`;
-  // Operations on one resource need a marker of their own, and the user's setup is not ours to move.
+  // Operations on one resource need a marker of their own, and the user's setup must not be moved.
   const isMovable =
     own === undefined && sample.body.includes("${operation}") && !JSON.stringify(ownSetup).includes("${operation}");
   if (!isMovable)

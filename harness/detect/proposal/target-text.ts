@@ -20,9 +20,9 @@ type Operation = Pick<ProposedOperation, "name" | "sample"> & { readonly lines?:
 /** `own`: the text of the user's partial file. */
 export function targetText(given: Given, proposal: Proposal, own = ""): string {
   const { operations, findings, notes, tables } = proposal;
-  const books = (["effects", "records"] as const).filter((name) => given.own?.[name] === undefined);
+  const groundTruth = (["effects", "records"] as const).filter((name) => given.own?.[name] === undefined);
   const linesOf = (isOff: boolean): readonly string[] =>
-    books.flatMap((name) => ((proposal[name].isOff ?? false) === isOff ? commented(name, proposal[name]) : []));
+    groundTruth.flatMap((name) => ((proposal[name].isOff ?? false) === isOff ? commented(name, proposal[name]) : []));
   const body = [
     ...requestLines(given, operations),
     ...below("contract", contractLines(given, proposal)),
@@ -38,7 +38,10 @@ export function targetText(given: Given, proposal: Proposal, own = ""): string {
   ].join("\n");
 }
 
-/** Only what was given, since a later `init` takes each line for the user's. `key`: null if nothing named its place. */
+/**
+ * Writes only what the user gave, because a later `init` treats every line as the user's. `key`: null if its place is
+ * unknown.
+ */
 export function draftText(
   given: Given,
   operations: readonly Operation[],
@@ -49,7 +52,7 @@ export function draftText(
   const contract =
     key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
   const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations), ...contract])}`;
-  // A file with lines of the user must never pass for an unedited draft.
+  // A file with lines of the user must never be mistaken for an unedited draft.
   return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
 }
 

@@ -24,10 +24,10 @@ import type { Explored, TriedOperation } from "./tried-operation.ts";
 const SETUP_TRIES = 4;
 /** Other jobs may take longer than the first one. */
 const JOB_MARGIN = 2;
-/** Those that this file and `second-operation.ts` send. */
+/** The number of requests that this file and `second-operation.ts` send. */
 const OWN_REQUESTS = 5;
 
-/** No more are sent for this operation, beside logins. */
+/** The most requests that are sent for this operation, not counting logins. */
 export function requestsAtMost(candidate: Candidate, callers = 1): number {
   const { samples, own } = candidate;
   const accepting = samples.reduce(
@@ -65,10 +65,10 @@ export async function tryOperation(
     ...{ name: candidate.name, line: candidate.line, isNamed: candidate.isNamed ?? false, client, key: draft.key },
     ...{ observations: [], findings: [], tables: [], needless: null, isKeyRead: null },
     lines: {
-      success: { value: [...new Set(successes)], seen: "the answer to a plain request" },
+      success: { value: [...new Set(successes)], seen: "the response to a plain request" },
       ...(job && { pending: job.pending }),
       outcome: { value: {}, seen: "not tried" },
-      ...(isDownstream && { downstream: { value: true, seen: "it called the lab's processor" } }),
+      ...(isDownstream && { downstream: { value: true, seen: "it called the mock processor" } }),
     },
   };
   if (next.isError) return failing(plain, next);
@@ -129,11 +129,11 @@ function withSporadicErrors(tried: TriedOperation, { sporadicErrors: errors }: T
 function unrepeatable(shown: string): never {
   throw new Failure(
     "not-ready",
-    `it succeeded once, and then got ${shown}. A run sends it many times: write \${operation} into the fields that must be unique, or make what it uses up with a \`setup\``,
+    `it succeeded once, and then got ${shown}. A run sends it many times: write \${operation} into the fields that must be unique, or create the resources that it uses up with a \`setup\``,
   );
 }
 
-/** A retry may show that the job has ended since the first answer. */
+/** A retry may show that the job has ended since the first response. */
 async function afterJob({ clientFor, sample, first }: Draft): Promise<readonly Observation[]> {
   const client = clientFor(sample);
   const retry = await client.send({ operation: first.operation });
