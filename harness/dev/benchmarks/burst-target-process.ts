@@ -1,5 +1,5 @@
 /**
- * The process of the burst benchmark's target. It records when each request is complete, and answers after 20 ms
+ * The process of the burst benchmark's target. It records when each request is complete, and responds after 20 ms
  * without blocking. It sends its records to the benchmark on request, and ends when the benchmark does.
  */
 import { createServer as createHttp, type RequestListener, type ServerResponse } from "node:http";

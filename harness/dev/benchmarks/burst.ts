@@ -1,6 +1,6 @@
 /**
- * How close together the duplicates of a burst arrive at a warm target: our gates compared with autocannon and undici,
- * in turns within one run, in a new order each round. `npm run bench:burst`.
+ * How close together the duplicates of a burst arrive at a warm target: our barriers compared with autocannon and
+ * undici, in turns within one run, in a new order each round. `npm run bench:burst`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -66,12 +66,12 @@ print(
   `http2: ${DUPLICATES} requests were released in at most ${segments} TCP segment${segments === 1 ? "" : "s"}, in ${COUNTED_BURSTS} bursts`,
 );
 const [best] = http1.map(({ name }) => name).sort((one, other) => quantile(one, 0.5) - quantile(other, 0.5));
-if (best === undefined) throw new Error("no gate was measured");
-print(`best plain HTTP/1.1 gate: ${best}`);
+if (best === undefined) throw new Error("no barrier was measured");
+print(`best plain HTTP/1.1 barrier: ${best}`);
 print(`ratio: ${(quantile(best, 0.5) / quantile(autocannon.name, 0.5)).toFixed(3)}`);
 
-function ownClient(gate: Barrier): Client {
-  return { name: gate, fire: () => fire(gate, target.url("http2")) };
+function ownClient(barrier: Barrier): Client {
+  return { name: barrier, fire: () => fire(barrier, target.url("http2")) };
 }
 
 async function fire(gate: Barrier, http2Url: URL): Promise<number> {

@@ -1,7 +1,7 @@
 /**
- * Writes the history of a long run without playing one. Of each burst of duplicates, one request executes and the others get
- * a conflict. Retries get the stored answer, other payloads are refused, and some answers are lost. The same seed gives the
- * same file.
+ * Writes the history of a long run without running one. Of each burst of duplicates, one request executes and the
+ * others get a conflict. Retries get the stored response, other payloads are refused, and some responses are lost. The
+ * same seed gives the same file.
  */
 import { closeSync, openSync, writeSync } from "node:fs";
 import { strict } from "../../contracts/strict.ts";
@@ -13,16 +13,16 @@ import { attemptOf, type Operation, operationOf, RUN_ID, responsesOf, sentAt } f
 export interface HistorySize {
   readonly keys: number;
   readonly attemptsPerKey: number;
-  /** All attempts of a key come at once. Each but one gets a conflict or no answer. */
+  /** All attempts of a key come at once. Each but one gets a conflict or no response. */
   readonly isOverlapping: boolean;
   readonly keysPerScenario: number;
-  /** One of so many keys executes twice, so that there is something to find. 0: none does. */
+  /** One in this many keys executes twice, so that there is something to find. 0: none does. */
   readonly doubledEvery: number;
 }
 
 const LOST_SHARE = 0.1;
 const MISMATCH_SHARE = 0.05;
-/** Of the lost answers. Here the client hung up, and such attempts do not make the run inconclusive. */
+/** Of the lost responses. Here the client hung up, and such attempts do not make the run inconclusive. */
 const ABORTED_SHARE = 0.7;
 /** Keys that are in flight at the same time. */
 const KEYS_AT_ONCE = 32;
@@ -34,7 +34,7 @@ const FLUSHED_CHARACTERS = 4 * 1024 * 1024;
 /** Returns the number of attempts. */
 export function writeCheckHistory(path: string, size: HistorySize, seed: number): number {
   const random = randomOf(seed);
-  const books: LastGroundTruth = { effects: [], records: [] };
+  const groundTruth: LastGroundTruth = { effects: [], records: [] };
   const lines = new LineFile(path);
   let [at, attempts] = [0, 0];
   lines.write({ type: "run", format: 1, at, run: facts(seed) });
@@ -42,7 +42,7 @@ export function writeCheckHistory(path: string, size: HistorySize, seed: number)
     const scenario = `scenario-${Math.floor(key / size.keysPerScenario) + 1}`;
     const until = Math.min(size.keys, key + size.keysPerScenario);
     lines.write({ type: "scenario", at, id: scenario, state: "started", ...WORDS });
-    const writer = new ScenarioEvents(scenario, size, random, books);
+    const writer = new ScenarioEvents(scenario, size, random, groundTruth);
     for (; key < until; key += KEYS_AT_ONCE) {
       const events: Event[] = [];
       for (let one = key; one < Math.min(until, key + KEYS_AT_ONCE); one += 1) events.push(...writer.ofKey(one, at));
@@ -54,7 +54,13 @@ export function writeCheckHistory(path: string, size: HistorySize, seed: number)
     attempts += writer.attempts;
     lines.write({ type: "scenario", at, id: scenario, state: "finished" });
   }
-  lines.write({ type: "observed", at, scenario: null, stage: "calm", books: { ...books, quiet: true, failure: null } });
+  lines.write({
+    type: "observed",
+    at,
+    scenario: null,
+    stage: "calm",
+    books: { ...groundTruth, quiet: true, failure: null },
+  });
   lines.write({ type: "ended", at, ending: "done", message: null });
   lines.close();
   return attempts;
@@ -75,17 +81,17 @@ class ScenarioEvents {
   readonly #groundTruth: LastGroundTruth;
   attempts = 0;
 
-  constructor(scenario: string, size: HistorySize, random: Random, books: LastGroundTruth) {
+  constructor(scenario: string, size: HistorySize, random: Random, groundTruth: LastGroundTruth) {
     this.#scenario = scenario;
     this.#size = size;
     this.#random = random;
-    this.#groundTruth = books;
+    this.#groundTruth = groundTruth;
   }
 
   ofKey(number: number, from: number): readonly Event[] {
     const random = this.#random;
     const operation = operationOf(number, random);
-    const answers = responsesOf(operation);
+    const responses = responsesOf(operation);
     const { attemptsPerKey, isOverlapping } = this.#size;
     const count = isOverlapping ? attemptsPerKey : 2 + random.below(2 * attemptsPerKey - 3);
     const atOnce = isOverlapping ? count : 1 + random.below(count);
@@ -102,14 +108,14 @@ class ScenarioEvents {
         { kind: "original" },
         at,
         completedAt,
-        isFirst ? answers.first : answers.conflict,
+        isFirst ? responses.first : responses.conflict,
       );
     }
     let at = end + RETRY_MICROS;
     for (let index = atOnce; index < count; index += 1, at += 2 * RETRY_MICROS) {
       const isOther = random.next() < MISMATCH_SHARE;
       const payload: Payload = { kind: isOther ? "other" : "original" };
-      const outcome = isOther ? answers.mismatch : answers.replay;
+      const outcome = isOther ? responses.mismatch : responses.replay;
       this.#attempt(events, operation, payload, at, at + RETRY_MICROS, outcome);
     }
     this.#addToGroundTruth(operation, number);
@@ -122,7 +128,7 @@ class ScenarioEvents {
     payload: Payload,
     at: number,
     completedAt: number,
-    answer: Outcome,
+    response: Outcome,
   ): void {
     this.attempts += 1;
     const isLost = this.#random.next() < LOST_SHARE;
@@ -134,7 +140,7 @@ class ScenarioEvents {
       payload,
       this.attempts % 2,
     );
-    const outcome: Outcome = isLost ? { kind: "indeterminate", reason } : sentAt(answer, at, completedAt);
+    const outcome: Outcome = isLost ? { kind: "indeterminate", reason } : sentAt(response, at, completedAt);
     events.push({ type: "invoked", at, attempt });
     events.push({ type: "completed", at: completedAt, attemptId: attempt.id, outcome });
   }

@@ -1,4 +1,6 @@
-/** The requests and answers of the history that `check-history.ts` writes: orders and refunds under a strict contract. */
+/**
+ * The requests and responses of the history that `check-history.ts` writes: orders and refunds under a strict contract.
+ */
 
 import type { Random } from "../../core/random.ts";
 import { type Attempt, fingerprintOf, type Outcome, type Payload } from "../../model/target/operation.ts";
@@ -98,7 +100,7 @@ function json(status: number, body: unknown, headers: Readonly<Record<string, st
   return { kind: "responded", status, headers: typed, body: { text, bytes: text.length } };
 }
 
-/** The answer with the headers that differ each time. */
+/** The response with the headers that differ each time. */
 export function sentAt(outcome: Outcome, at: number, completedAt: number): Outcome {
   if (outcome.kind !== "responded") return outcome;
   const headers = {

@@ -1,6 +1,7 @@
 /**
- * The closed loop: each client sends its next request when it has the answer to the previous one. It measures how many
- * requests a target can answer. It measures no latencies, because a stall would delay only one request of each client.
+ * The closed loop: each client sends its next request when it has the response to the previous one. It measures how
+ * many requests a target can serve. It measures no latencies, because a stall would delay only one request of each
+ * client.
  */
 import { type LoadTarget, sendAndRecord } from "../../bench/load-target.ts";
 import type { Sender } from "../../bench/sender/sender.ts";

@@ -40,7 +40,7 @@ export async function startTrivialServer(): Promise<LoadServer> {
   };
 }
 
-/** As in production: without the lab's hooks, and without the extra work that makes races likely. */
+/** As in production: without Idemproof's test hooks, and without the extra work that makes races likely. */
 const REFERENCE_ENV = { PORT: "${port}", DATABASE_URL: "${postgres}", CALLERS: "alice-token=alice,bob-token=bob" };
 
 export async function startReference(logs: string): Promise<LoadServer> {

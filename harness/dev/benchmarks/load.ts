@@ -25,7 +25,7 @@ const TIMEOUT_MS = 10_000;
 const WARM_UP_ATTEMPTS = 20_000;
 const WARM_UP_MS = 1_000;
 const WARM_UP_PIECES_MAX = 5;
-/** One start in a hundred may be later. */
+/** At most 1 % of the requests may start later than this. */
 const LATE_MICROS_MAX = 1_000;
 /** With more requests in flight, the trivial server does not keep up. */
 const IN_FLIGHT_MAX = 5_000;

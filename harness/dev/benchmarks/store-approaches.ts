@@ -1,4 +1,4 @@
-/** The ways to keep the promise of "once" that `npm run bench:stores` compares, and the situations in which it looks. */
+/** The ways to keep the promise of "once" that `npm run bench:stores` compares, and the situations that it tests. */
 import type { Situation } from "../../model/target/harm.ts";
 
 export interface Approach {
@@ -38,10 +38,10 @@ export const APPROACHES: readonly Approach[] = [
   {
     name: "redis-before-postgres",
     path: "targets/stores/redis-before-postgres",
-    how: "the table of keys decides, and Redis has copies of the answers",
+    how: "the table of keys decides, and Redis has copies of the responses",
     promise: EVERYTHING,
-    fits: "replays are so frequent that PostgreSQL feels them",
-    keptIn: "disk, and a copy of each answer in the memory of Redis",
+    fits: "replays are so frequent that they slow PostgreSQL down",
+    keptIn: "disk, and a copy of each response in the memory of Redis",
   },
   {
     name: "redis-expiry",
@@ -74,7 +74,7 @@ export const APPROACHES: readonly Approach[] = [
 export interface Observed {
   readonly title: string;
   readonly when: Situation;
-  /** Any of them shows it. A target plays those that it can. */
+  /** Any of them shows it. A target runs those that apply to it. */
   readonly scenarios: readonly string[];
 }
 

@@ -9,13 +9,13 @@ import { table } from "../docs/markdown.ts";
 import { APPROACHES, type Approach, OBSERVED, type Observed } from "./store-approaches.ts";
 
 /** What the runs of one approach have shown. */
-export type Played = Pick<Report, "scenarios" | "limits">;
+export type RunResults = Pick<Report, "scenarios" | "limits">;
 
 export interface StoresResults {
   /** The command that writes this page. */
   readonly command: string;
   /** By the name of the approach. */
-  readonly runs: ReadonlyMap<string, Played>;
+  readonly runs: ReadonlyMap<string, RunResults>;
   readonly bench: BenchReport;
 }
 
@@ -41,7 +41,7 @@ const SKIP_KEYS = `## When to skip keys altogether
 - **The operation is idempotent by itself**, such as "set the address to …" or "cancel the order".
 - **A second effect does no harm**, and is rare enough without keys.
 
-Keys are needed when a second call to another service would do harm, when a retry must get exactly the first answer, or
+Keys are needed when a second call to another service would do harm, when a retry must get exactly the first response, or
 when the client cannot choose the id. Webhooks and messages bring a key with them:
 [store their id with the effect](../../docs/webhooks.md).`;
 
@@ -75,7 +75,7 @@ export function storesPage({ command, runs, bench }: StoresResults): string {
     "`sharded` sends to one of its databases what `reference` sends, and stores the same records.",
     `Load: ${loadText(bench)}. [All figures](bench.md)`,
     "## What the keys take",
-    `${volumeText(bench.volume)}, with small answers.`,
+    `${volumeText(bench.volume)}, with small responses.`,
     table(
       ["approach", "a record", "all records", "where"],
       APPROACHES.map((approach) => [`\`${approach.name}\``, ...storageCells(approach, measured(approach.name))]),
@@ -85,12 +85,12 @@ export function storesPage({ command, runs, bench }: StoresResults): string {
   ].join("\n\n")}\n`;
 }
 
-function seen(run: Played | undefined, { when, scenarios }: Observed): string {
+function seen(run: RunResults | undefined, { when, scenarios }: Observed): string {
   const limit = run?.limits?.find((one) => one.when === when);
   if (limit !== undefined) return `**${limit.harm}**`;
   const verdicts = run?.scenarios.filter(({ id }) => scenarios.includes(id)).map(({ verdict }) => verdict) ?? [];
   if (verdicts.includes("fail")) return "**broken**";
-  if (verdicts.includes("inconclusive")) return "not decided";
+  if (verdicts.includes("inconclusive")) return "inconclusive";
   return verdicts.includes("pass") ? "kept" : NOTHING;
 }
 

@@ -12,7 +12,7 @@ import { parseArgs } from "node:util";
 import { benchSchema } from "../../report/bench-report.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { APPROACHES, type Approach, DATABASE_CRASH, OBSERVED } from "./store-approaches.ts";
-import { type Played, storesPage } from "./stores-page.ts";
+import { type RunResults, storesPage } from "./stores-page.ts";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 const MAIN = join(ROOT, "dist", "harness", "cli", "main.js");
@@ -40,9 +40,9 @@ async function idemproof(...args: readonly string[]): Promise<void> {
   await once(child, "close");
 }
 
-async function play({ name, path, isInPostgres }: Approach): Promise<Played> {
+async function run({ name, path, isInPostgres }: Approach): Promise<RunResults> {
   const scenarios = OBSERVED.flatMap((one) => one.scenarios).filter((id) => id !== DATABASE_CRASH);
-  // A quick run plays one long scenario only.
+  // A quick run runs one long scenario only.
   const parts = [scenarios, ...(isInPostgres ? [[DATABASE_CRASH]] : [])];
   const reports: Report[] = [];
   for (const [index, only] of parts.entries()) {
@@ -64,8 +64,8 @@ function loadSeconds(): string {
 
 const folder = await mkdtemp(join(tmpdir(), "idemproof-stores-"));
 try {
-  const runs = new Map<string, Played>();
-  for (const approach of APPROACHES) runs.set(approach.name, await play(approach));
+  const runs = new Map<string, RunResults>();
+  for (const approach of APPROACHES) runs.set(approach.name, await run(approach));
   const load = ["--rate", values.rate, "--duration", values.duration ?? loadSeconds(), "--seed", values.seed];
   const benched = join(folder, "bench");
   await idemproof("bench", ...APPROACHES.map(({ path }) => path), ...load, "--report-dir", benched);

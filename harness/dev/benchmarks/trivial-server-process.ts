@@ -1,5 +1,5 @@
 /**
- * The trivial server of the load benchmark. It reads each request to its end and answers with a small JSON body. It
+ * The trivial server of the load benchmark. It reads each request to its end and responds with a small JSON body. It
  * sends its port to the benchmark, and ends when the benchmark does.
  */
 import { createServer } from "node:http";

@@ -16,7 +16,7 @@ export class UndiciBurst implements AsyncDisposable {
     await this.#send({ method: "GET", path: "/", headers: {}, body: "" });
   }
 
-  /** Returns the number of 2xx answers. */
+  /** Returns the number of 2xx responses. */
   async fire(request: HttpRequest): Promise<number> {
     const statuses = await this.#send(request);
     return statuses.filter((status) => status >= 200 && status < 300).length;
@@ -26,9 +26,9 @@ export class UndiciBurst implements AsyncDisposable {
     const options = { method, path, headers: { ...headers }, ...(body === "" ? {} : { body }) };
     return Promise.all(
       Array.from({ length: this.#duplicates }, async () => {
-        const answer = await this.#pool.request(options);
-        await answer.body.dump();
-        return answer.statusCode;
+        const response = await this.#pool.request(options);
+        await response.body.dump();
+        return response.statusCode;
       }),
     );
   }

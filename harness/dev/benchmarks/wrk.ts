@@ -1,4 +1,4 @@
-/** Runs wrk with one thread. Each request has a new key and a new reference. */
+/** Runs wrk with one thread. Each request has a new key and a new marker. */
 import { execFile, execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { promisify } from "node:util";
@@ -29,7 +29,7 @@ export function checkWrk(): void {
   }
 }
 
-/** Returns how many requests a second were answered. Throws if any answer was not 2xx. */
+/** Returns the responses per second. Throws if any response was not 2xx. */
 export async function wrk(base: URL, pattern: Pattern, options: WrkOptions): Promise<number> {
   const { connections, seconds, script } = options;
   writeFileSync(script, scriptOf(pattern));
@@ -37,16 +37,15 @@ export async function wrk(base: URL, pattern: Pattern, options: WrkOptions): Pro
   const size = ["-t1", `-c${connections}`, `-d${seconds}s`, "--timeout", "10s"];
   const { stdout } = await promisify(execFile)("wrk", [...size, "-s", script, url]);
   const [, requests, micros, errors] = /^counted (\d+) (\d+) (\d+)$/m.exec(stdout) ?? [];
-  if (requests === undefined || errors !== "0") throw new Error(`wrk got answers that are not successes:\n${stdout}`);
+  if (requests === undefined || errors !== "0") throw new Error(`wrk got responses that are not successes:\n${stdout}`);
   return Number(requests) / (Number(micros) / 1_000_000);
 }
 
-/** This many hex digits of a key or reference are replaced by a number. All requests then have the same length. */
+/** This many hex digits of a key or marker are replaced by a number. All requests then have the same length. */
 const NUMBER_DIGITS = 8;
 
 /**
- * Spreads the keys over the whole index, as the harness does (traffic.ts). Keys in ascending order cost a database
- * less.
+ * Spreads the keys over the whole index, as Idemproof does (traffic.ts). Keys in ascending order cost a database less.
  */
 function scriptOf({ request, key, reference }: Pattern): string {
   const withNumber = (text: string): string =>

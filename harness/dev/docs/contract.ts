@@ -12,9 +12,9 @@ promises that differ from it:
 contract: { extends: stripe-v1, retentionMs: 20000, inFlight: { retryAfter: required } }
 \`\`\`
 
-- **undocumented**: the publisher is silent. The harness reports what it sees, and never fails it.
-- **An answer** is a status, as in \`[409]\`. Where one status means several things, \`{ status: 409, pointer: /code, value: busy }\`
-  is the answer with that text at that JSON pointer of its body.`;
+- **undocumented**: the publisher is silent. Idemproof reports what it sees, and fails the run only for harm.
+- **A response** is a status, as in \`[409]\`. Where one status means several things, \`{ status: 409, pointer: /code, value: busy }\`
+  is the response with that text at that JSON pointer of its body.`;
 
 export function contractPage(): string {
   const { properties = {} } = formOf(contractSchema);
@@ -48,7 +48,7 @@ function promiseOf(level: string, name: string, form: Form): string {
   return [`${level} ${code(name)}`, sentence(form.description), values, saidOf(name)].join("\n\n");
 }
 
-/** The profiles that say the same stand together. */
+/** The profiles that say the same are listed together. */
 function saidOf(name: string): string {
   const profiles = new Map<string, string[]>();
   for (const contract of contracts) {

@@ -2,8 +2,8 @@
 import { invariants } from "../../judge/invariants/list.ts";
 import { code, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `Every run checks all of these sentences on every scenario. A broken **must** fails the run. A broken **should** is
-reported and fails nothing, and so is an **info**. A contract can give an invariant another level
+const INTRODUCTION = `Every run checks all of these invariants on every scenario. A broken **must** fails the run. A broken **should** is
+reported and does not fail the run. The same goes for an **info**. A contract can give an invariant another level
 ([\`levels\`](contracts.md#levels)).`;
 
 export function invariantsPage(): string {

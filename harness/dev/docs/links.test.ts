@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { PROJECT } from "../testing/command.ts";
 import { linksIn } from "./links.ts";
 
-/** Not ours, or made by a run. */
+/** Third-party or generated folders. */
 const PASSED_OVER = ["node_modules", "dist", "latest", "fixtures", ".git"];
 
 const documents = await documentsIn(PROJECT);

@@ -2,7 +2,7 @@
 import type { Form } from "../../target-file/form.ts";
 import { orWords } from "../../target-file/form-words.ts";
 
-/** What stands between backticks is code, and so are URLs and placeholders such as `${port}`. */
+/** Text between backticks is code, and so are URLs and placeholders such as `${port}`. */
 export function text(plain: string): string {
   const parts = plain.split(/(`[^`]+`|\$\{[^}]+\}|\w+:\/\/\S*)/);
   return parts

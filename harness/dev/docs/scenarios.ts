@@ -4,11 +4,11 @@ import { code, table, text } from "./markdown.ts";
 
 const INTRODUCTION = `A scenario is skipped when the target lacks what it needs, and the report says so. Keys such as \`operations.*.slow\`
 are those of [the target file](target-file.md). \`\${postgres}\` and \`\${processor}\` mean that the target uses the
-lab's database and the lab's processor. A [promise of the contract](contracts.md) is needed only by a
+database and the mock processor that Idemproof starts. A [promise of the contract](contracts.md) is needed only by a
 scenario that tests this promise or waits for the end of the retention.
 
-A target that the lab starts with \`\${postgres}\`, \`\${mysql}\`, or \`\${redis}\` needs no \`slow\`, \`fails\`, and \`failpoints\`, except at
-phases around a call to \`\${processor}\`: [the lab holds its statements](faults.md#without-failpoints).`;
+A target that Idemproof starts with \`\${postgres}\`, \`\${mysql}\`, or \`\${redis}\` needs no \`slow\`, \`fails\`, and \`failpoints\`, except at
+phases around a call to \`\${processor}\`: [Idemproof holds its statements](faults.md#without-failpoints).`;
 
 const QUICK = `A quick run has every short scenario with fewer repetitions, and a fixed core of the long ones. The seed never
 chooses a check. The report names the scenarios that were left out.
@@ -24,16 +24,16 @@ chooses a check. The report names the scenarios that were left out.
 
 export function scenariosPage(scenarios: readonly Scenario[]): string {
   const faulty = scenarios.filter((scenario) => scenario.faulty);
-  const calm = scenarios.filter((scenario) => !scenario.faulty);
+  const faultFree = scenarios.filter((scenario) => !scenario.faulty);
   return [
     "# All scenarios",
     INTRODUCTION,
     "## What `--quick` runs",
     QUICK,
     "## Without faults",
-    tableOf(calm),
+    tableOf(faultFree),
     "## With faults",
-    "Each is played on a copy of the target that is there for faults.",
+    "They run in separate environments, so that their faults do not affect the scenarios above.",
     tableOf(faulty),
   ].join("\n\n");
 }

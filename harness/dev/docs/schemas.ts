@@ -1,4 +1,4 @@
-/** Makes the published JSON Schemas from the schemas that the harness itself uses. `npm run schemas` writes them. */
+/** Makes the published JSON Schemas from the schemas that Idemproof itself uses. `npm run schemas` writes them. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

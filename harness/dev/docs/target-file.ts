@@ -27,7 +27,7 @@ function sectionOf(key: string, form: Form): string {
 
 function tablesOf(form: Form): readonly string[] {
   const { anyOf, additionalProperties: named } = form;
-  // Books are read in one of two ways, which are known by the keys that they need.
+  // The ground truth can be read in two ways. Their required keys tell them apart.
   if (anyOf) return anyOf.flatMap((way) => [`With ${(way.required ?? []).map(code).join(" and ")}:`, ...tablesOf(way)]);
   if (typeof named === "object") return ["Under each name:", ...tablesOf(named)];
   return [table(HEAD, rowsOf(form))];
@@ -35,7 +35,7 @@ function tablesOf(form: Form): readonly string[] {
 
 type Row = readonly string[];
 
-/** `links`: what stands in the place of a key's own rows, by its name. */
+/** `links`: the text that replaces a key's own rows, by its name. */
 export function rowsOf(form: Form, path = "", links: Readonly<Record<string, string>> = {}): readonly Row[] {
   const { properties = {}, required = [] } = form;
   return Object.entries(properties).flatMap(([name, inner]): readonly Row[] => {

@@ -10,7 +10,7 @@ export const TOLERANCES_SOURCE = "harness/model/run/tolerances.ts";
 const INTRODUCTION = `# Tolerances
 
 Idemproof injects faults, so a correct service returns errors too. A server error or a timeout fails a run unless recorded
-evidence explains it. After each scenario that disturbs an environment, every replica must serve fresh operations again
+evidence explains it. After each scenario that injects a fault, every replica must serve fresh operations again
 (\`service-recovers\`).
 
 ## Explanations

@@ -1,4 +1,4 @@
-/** A long list of texts made short without a loss: equal neighbours are counted, and of a series its ends are shown. */
+/** Shortens a long list of texts without loss: it counts equal neighbours, and shows only the ends of a series. */
 
 /** Fewer repetitions are not yet a series. */
 const REPETITIONS_MIN = 3;

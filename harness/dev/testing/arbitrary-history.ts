@@ -70,7 +70,7 @@ export interface Emphasis {
   readonly outcome?: fc.Arbitrary<Outcome>;
 }
 
-/** Most attempts use one key, with plain requests and few different answers. */
+/** Most attempts use one key, with plain requests and few different responses. */
 export const onOneKey = {
   sketch: fc.record({
     operation: fc.constantFrom("one", "one", "one", "two"),

@@ -1,6 +1,6 @@
 /**
  * Small random histories of takeovers: a fault holds up the attempt with the key, others are told to wait or are served
- * by another replica, and the books are read. Histories that are random in every part would hardly ever show a
+ * by another replica, and the database is read. Histories that are random in every part would hardly ever show a
  * takeover.
  */
 import fc from "fast-check";

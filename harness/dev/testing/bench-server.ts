@@ -12,18 +12,18 @@ export interface BenchServerOptions {
   readonly slowMs?: number;
   /** It acknowledges every n-th order, but does not execute it. */
   readonly losesEvery?: number;
-  /** At this order it stops answering all clients once, for this time. */
+  /** At this order it stops responding to all clients once, for this time. */
   readonly stalls?: { readonly atOrder: number; readonly ms: number };
   /** It handles orders one after another, and each takes this time. */
   readonly oneByOneMs?: number;
   readonly hasBaseline?: boolean;
-  /** It cuts the connection of every n-th request instead of answering. */
+  /** It cuts the connection of every n-th request instead of responding. */
   readonly cutsEvery?: number;
   /** It refuses every n-th first use, after this time. */
   readonly refuses?: { readonly every: number; readonly afterMs: number };
-  /** It answers every n-th conflict only when the key holder has its answer. */
+  /** It sends every n-th conflict only when the key holder has its response. */
   readonly delaysConflictEvery?: number;
-  /** It writes the effect of every n-th order a second time, this long after the answer. */
+  /** It writes the effect of every n-th order a second time, this long after the response. */
   readonly doubles?: { readonly every: number; readonly afterMs: number };
   /** It ignores the header of slow requests. */
   readonly ignoresSlow?: boolean;

@@ -18,9 +18,9 @@ export interface SketchedRound {
 
 export const LOST: Sent = { disturbance: "lost", answer: "unanswered", status: null };
 
-/** Two undisturbed starts with `usual` equal operations each, and then the rounds. A request is a success by default. */
+/** Two fault-free starts with `usual` equal operations each, and then the rounds. A request is a success by default. */
 export function clientSketch(rounds: readonly SketchedRound[], usual = 1): ClientHistory {
-  const calm = [1, 2].map((start) => ({
+  const faultFree = [1, 2].map((start) => ({
     sent: Array.from({ length: usual }, (_, index) => ({ key: `calm-${start}-${index}` })),
   }));
   return {
@@ -37,8 +37,8 @@ export function clientSketch(rounds: readonly SketchedRound[], usual = 1): Clien
       levels: {},
       scenarios: [UNDISTURBED, "faulty"].map((id) => ({ id, title: id, requirement: "" })),
     },
-    rounds: [...calm, ...rounds].map((round, number) =>
-      roundOf(round, number, number < calm.length ? UNDISTURBED : "faulty"),
+    rounds: [...faultFree, ...rounds].map((round, number) =>
+      roundOf(round, number, number < faultFree.length ? UNDISTURBED : "faulty"),
     ),
     durationMs: 0,
     reasons: [],

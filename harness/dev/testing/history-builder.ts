@@ -10,13 +10,13 @@ import { historyOf } from "../../recording/history-builder.ts";
 
 export const SCENARIO = "tested";
 
-/** An answer with a JSON body. */
+/** A response with a JSON body. */
 export function answer(status: number, body: unknown = {}, headers: Headers = {}): Outcome {
   const text = JSON.stringify(body);
   return { kind: "responded", status, headers, body: { text, bytes: Buffer.byteLength(text) } };
 }
 
-/** The same answer in another spelling, as from a store that keeps JSON as a value and not as text. */
+/** The same response serialized differently, as from a store that keeps JSON as a value and not as text. */
 export function respelled(outcome: Outcome): Outcome {
   if (outcome.kind !== "responded") return outcome;
   const text = outcome.body.text.replaceAll(/([:,])/g, "$1 ");
@@ -25,7 +25,7 @@ export function respelled(outcome: Outcome): Outcome {
 
 export const lost: Outcome = { kind: "indeterminate", reason: "reset" };
 
-/** When a sketch ends, and its books are read for the last time. */
+/** When a sketch ends, and its database is read for the last time. */
 const LAST_MS = 1_000;
 
 export interface FaultSketch {
@@ -96,7 +96,7 @@ export class HistorySketch {
     return this;
   }
 
-  /** For columns of the effects: where the answer shows them. */
+  /** For columns of the effects: where the response shows them. */
   answers(columns: Readonly<Record<string, string>>): this {
     this.#response = columns;
     return this;
@@ -191,14 +191,14 @@ export class HistorySketch {
     return this;
   }
 
-  /** A reading of the books during the scenario. `from`: when it began. */
+  /** A reading of the database during the scenario. `from`: when it began. */
   observed(at: number, effects: readonly Effect[], records: readonly KeyRecord[] = [], from: number = at): this {
     const books = { effects, records, quiet: false, failure: null };
     this.#events.push({ type: "observed", at: at * 1000, from: from * 1000, scenario: SCENARIO, books });
     return this;
   }
 
-  /** The last reading of the books. Without it, the effects are unknown. */
+  /** The last reading of the database. Without it, the effects are unknown. */
   books(
     effects: readonly Effect[],
     { quiet = true, records = [] }: { quiet?: boolean; records?: readonly KeyRecord[] } = {},
@@ -207,7 +207,9 @@ export class HistorySketch {
     return this;
   }
 
-  /** What one plain request of `create` adds up to, and what the last reading of the books shows of each operation. */
+  /**
+   * What one plain request of `create` adds up to, and what the last reading of the database shows of each operation.
+   */
   totals(plain: Readonly<Record<string, string>>, last: readonly Effect[]): this {
     this.#groundTruth = { ...this.#groundTruth, totals: true };
     this.#plainTotals = plain;
@@ -269,7 +271,7 @@ export class HistorySketch {
   }
 }
 
-/** `operation`: the reference in the books. */
+/** `operation`: the marker in the database. */
 export function effect(operation: string, columns: Readonly<Record<string, string>> = {}): Effect {
   return { operation, columns };
 }

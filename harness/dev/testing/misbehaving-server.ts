@@ -1,7 +1,7 @@
 /**
  * A target that keeps its promises at first, and then misbehaves: `misbehaving-server.js BEHAVIOUR [AFTER]`. AFTER is
  * the number of correct orders, or `start` to misbehave even before the first one. It is one process, and shows its
- * books at GET /ledger.
+ * effects at GET /ledger.
  */
 import { spawn } from "node:child_process";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
@@ -55,10 +55,10 @@ const misbehaviours: Readonly<Record<string, Misbehave>> = {
 const [behaviour = "none", after = "0"] = process.argv.slice(2);
 const misbehave = misbehaviours[behaviour];
 const ledger: { readonly operation: string; readonly caller: string }[] = [];
-/** Key records. Each is written a moment after its answer, with a state that the target file must name. */
+/** Key records. Each is written a moment after its response, with a state that the target file must name. */
 const records: { readonly key: string; readonly state: string }[] = [];
 const RECORDED_AFTER_MS = 200;
-const answers = new Map<string, { readonly fingerprint: string; readonly text: string }>();
+const responses = new Map<string, { readonly fingerprint: string; readonly text: string }>();
 let orders = 0;
 /** Time after the last order. */
 const LEAVES_AFTER_MS = 200;
@@ -100,7 +100,7 @@ async function serve(request: IncomingMessage, response: ServerResponse): Promis
   const key = request.headers["idempotency-key"];
   if (typeof key !== "string" || key === "") return answer(response, 400, { error: "a key is needed" });
   const scope = JSON.stringify([caller, request.url, key]);
-  const known = answers.get(scope);
+  const known = responses.get(scope);
   if (known) {
     if (known.fingerprint !== text) return answer(response, 422, { error: "another order has this key" });
     return send(response, 201, known.text, { "idempotency-replayed": "true" });
@@ -108,12 +108,12 @@ async function serve(request: IncomingMessage, response: ServerResponse): Promis
   const { reference } = JSON.parse(text) as { reference: string };
   ledger.push({ operation: reference, caller });
   const made = JSON.stringify({ id: ledger.length });
-  answers.set(scope, { fingerprint: text, text: made });
+  responses.set(scope, { fingerprint: text, text: made });
   send(response, 201, made);
   setTimeout(() => records.push({ key, state: "done" }), RECORDED_AFTER_MS);
 }
 
-/** Repeats its secrets in answers and logs, like a careless debug mode. */
+/** Repeats its secrets in responses and logs, like a careless debug mode. */
 function echo(caller: string, text: string, response: ServerResponse): void {
   const { reference } = JSON.parse(text) as { reference: string };
   ledger.push({ operation: reference, caller });

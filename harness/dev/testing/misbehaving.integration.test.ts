@@ -48,7 +48,7 @@ async function runCommand(behaviour: string, ...args: readonly string[]): Promis
   const stretch = Math.max(1, Number(/timeout (\d+) s/.exec(ran.stderr)?.[1] ?? 0) / 10);
   expect(performance.now() - began).toBeLessThan(RUN_WITHIN_MS * stretch);
   expect(`${ran.stdout}${ran.stderr}`).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m);
-  expect(ran.stderr).not.toContain("bug of idemproof");
+  expect(ran.stderr).not.toContain("bug in Idemproof");
   return ran;
 }
 
@@ -83,11 +83,11 @@ describe.concurrent("a target that", () => {
   const lost = "the target was lost in mid-run: the target no longer responds";
 
   // The longest test comes first, because it mostly waits.
-  test("stops answering during a run ends the run well within a minute, with the default timeout", async () => {
+  test("stops responding during a run ends the run well within a minute, with the default timeout", async () => {
     const { code, stdout } = await runCommand("silent");
     expect(stdout).toContain(`because ${lost}`);
     expect(stdout).not.toMatch(/^PASS/m);
-    // Duplicates without an answer may also be a violation.
+    // Duplicates without a response may also be a violation.
     expect([1, 3]).toContain(code);
   });
 
@@ -144,13 +144,13 @@ describe.concurrent("a target that", () => {
     "%s during a run ends the run, which does not pass",
     async (behaviour) => {
       const judgement = await runHere(behaviour, MID_RUN, await loadScenarios(["duplicates-at-once"]));
-      // Duplicates without an answer may also be a violation.
+      // Duplicates without a response may also be a violation.
       expect(["inconclusive", "fail"]).toContain((judgement as Judgement).result);
       expect((judgement as Judgement).reasons.join("\n")).toContain(lost);
     },
   );
 
-  test("ends after its last answer makes the run inconclusive, although no answer is missing", async () => {
+  test("ends after its last response makes the run inconclusive, although no response is missing", async () => {
     const judgement = await runHere("leaves", MID_RUN, await loadScenarios(["duplicates-at-once"]));
     expect(judgement).toMatchObject({ result: "inconclusive" });
     expect((judgement as Judgement).reasons.join("\n")).toContain("the target was lost in mid-run: replica 0 ended");

@@ -1,5 +1,5 @@
 /**
- * What answers mean to brute-force checkers, written from the text of the contract. It shares no code with the judge,
+ * What responses mean to brute-force checkers, written from the text of the contract. It shares no code with the judge,
  * so that the two can disagree. It is only for the histories of `arbitrary-history.ts`, in which 201 is a success, 400
  * refuses an invalid request, and patterns consist of a status.
  */
@@ -33,8 +33,8 @@ export function toldOtherPayload({ mismatch }: Contract, one: Recorded): boolean
 
 /**
  * Can a status that means "in flight" mean something else here? `same`: all attempts with the same key text. The
- * contract may not document the answers to other payloads and other users of a key, and never does so for keys that are
- * too old.
+ * contract may not document the responses to other payloads and other users of a key, and never does so for keys that
+ * are too old.
  */
 export function mayMeanOtherwise(contract: Contract, one: Recorded, same: readonly Recorded[]): boolean {
   const differ = (["caller", "endpoint", "query"] as const).filter((dimension) =>
@@ -48,7 +48,7 @@ export function mayMeanOtherwise(contract: Contract, one: Recorded, same: readon
   return (!isOne && isUndocumented) || (isOld && JSON.stringify(contract.afterRetention) !== '["new"]');
 }
 
-/** Neither a lost lease nor a fault can explain its answer. */
+/** Neither a lost lease nor a fault can explain its response. */
 export function wasUndisturbed(history: History, one: Recorded): boolean {
   return !outlasted(history.contract, one) && faultsOver(history, one).length === 0;
 }
@@ -71,12 +71,12 @@ export function saidIn(one: Recorded): string {
   return bodyOf(one).replaceAll(" ", "");
 }
 
-/** Are the answers equal, apart from their spelling? */
+/** Are the responses equal, apart from their spelling? */
 export function sameResponse({ replay }: Contract, one: Recorded, other: Recorded): boolean {
   return statusOf(one) === statusOf(other) && (replay.body === "current-state" || saidIn(one) === saidIn(other));
 }
 
-/** Are the answers equal, byte for byte if the contract promises it? */
+/** Are the responses equal, byte for byte if the contract promises it? */
 export function sameBytes(contract: Contract, one: Recorded, other: Recorded): boolean {
   return (
     sameResponse(contract, one, other) && (contract.replay.body === "current-state" || bodyOf(one) === bodyOf(other))
@@ -195,7 +195,7 @@ function mayReach(
   return replica === one.attempt.replica || isPlaced || withItsKey.some((other) => wasCaught(window, other));
 }
 
-/** It was in flight on the replica when the fault struck. */
+/** It was in flight on the replica when the fault fired. */
 function wasCaught({ replica, from }: FaultWindow, { attempt, invokedAt, completedAt }: Recorded): boolean {
   return attempt.replica === replica && invokedAt < from && completedAt > from;
 }

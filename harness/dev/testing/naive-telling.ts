@@ -1,8 +1,8 @@
-/** For brute-force checkers: whether equal bodies prove one answer. It shares no code with the judge. */
+/** For brute-force checkers: whether equal bodies prove one response. It shares no code with the judge. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { groupOf, idOf, ownerOfAll, saidIn, scopes, succeeded } from "./naive.ts";
 
-/** Did all keys with the same request get different answers? */
+/** Did all keys with the same request get different responses? */
 export function areDistinguishable(history: History, a: Recorded): boolean {
   const said = (one: Recorded): string => (idOf(one) === one.attempt.reference ? "" : idOf(one));
   const alike = new Map<string, string>();
@@ -16,7 +16,7 @@ export function areDistinguishable(history: History, a: Recorded): boolean {
   return alike.size >= 2 && new Set(alike.values()).size === alike.size;
 }
 
-/** Does every acknowledged operation with this reference have an effect? */
+/** Does every acknowledged operation with this marker have an effect? */
 export function tookEffect({ effects, attempts }: History, { attempt: { reference } }: Recorded): boolean {
   const acknowledged = attempts.filter((one) => succeeded(one) && one.attempt.reference === reference);
   const needed = new Set(acknowledged.map(({ attempt }) => attempt.operation)).size;

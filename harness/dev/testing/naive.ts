@@ -1,13 +1,13 @@
 /**
  * What brute-force checkers need to know about a history, computed in the simplest way. It shares no code with the
- * judge, so that the two can disagree. It is only for sketches, whose answers are known by their status.
+ * judge, so that the two can disagree. It is only for sketches, whose responses are known by their status.
  */
 import type { History, Recorded } from "../../model/run/history.ts";
 
 type Scope = "caller" | "endpoint" | "query";
 export const scopes: readonly Scope[] = ["caller", "endpoint", "query"];
 
-/** The status of the answer, or 0 if there is none. */
+/** The status of the response, or 0 if there is none. */
 export function statusOf({ outcome }: Recorded): number {
   return outcome.kind === "responded" ? outcome.status : 0;
 }
@@ -49,7 +49,7 @@ export function groupOf({ attempts }: History, { attempt: one }: Recorded): read
   );
 }
 
-/** Was it answered (or at least sent) before the target may forget the first attempt's record? */
+/** Did it get a response (or at least sent) before the target may forget the first attempt's record? */
 export function inTime({ contract: { retentionMs } }: History, first: Recorded, recorded: Recorded): boolean {
   if (retentionMs === "undocumented") return true;
   const end = recorded.completedAt === Infinity ? recorded.invokedAt : recorded.completedAt;
@@ -90,7 +90,7 @@ export function hasKeyToItself(history: History, one: Recorded): boolean {
 }
 
 /**
- * Was its reference sent with a key that may belong to another reference, too, so that all get the answer to that one?
+ * Was its marker sent with a key that may also belong to another marker, so that all get the response for that marker?
  */
 export function mayShowAnother({ attempts, contract }: History, one: Recorded): boolean {
   const { fingerprint, mismatch, scope, key } = contract;
@@ -117,8 +117,8 @@ export function mayShowAnother({ attempts, contract }: History, one: Recorded): 
 }
 
 /**
- * How many different requests have this reference, if the target distinguishes two of them whenever its contract does
- * not forbid it.
+ * How many different requests have this marker, if the target distinguishes two of them whenever its contract does not
+ * forbid it.
  */
 export function requestsOf({ attempts, operations, contract }: History, reference: string): number {
   const { fingerprint, mismatch, scope } = contract;
@@ -154,7 +154,7 @@ export function requestsOf({ attempts, operations, contract }: History, referenc
   return seen.reduce((sum, { requests }) => sum + Math.max(1, requests.size), 0);
 }
 
-/** May the target have forgotten the key of an operation with this reference before its last attempt? */
+/** May the target have forgotten the key of an operation with this marker before its last attempt? */
 export function isForgotten(history: History, reference: string): boolean {
   const operations = history.operations.filter((one) => one.reference === reference);
   const attempts = history.attempts.filter(({ attempt }) => attempt.reference === reference);

@@ -68,7 +68,7 @@ const charge: Endpoint = {
   isDownstream: true,
 };
 
-/** The reference target with everything that the lab can add to it, in a run of ordinary length with few rounds. */
+/** The reference target with everything that Idemproof can add to it, in a run of ordinary length with few rounds. */
 export const richTarget: TargetFacts = {
   seed: 1,
   rounds: 2,
@@ -97,7 +97,7 @@ export const richTarget: TargetFacts = {
   contract: { ...strict, retentionMs: 7_000, leaseMs: 1_000 },
 };
 
-/** A service of one operation that the harness starts, with a database and a slow handler, in a quick run. */
+/** A service of one operation that Idemproof starts, with a database and a slow handler, in a quick run. */
 export const smallTarget: TargetFacts = {
   ...richTarget,
   seesStatements: true,

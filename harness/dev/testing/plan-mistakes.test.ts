@@ -33,13 +33,13 @@ test.each<[string, Step[], TargetFacts?]>([
     "hang at claimed: another fault waits at the same place of one",
     [during({ fault: "throw", at: atClaim }, during({ fault: "hang", at: atClaim }, send(one)))],
   ],
-  ["throw: cannot strike this target", [during({ fault: "throw" }, send(one))]],
+  ["throw: cannot be injected into this target", [during({ fault: "throw" }, send(one))]],
   [
-    "kill-replica: cannot strike this target",
+    "kill-replica: cannot be injected into this target",
     [during({ fault: "kill-replica" }, { do: "join" })],
     { ...richTarget, canKill: false },
   ],
-])("of a broken plan it is said: %s", (mistake, steps, facts = richTarget) => {
+])("a broken plan gets the message: %s", (mistake, steps, facts = richTarget) => {
   expect(mistakesIn(steps, facts)).toContain(mistake);
 });
 

@@ -1,4 +1,4 @@
-/** What is wrong with a plan, whatever its scenario is about: rules that the player relies on and does not check. */
+/** What is wrong with a plan, whatever its scenario is about: rules that the runner relies on and does not check. */
 
 import type { FaultStep } from "../../model/run/fault.ts";
 import { phaseOfCall } from "../../model/run/outbound.ts";
@@ -8,7 +8,7 @@ import type { TargetFacts } from "./plan-contexts.ts";
 
 type During = Extract<Step, { do: "during" }>;
 
-/** What these end or remove is felt afterwards, so they may have no steps. */
+/** These faults have their effect afterwards, so they may have no steps. */
 const RESTARTS: readonly FaultStep["fault"][] = [
   "kill-replica",
   "stop-replica",
@@ -52,7 +52,7 @@ function notOffered(attempt: AttemptPlan, facts: TargetFacts): readonly string[]
     "slow handler": condition !== "slow" || endpoint.slowMs !== null,
     "failing handler": condition !== "fails" || endpoint.canFail || endpoint.delivery !== null,
     "other query": !attempt.withQuery || endpoint.query !== null,
-    "large answer": !attempt.large || endpoint.hasLarge,
+    "large response": !attempt.large || endpoint.hasLarge,
     "other credential": (attempt.credential ?? -1) < (facts.credentials[attempt.caller] ?? 0),
     "client link": !attempt.throughLink || facts.links.client === "there",
     [`payload ${JSON.stringify(payload)}`]: payload === undefined || offersPayload(endpoint, payload),
@@ -86,7 +86,7 @@ function offersVariation({ variations, texts }: Endpoint, field: string, name: V
   return isNamed || (texts.includes(field) && /long/.test(name));
 }
 
-/** An operation is one thing that one client wants: its attempts share endpoint, caller, reference, and query. */
+/** An operation is one thing that one client wants: its attempts share endpoint, caller, marker, and query. */
 function withSeveralMeanings(attempts: readonly AttemptPlan[]): readonly string[] {
   const meanings = new Map<string, string>();
   return attempts.flatMap(({ operation, endpoint, caller, reference, withQuery }) => {
@@ -98,8 +98,8 @@ function withSeveralMeanings(attempts: readonly AttemptPlan[]): readonly string[
 }
 
 /**
- * A burst that has to overlap is repeated under fresh names, which works only if nothing in it was sent before. Once a
- * fault was at work, a race for a key that its holder left is worth something too.
+ * A burst that must overlap is repeated under new names, which works only if none of its attempts was sent before.
+ * After a fault, a race for an abandoned key is useful too.
  */
 function sentBeforeTheirRace(steps: readonly Step[]): readonly string[] {
   const sent = new Set<string>();
@@ -119,7 +119,7 @@ function emptySteps(steps: readonly Step[]): readonly string[] {
   });
 }
 
-/** `around`: the faults that are already at work or armed. */
+/** `around`: the faults that are already active or armed. */
 function faultMistakes(steps: readonly Step[], facts: TargetFacts, around: readonly FaultStep[]): readonly string[] {
   return steps.flatMap((step) => {
     const inside = step.do === "during" ? [...around, step.fault] : around;
@@ -142,11 +142,11 @@ function mistakesOf({ fault, steps }: During, facts: TargetFacts, around: readon
     ...(at && endpoint && !phasesOf(endpoint).includes(at.phase)
       ? [`${place}: ${endpoint.name} has no such phase`]
       : []),
-    // At one pass of a phase the target is told one thing.
+    // The target gets only one instruction for each pass of a phase.
     ...(at && around.some((other) => JSON.stringify(other.at) === JSON.stringify(at))
       ? [`${place}: another fault waits at the same place of ${fired}`]
       : []),
-    ...(canInject(fault, facts) ? [] : [`${place}: cannot strike this target`]),
+    ...(canInject(fault, facts) ? [] : [`${place}: cannot be injected into this target`]),
   ];
 }
 

@@ -1,6 +1,7 @@
 /**
  * A plan as text, one line for each step, so that a review shows what a change does to plans. What is usual is left
- * out: the target's first operation, its first caller, replicas in turn, a key and a reference of the operation's own.
+ * out: the target's first operation, its first caller, replicas in turn, and a separate key and marker for each
+ * operation.
  */
 import type { FaultStep } from "../../model/run/fault.ts";
 import type { AttemptPlan, Plan, Step } from "../../model/run/scenario.ts";
@@ -147,18 +148,18 @@ function aboutText(attempt: AttemptPlan, { endpoints, callers }: TargetFacts): s
     ...(caller === callers[0] ? [] : [`by ${caller}`]),
     ...(key === undefined ? [] : [keyText(key)]),
     ...(malformed === undefined ? [] : [`malformed: ${malformed}`]),
-    ...(reference === undefined ? [] : [`reference of ${reference}`]),
+    ...(reference === undefined ? [] : [`marker of ${reference}`]),
     ...(payload === undefined ? [] : [payloadText(payload)]),
     ...(attempt.withQuery ? ["with query"] : []),
     ...(attempt.forged ? [`forged ${attempt.forged.join(", ")}`] : []),
     ...(attempt.credential === undefined ? [] : [`credential ${attempt.credential + 2}`]),
-    ...(attempt.large ? ["large answer"] : []),
+    ...(attempt.large ? ["large response"] : []),
     ...(condition === undefined ? [] : [condition]),
     ...(replica === undefined ? [] : [`replica ${replica}`]),
     ...(attempt.afterJob ? ["after its job"] : []),
     ...(attempt.throughLink ? ["through link"] : []),
     ...(abortAfterMs === undefined ? [] : [`aborts after ${abortAfterMs} ms`]),
-    ...(attempt.patientUntilStruck ? ["once struck"] : []),
+    ...(attempt.patientUntilStruck ? ["once fired"] : []),
   ];
   return parts.length === 0 ? "" : ` (${parts.join(", ")})`;
 }

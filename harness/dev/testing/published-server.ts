@@ -1,6 +1,6 @@
 /**
- * An order API that keeps its keys as a publisher's page says. The page is given as rules, so that one server stands for
- * all publishers, and a changed rule is a broken promise. It shows its books at GET /ledger.
+ * An order API that keeps its keys as a publisher's page says. The page is given as rules, so that one server stands
+ * for all publishers, and a changed rule is a broken promise. It shows its effects at GET /ledger.
  */
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from "node:http";
@@ -23,7 +23,7 @@ export interface Page {
   readonly isQuoted?: boolean;
   /** Longer keys are refused. */
   readonly longest?: number;
-  /** The answer to a request without a key. Default: it is executed. */
+  /** The response to a request without a key. Default: it is executed. */
   readonly missing?: Response;
   /** The key as the store knows it. Default: as sent. */
   readonly storedKey?: (key: string) => string;
@@ -31,13 +31,13 @@ export interface Page {
   readonly refusesOtherCallers?: boolean;
   /** What of a request must be the same. Default: nothing. */
   readonly compares?: "payload" | "bytes";
-  /** The answer to another payload, or to another route. */
+  /** The response to another payload, or to another route. */
   readonly mismatch?: Response;
-  /** The answer while the first request is at work. Default: the duplicate waits. */
+  /** The response while the first request is in progress. Default: the duplicate waits. */
   readonly inFlight?: Response;
-  /** Which first answers are kept. Others leave the key free. Default: successes. */
+  /** Which first responses are kept. Others leave the key free. Default: successes. */
   readonly keeps?: (status: number) => boolean;
-  /** The answer to a retry, made from the first answer. Default: the same. */
+  /** The response to a retry, made from the first response. Default: the same. */
   readonly replay?: (first: Response) => Response;
 }
 

@@ -1,4 +1,4 @@
-/** How servers may react to a whole request, and the outcome that every client of the harness must report. */
+/** How servers may react to a whole request, and the outcome that every client of Idemproof must report. */
 import type { Socket } from "node:net";
 import { gzipSync } from "node:zlib";
 import type { HttpRequest } from "../../model/target/operation.ts";
@@ -16,21 +16,21 @@ export const created = { kind: "responded", status: 201, body: { text: "{}", byt
 export const indeterminate = (reason: string) => ({ kind: "indeterminate", reason });
 
 export const answers: readonly [name: string, reply: (socket: Socket) => unknown, outcome: object][] = [
-  ["an answer on a connection that stays open", (socket) => socket.write(CREATED), created],
-  ["an answer and an end", (socket) => socket.end(CREATED), created],
-  ["an answer byte by byte", (socket) => byteByByte(socket, CREATED), created],
+  ["a response on a connection that stays open", (socket) => socket.write(CREATED), created],
+  ["a response and an end", (socket) => socket.end(CREATED), created],
+  ["a response byte by byte", (socket) => byteByByte(socket, CREATED), created],
   [
-    "an answer that ends with its connection",
+    "a response that ends with its connection",
     (socket) => socket.end("HTTP/1.0 200 OK\r\n\r\nall"),
     { status: 200, body: { text: "all", bytes: 3 } },
   ],
   [
-    "an answer without a body",
+    "a response without a body",
     (socket) => socket.write("HTTP/1.1 204 No Content\r\n\r\n"),
     { status: 204, body: { text: "", bytes: 0 } },
   ],
   [
-    "a chunked answer",
+    "a chunked response",
     (socket) => socket.write(`${CHUNKED}2\r\n{}\r\n0\r\n\r\n`),
     { status: 200, body: { text: "{}", bytes: 2 } },
   ],
@@ -50,7 +50,7 @@ export const answers: readonly [name: string, reply: (socket: Socket) => unknown
       ),
     created,
   ],
-  ["garbage after the answer", (socket) => socket.write(`${CREATED}garbage`), created],
+  ["garbage after the response", (socket) => socket.write(`${CREATED}garbage`), created],
   [
     "repeated headers",
     (socket) => socket.write(`HTTP/1.1 200 OK\r\nX-A: 1\r\nx-a: 2\r\ncontent-length: 0\r\n\r\n`),
@@ -68,7 +68,7 @@ export const answers: readonly [name: string, reply: (socket: Socket) => unknown
     indeterminate("closed"),
   ],
   ["a reset", (socket) => socket.resetAndDestroy(), indeterminate("reset")],
-  ["a close without an answer", (socket) => socket.end(), indeterminate("closed")],
+  ["a close without a response", (socket) => socket.end(), indeterminate("closed")],
   ["a close within the headers", (socket) => socket.end("HTTP/1.1 200 OK\r\ncontent-"), indeterminate("closed")],
   [
     "an end before the promised length",

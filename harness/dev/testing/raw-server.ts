@@ -1,5 +1,5 @@
 /**
- * A TCP server that answers with exactly the bytes of a test, whether or not they are correct HTTP. It keeps what it
+ * A TCP server that responds with exactly the bytes of a test, whether or not they are correct HTTP. It keeps what it
  * received, and knows which connections are open.
  */
 import { once } from "node:events";
@@ -22,7 +22,7 @@ export class RawServer implements AsyncDisposable {
   readonly #open = new Set<Socket>();
 
   private constructor(onData: OnData) {
-    // Like real servers, it answers clients that have finished sending.
+    // Like real servers, it responds to clients that have finished sending.
     this.#server = createServer({ allowHalfOpen: true }, (socket) => this.#accept(socket, onData));
   }
 

@@ -29,7 +29,7 @@ export interface Race {
 
 let keys = 0;
 
-/** Runs the floor of two equal requests, until one of its interleavings has not exactly one effect. */
+/** Runs the minimum set of interleavings of two equal requests, until one of them does not have exactly one effect. */
 export async function floorOf({ requestsFor, effectsOf, catalogue = EMPTY_CATALOGUE, blockersOf }: Race) {
   const search = new InterleavingSearch("at-start");
   const coverage = new InterleavingCoverage(() => catalogue);

@@ -1,4 +1,7 @@
-/** A server that speaks PostgreSQL's protocol and answers as a script says, and a client that reaches it through a gate. */
+/**
+ * A server that speaks PostgreSQL's protocol and responds as a script says, and a client that reaches it through a
+ * store proxy.
+ */
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { StoreProxy } from "../../store-proxy/store-proxy.ts";
@@ -16,12 +19,12 @@ export class ScriptedPostgres implements AsyncDisposable {
   readonly #responses: (one: Message) => readonly Buffer[];
   #port = 0;
 
-  private constructor(answers: (one: Message) => readonly Buffer[]) {
-    this.#responses = answers;
+  private constructor(responses: (one: Message) => readonly Buffer[]) {
+    this.#responses = responses;
   }
 
-  static async start(answers: (one: Message) => readonly Buffer[]): Promise<ScriptedPostgres> {
-    const postgres = new ScriptedPostgres(answers);
+  static async start(responses: (one: Message) => readonly Buffer[]): Promise<ScriptedPostgres> {
+    const postgres = new ScriptedPostgres(responses);
     postgres.#server.listen(0, "127.0.0.1");
     await once(postgres.#server, "listening");
     const address = postgres.#server.address();
@@ -48,7 +51,7 @@ export class ScriptedPostgres implements AsyncDisposable {
     for (const socket of this.#sockets) socket.end();
   }
 
-  /** The same without a farewell, as after a statement that came too late. */
+  /** The same without a closing message, as after a statement that came too late. */
   resetSessions(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy();
   }

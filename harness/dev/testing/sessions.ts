@@ -1,4 +1,4 @@
-/** Sessions of callers whose headers stand in the target file. */
+/** Sessions of callers whose headers are in the target file. */
 
 import type { Target } from "../../model/target/target.ts";
 import { CallerSessions } from "../../runner/caller-sessions.ts";

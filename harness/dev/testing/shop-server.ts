@@ -13,11 +13,11 @@ export interface ShopRequest {
 }
 
 export interface Shop {
-  /** Executes a request. It may return the body of the answer. */
+  /** Executes a request. It may return the body of the response. */
   readonly execute?: (request: ShopRequest) => Promise<object | undefined>;
   readonly onRetry?: (request: ShopRequest) => Promise<unknown>;
   readonly ignoresKeys?: boolean;
-  /** It answers 202, and the job is done at the second question. */
+  /** It responds with 202, and the job is done at the second poll. */
   readonly finishesLater?: boolean;
 }
 

@@ -4,11 +4,11 @@ export interface ServerChoices {
   readonly expiry: "exact" | "when-cleaned";
   /** After a failure before any effect, the key still belongs to its payload, or it is like new. */
   readonly released: "remembers-payload" | "forgets";
-  /** The answer to another payload while the first request is in flight. */
+  /** The response to another payload while the first request is in flight. */
   readonly mismatchInFlight: "mismatch" | "conflict";
-  /** A duplicate in flight is refused with a conflict, or waits for the answer. */
+  /** A duplicate in flight is refused with a conflict, or waits for the response. */
   readonly duplicates: "conflict" | "held";
-  /** An invalid request claims its key and its answer is stored, or it is refused before the key is read. */
+  /** An invalid request claims its key and its response is stored, or it is refused before the key is read. */
   readonly invalid: "stored" | "refused-first";
   /** After its client has hung up, a handler goes on, or stops and keeps its claim. */
   readonly hungUp: "goes-on" | "dropped";

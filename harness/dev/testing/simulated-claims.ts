@@ -1,5 +1,5 @@
 /**
- * How the simulated server decides what a key allows: a claim, or an answer without one (a replay, a conflict, a
+ * How the simulated server decides what a key allows: a claim, or a response without one (a replay, a conflict, a
  * mismatch). Every access to the store is a statement of its own, so that anything can happen between two of them.
  */
 import type { Micros } from "../../model/target/operation.ts";
@@ -9,7 +9,7 @@ import type { SimulatedLedger } from "./simulated-ledger.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import type { Work } from "./simulated-request.ts";
 import { problem, REPLAYED_HEADER, withHeader } from "./simulated-responses.ts";
-import type { Claim, NewClaim, StoredAnswer, StoredRecord } from "./simulated-store.ts";
+import type { Claim, NewClaim, StoredRecord, StoredResponse } from "./simulated-store.ts";
 import { Condition, type Process, type VirtualTime } from "./virtual-time.ts";
 
 /** How often a duplicate that waits looks at its key. */
@@ -17,8 +17,8 @@ const LOOK_EVERY_MS = 15;
 const CONFLICT_AFTER_COMPLETION_MS = 150;
 const ABSURD_RETRY_AFTER_SECONDS = 86_400;
 
-/** An answer of null: the client has hung up, and the handler stops. */
-export type ClaimOrAnswer = { readonly claim: Claim } | { readonly answer: StoredAnswer | null };
+/** A response of null: the client has hung up, and the handler stops. */
+export type ClaimOrResponse = { readonly claim: Claim } | { readonly answer: StoredResponse | null };
 
 type Seen = { readonly seen: StoredRecord; readonly seenAt: Micros };
 
@@ -38,7 +38,7 @@ export class SimulatedClaims {
     this.#options = options;
   }
 
-  *claimOrAnswer(at: SimulatedReplica, work: Work): Process<ClaimOrAnswer> {
+  *claimOrResponse(at: SimulatedReplica, work: Work): Process<ClaimOrResponse> {
     for (;;) {
       if (this.isDropped(work)) return { answer: null };
       const result = yield* this.#claim(at, work);
@@ -64,16 +64,16 @@ export class SimulatedClaims {
     }
   }
 
-  /** The answer to a duplicate in flight. It promises to wait for the rest of the lease. */
-  conflict(leaseLeft: Micros): StoredAnswer {
+  /** The response to a duplicate in flight. It promises to wait for the rest of the lease. */
+  conflict(leaseLeft: Micros): StoredResponse {
     if (this.#has("duplicate-gets-server-error")) return problem(500, "internal-error");
     if (this.#has("duplicate-gets-made-up-success")) return { status: 201, headers: {}, body: "{}" };
     if (this.#has("conflict-undocumented")) return problem(425, "too-early");
-    const answer = problem(409, "request-in-flight");
-    if (this.#has("conflict-without-retry-after")) return answer;
+    const response = problem(409, "request-in-flight");
+    if (this.#has("conflict-without-retry-after")) return response;
     const isAbsurd = this.#has("conflict-with-absurd-retry-after");
     const seconds = isAbsurd ? ABSURD_RETRY_AFTER_SECONDS : Math.max(1, Math.ceil(leaseLeft / 1_000_000));
-    return withHeader(answer, "retry-after", String(Number.isFinite(seconds) ? seconds : 1));
+    return withHeader(response, "retry-after", String(Number.isFinite(seconds) ? seconds : 1));
   }
 
   /** The client has hung up, and the handler stops because of it. */
@@ -130,7 +130,7 @@ export class SimulatedClaims {
     });
   }
 
-  *#refuse(at: SimulatedReplica, work: Work, { body }: StoredRecord): Process<StoredAnswer> {
+  *#refuse(at: SimulatedReplica, work: Work, { body }: StoredRecord): Process<StoredResponse> {
     const answer = problem(422, "key-reused", this.#has("rejection-leaks") ? { first: body } : {});
     const { ledger } = this.#options;
     const { order } = work;
@@ -143,10 +143,10 @@ export class SimulatedClaims {
     return answer;
   }
 
-  #replay(answer: StoredAnswer | null): StoredAnswer {
-    if (answer === null) throw new Error("a completed record has an answer");
-    const { location: _, ...others } = answer.headers;
-    const kept = this.#has("original-headers-lost") ? { ...answer, headers: others } : answer;
+  #replay(response: StoredResponse | null): StoredResponse {
+    if (response === null) throw new Error("a completed record has a response");
+    const { location: _, ...others } = response.headers;
+    const kept = this.#has("original-headers-lost") ? { ...response, headers: others } : response;
     return this.#has("replay-unmarked") ? kept : withHeader(kept, REPLAYED_HEADER, "true");
   }
 

@@ -11,7 +11,7 @@ import type { SimulatedServer } from "./simulated-server.ts";
 import { type Process, Task, type VirtualTime } from "./virtual-time.ts";
 
 const TIMEOUT_MS = 10_000;
-/** Between the gate and the release, as in `burst.ts`. */
+/** The wait at the barrier before the release, as in `burst.ts`. */
 const SETTLE_MS = 3;
 
 export interface TimedOutcome {
@@ -65,7 +65,7 @@ export class SimulatedClient {
     return timed;
   }
 
-  /** The first of these counts: an answer, a lost message, the time limit, or the end that the plan asks for. */
+  /** The first of these counts: a response, a lost message, the time limit, or the end that the plan asks for. */
   #outcomeOf({ attempt, request, abortAfterMs }: BuiltAttempt): Task<Outcome> {
     const { time, server } = this.#options;
     const outcome = new Task<Outcome>();
@@ -81,10 +81,10 @@ export class SimulatedClient {
     const { pace } = this.#options;
     yield pace.network();
     if (this.#isLost()) return outcome.settle(this.#lost());
-    const answer = yield* handle();
-    if (answer === null) return;
+    const response = yield* handle();
+    if (response === null) return;
     yield pace.network();
-    outcome.settle(this.#isLost() ? this.#lost() : answer);
+    outcome.settle(this.#isLost() ? this.#lost() : response);
   }
 
   #isLost(): boolean {

@@ -10,7 +10,7 @@ export type Defect =
   | "claim-without-lease"
   /** A holder completes its operation although its claim was taken over. */
   | "takeover-without-fencing"
-  /** A holder whose claim was taken over has no effect, but overwrites the stored answer. */
+  /** A holder whose claim was taken over has no effect, but overwrites the stored response. */
   | "zombie-overwrites-answer"
   /** Of several requests that see an expired lease, each takes over the claim. */
   | "takeover-unconditional"
@@ -33,13 +33,13 @@ export type Defect =
   | "malformed-key-accepted"
   /** A request with the header that marks replays avoids the key layer. */
   | "marker-skips-key-layer"
-  /** A request with the header that marks replays gets it back, as if the answer were a replay. */
+  /** A request with the header that marks replays gets it back, as if the response were a replay. */
   | "marker-echoed"
   | "server-error-stored"
   | "validation-error-released"
   /** The failure that releases the key happens after the effect. */
   | "failure-after-effect"
-  /** The 422 for another payload replaces the stored answer. */
+  /** The 422 for another payload replaces the stored response. */
   | "rejection-overwrites-record"
   /** The 422 for another payload contains the first request. */
   | "rejection-leaks"
@@ -52,16 +52,16 @@ export type Defect =
   | "record-left-in-progress"
   | "original-headers-lost"
   | "replay-unmarked"
-  /** A key still counts as in flight for a while after its answer. */
+  /** A key still counts as in flight for a while after its response. */
   | "conflict-after-completion"
   | "conflict-without-retry-after"
   | "conflict-with-absurd-retry-after"
   /** A duplicate in flight gets a status that the contract does not name. */
   | "conflict-undocumented"
   | "duplicate-gets-server-error"
-  /** A duplicate in flight gets a success that is not the stored answer. */
+  /** A duplicate in flight gets a success that is not the stored response. */
   | "duplicate-gets-made-up-success"
-  /** A duplicate in flight gets no answer at all. */
+  /** A duplicate in flight gets no response at all. */
   | "duplicate-hangs";
 
 /** The defects of one server. A correct server has none. */

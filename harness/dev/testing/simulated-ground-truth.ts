@@ -1,9 +1,9 @@
-/** Reads the books of the simulated server like `probes/books.ts`: effects and key records at the same time. */
+/** Reads the ground truth of the simulated server as a real run does: effects and key records at the same time. */
 import type { GroundTruthReader } from "../../model/run/event.ts";
 import type { SimulatedServer } from "./simulated-server.ts";
 import type { Process, VirtualTime } from "./virtual-time.ts";
 
-/** The same values as in `probes/books.ts` and `run.ts`. */
+/** The same values as in a real run. */
 const QUIET_MS = 250;
 const QUIET_WITHIN_MS = 10_000;
 

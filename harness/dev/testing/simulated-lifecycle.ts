@@ -15,7 +15,7 @@ import type { Pace } from "./simulated-pace.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import { extraWorkMs, failsOnPurpose, isWellFormed, sentKeyOf, type Work, workOf } from "./simulated-request.ts";
 import { accepted, invalidOrder, problem, REPLAYED_HEADER, unavailable, withHeader } from "./simulated-responses.ts";
-import type { Claim, StoredAnswer } from "./simulated-store.ts";
+import type { Claim, StoredResponse } from "./simulated-store.ts";
 import { Condition, type Process } from "./virtual-time.ts";
 
 const WORK_MS = 20;
@@ -40,7 +40,7 @@ export class SimulatedLifecycle {
   }
 
   /** Returns null if the client has hung up and the handler has stopped. */
-  *answer(at: SimulatedReplica, request: HttpRequest, isHungUp: () => boolean): Process<StoredAnswer | null> {
+  *answer(at: SimulatedReplica, request: HttpRequest, isHungUp: () => boolean): Process<StoredResponse | null> {
     const key = sentKeyOf(request);
     if (key === null && !this.#has("missing-key-executes")) return problem(400, "key-missing");
     const avoidsKeyLayer = this.#has("marker-skips-key-layer") && isMarked(request);
@@ -50,19 +50,19 @@ export class SimulatedLifecycle {
     if (work.order === null && this.#options.choices.invalid === "refused-first") return invalidOrder();
     if (!this.#has("one-lock-for-all")) return yield* this.#claimAndExecute(at, work);
     yield* this.#takeLock();
-    const answer = yield* this.#claimAndExecute(at, work);
+    const response = yield* this.#claimAndExecute(at, work);
     this.#freeLock();
-    return answer;
+    return response;
   }
 
-  *#claimAndExecute(at: SimulatedReplica, work: Work): Process<StoredAnswer | null> {
-    const result = yield* this.#claims.claimOrAnswer(at, work);
-    const answer = "answer" in result ? result.answer : yield* this.#execute(at, work, result.claim);
-    if (answer === null || !this.#has("marker-echoed") || !isMarked(work.request)) return answer;
-    return withHeader(answer, REPLAYED_HEADER, "true");
+  *#claimAndExecute(at: SimulatedReplica, work: Work): Process<StoredResponse | null> {
+    const result = yield* this.#claims.claimOrResponse(at, work);
+    const response = "answer" in result ? result.answer : yield* this.#execute(at, work, result.claim);
+    if (response === null || !this.#has("marker-echoed") || !isMarked(work.request)) return response;
+    return withHeader(response, REPLAYED_HEADER, "true");
   }
 
-  *#execute(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredAnswer | null> {
+  *#execute(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredResponse | null> {
     const { ledger } = this.#options;
     const { order, request } = work;
     if (order === null) return yield* this.#settle(at, work, claim);
@@ -84,34 +84,34 @@ export class SimulatedLifecycle {
     else store.change(claim, { state: "failed_retryable" });
   }
 
-  *#settle(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredAnswer | null> {
-    const answer = yield* this.#complete(at, work, claim);
-    if (answer !== null) return answer;
-    // The new holder has finished, or soon will. This client gets the answer that a retry would get.
-    const again = yield* this.#claims.claimOrAnswer(at, work);
+  *#settle(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredResponse | null> {
+    const response = yield* this.#complete(at, work, claim);
+    if (response !== null) return response;
+    // The new holder has finished, or soon will. This client gets the response that a retry would get.
+    const again = yield* this.#claims.claimOrResponse(at, work);
     if ("answer" in again) return again.answer;
     yield* at.rowStatement(work, () => this.#release(at, again.claim));
     return this.#claims.conflict(0);
   }
 
   /**
-   * The effect and the answer become durable together, in one transaction. Returns null if another attempt has taken
+   * The effect and the response become durable together, in one transaction. Returns null if another attempt has taken
    * over the claim meanwhile.
    */
-  *#complete(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredAnswer | null> {
+  *#complete(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredResponse | null> {
     const { ledger } = this.#options;
     const { order } = work;
     const effect = yield* at.statement(() => (order === null ? null : ledger.effectOf(order)));
-    const answer = effect === null ? invalidOrder() : this.#accepted(effect);
+    const response = effect === null ? invalidOrder() : this.#accepted(effect);
     const isHeld = yield* at.rowStatement(claim, () => this.#lockHeld(at, claim));
     if (!isHeld && !this.#has("zombie-overwrites-answer")) return null;
-    if (!isHeld) return yield* at.rowStatement(claim, () => this.#overwrite(at, claim, answer));
+    if (!isHeld) return yield* at.rowStatement(claim, () => this.#overwrite(at, claim, response));
     yield* at.statement(() => {
       if (effect !== null && !this.#has("lost-effect")) ledger.add(effect);
-      this.#finish(at, work, claim, answer);
+      this.#finish(at, work, claim, response);
       at.store.unlock(claim);
     });
-    return answer;
+    return response;
   }
 
   #lockHeld({ store }: SimulatedReplica, claim: Claim): boolean {
@@ -122,12 +122,12 @@ export class SimulatedLifecycle {
     return isHeld;
   }
 
-  #overwrite({ store }: SimulatedReplica, claim: Claim, answer: StoredAnswer): StoredAnswer {
+  #overwrite({ store }: SimulatedReplica, claim: Claim, answer: StoredResponse): StoredResponse {
     store.change(claim, { answer });
     return answer;
   }
 
-  #finish({ store }: SimulatedReplica, work: Work, claim: Claim, answer: StoredAnswer): void {
+  #finish({ store }: SimulatedReplica, work: Work, claim: Claim, answer: StoredResponse): void {
     if (this.#has("record-left-in-progress") && work.order !== null) return;
     if (this.#has("validation-error-released") && work.order === null) {
       store.remove(claim);
@@ -136,7 +136,7 @@ export class SimulatedLifecycle {
     store.change(claim, { state: "completed", answer, completedAt: this.#now });
   }
 
-  *#executeWithoutKey(at: SimulatedReplica, request: HttpRequest): Process<StoredAnswer> {
+  *#executeWithoutKey(at: SimulatedReplica, request: HttpRequest): Process<StoredResponse> {
     const { ledger } = this.#options;
     const order = orderOf(request.body);
     if (order === null) return invalidOrder();
@@ -151,7 +151,7 @@ export class SimulatedLifecycle {
     yield* at.work(this.#options.pace.work(WORK_MS + extraWorkMs(request)));
   }
 
-  #accepted({ operation, columns }: Effect): StoredAnswer {
+  #accepted({ operation, columns }: Effect): StoredResponse {
     const isWrong = this.#has("wrong-amount-answered");
     const shown = isWrong ? { ...columns, amount: `${columns["amount"]}0` } : columns;
     return accepted({ operation, columns: shown }, this.#options.random.below(2 ** 32));

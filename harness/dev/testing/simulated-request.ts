@@ -1,4 +1,4 @@
-/** How the simulated server reads a request: its effective key, its fingerprint, and the wishes of the lab. */
+/** How the simulated server reads a request: its effective key, its fingerprint, and Idemproof's control headers. */
 import type { HttpRequest } from "../../model/target/operation.ts";
 import type { Behaviour } from "./simulated-defects.ts";
 import { canonicalBody, ORDER_FIELDS, type Order, orderOf } from "./simulated-order.ts";
@@ -13,7 +13,7 @@ export interface Work extends KeyIdentity {
   readonly fingerprint: string;
   /** Null: the body is not an order. */
   readonly order: Order | null;
-  /** The client no longer waits for the answer. */
+  /** The client no longer waits for the response. */
   readonly isHungUp: () => boolean;
 }
 
@@ -42,7 +42,7 @@ export function failsOnPurpose({ headers }: HttpRequest): boolean {
   return headers["lab-fail"] === "before-effect";
 }
 
-/** Extra time that the lab wants the handler to take. */
+/** Extra time that Idemproof asks the handler to take. */
 export function extraWorkMs({ headers }: HttpRequest): number {
   return Number(headers["lab-work-ms"] ?? 0);
 }

@@ -1,14 +1,14 @@
-/** The answers of the simulated server: as its store keeps them, and as it sends them. */
+/** The responses of the simulated server: as its store keeps them, and as it sends them. */
 import type { Effect } from "../../model/run/event.ts";
 import type { Micros, Responded } from "../../model/target/operation.ts";
-import type { StoredAnswer } from "./simulated-store.ts";
+import type { StoredResponse } from "./simulated-store.ts";
 
 export const REPLAYED_HEADER = "idempotency-replayed";
-/** The server's clock differs from the harness's. */
+/** The server's clock differs from Idemproof's. */
 const CLOCK_OFFSET_MICROS = 7_000_000_000;
 
 /** `receipt`: differs between two executions, even if their rows are equal. */
-export function accepted({ operation, columns }: Effect, receipt: number): StoredAnswer {
+export function accepted({ operation, columns }: Effect, receipt: number): StoredResponse {
   return {
     status: 201,
     headers: { "content-type": "application/json; charset=utf-8", location: `/orders/${columns["id"]}` },
@@ -16,7 +16,7 @@ export function accepted({ operation, columns }: Effect, receipt: number): Store
   };
 }
 
-export function problem(status: number, slug: string, more: Readonly<Record<string, string>> = {}): StoredAnswer {
+export function problem(status: number, slug: string, more: Readonly<Record<string, string>> = {}): StoredResponse {
   return {
     status,
     headers: { "content-type": "application/problem+json; charset=utf-8" },
@@ -24,21 +24,26 @@ export function problem(status: number, slug: string, more: Readonly<Record<stri
   };
 }
 
-export function invalidOrder(): StoredAnswer {
+export function invalidOrder(): StoredResponse {
   return problem(400, "invalid-order");
 }
 
-export function unavailable(): StoredAnswer {
+export function unavailable(): StoredResponse {
   return problem(503, "unavailable");
 }
 
-export function withHeader(answer: StoredAnswer, name: string, value: string): StoredAnswer {
-  return { ...answer, headers: { ...answer.headers, [name]: value } };
+export function withHeader(response: StoredResponse, name: string, value: string): StoredResponse {
+  return { ...response, headers: { ...response.headers, [name]: value } };
 }
 
-/** Adds the headers that differ in every answer, even in replays. */
-export function responded(answer: StoredAnswer, requestId: number, arrivedAt: Micros, respondedAt: Micros): Responded {
-  const { status, headers, body } = answer;
+/** Adds the headers that differ in every response, even in replays. */
+export function responded(
+  response: StoredResponse,
+  requestId: number,
+  arrivedAt: Micros,
+  respondedAt: Micros,
+): Responded {
+  const { status, headers, body } = response;
   const ownHeaders = {
     "x-request-id": String(requestId),
     "lab-arrived-micros": String(arrivedAt + CLOCK_OFFSET_MICROS),

@@ -1,5 +1,5 @@
 /**
- * A run without a target, a network, or a clock. It plays scenarios with the simulated server in virtual time, and
+ * A run without a target, a network, or a clock. It runs scenarios with the simulated server in virtual time, and
  * returns the events that a history would contain. The same options always give the same events.
  */
 
@@ -33,9 +33,9 @@ export interface SimulationOptions {
   /** Default: those of the reference. */
   readonly choices?: ServerChoices;
   readonly contract?: ContractOverrides;
-  /** Probability that a request is lost, and that an answer is. */
+  /** Probability that a request is lost, and that a response is. */
   readonly loss?: number;
-  /** The harness's clock moves in such steps. Within one step, the order of events is unknown. */
+  /** Idemproof's clock moves in such steps. Within one step, the order of events is unknown. */
   readonly clockStepMicros?: number;
 }
 

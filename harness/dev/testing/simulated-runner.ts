@@ -1,6 +1,6 @@
 /**
- * Plays a plan in virtual time, with the same steps and the same events as `play.ts` in real time. Whenever the meaning
- * of a step changes, change both files.
+ * Runs a plan in virtual time, with the same steps and the same events as the real runner. Whenever the meaning of a
+ * step changes, change both.
  */
 import { receiptOf } from "../../burst/receipt.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
@@ -16,7 +16,7 @@ import type { Pace } from "./simulated-pace.ts";
 import type { SimulatedServer } from "./simulated-server.ts";
 import type { Process, Task, VirtualTime } from "./virtual-time.ts";
 
-/** The same values as in `play.ts`. */
+/** The same values as in the real runner. */
 const BURST_TRIES = 5;
 const LEASE_UNKNOWN_MS = 10_000;
 
@@ -35,7 +35,7 @@ export class SimulatedRunner {
   readonly #scenario: string;
   readonly #builder: AttemptBuilder;
   #started: Task<unknown>[] = [];
-  /** Operations that have their final answer. */
+  /** Operations that have their final response. */
   readonly #responded = new Set<string>();
   /** When each operation was attempted first. */
   readonly #begunAt = new Map<string, number>();

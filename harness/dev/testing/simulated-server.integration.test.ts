@@ -63,7 +63,7 @@ const ids = scenarios.map(({ id }) => id);
 
 /**
  * This scenario does not repeat its first requests. If one is lost, the server rightly executes the request with the
- * changed reference, and acknowledged-effect-exists does not look for that reference in the books.
+ * changed marker, and acknowledged-effect-exists does not look for that marker in the database.
  */
 const NEEDS_EVERY_RESPONSE = "each-field-changed";
 

@@ -63,15 +63,17 @@ export class SimulatedServer {
     for (const replica of this.#replicas) time.start(this.#clean(replica));
   }
 
-  /** From the arrival of a request until its answer leaves. Returns null if the handler stopped without an answer. */
+  /**
+   * From the arrival of a request until its response leaves. Returns null if the handler stopped without a response.
+   */
   *handle(replica: number, request: HttpRequest, isHungUp: () => boolean): Process<Responded | null> {
     const at = this.#replica(replica);
     yield* at.untilResumed();
     const arrivedAt = this.#time.now;
-    const answer = yield* this.#lifecycle.answer(at, request, isHungUp);
-    if (answer === null) return null;
+    const response = yield* this.#lifecycle.answer(at, request, isHungUp);
+    if (response === null) return null;
     this.#requests += 1;
-    return responded(answer, this.#requests, arrivedAt, this.#time.now);
+    return responded(response, this.#requests, arrivedAt, this.#time.now);
   }
 
   pause(replica: number): void {

@@ -5,7 +5,7 @@
 import type { Micros } from "../../model/target/operation.ts";
 import { Condition } from "./virtual-time.ts";
 
-export interface StoredAnswer {
+export interface StoredResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -34,7 +34,7 @@ export interface StoredRecord extends NewClaim {
   readonly token: number;
   readonly claimedAt: Micros;
   readonly completedAt: Micros | null;
-  readonly answer: StoredAnswer | null;
+  readonly answer: StoredResponse | null;
 }
 
 export class SimulatedStore {

@@ -1,4 +1,4 @@
-/** A stage for playing plans at a small server of a test. */
+/** A stage for running plans against a small test server. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -12,11 +12,11 @@ import { STORES } from "../../stores/list.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 
 /**
- * `answer` is called for each request, and calls `respond` with the headers of the answer when it likes. Its status is
- * 201, or that of the header `status`.
+ * `handle` is called for each request, and calls `respond` with the headers of the response when it likes. Its status
+ * is 201, or that of the header `status`.
  */
 export async function serving(
-  answer: (
+  handle: (
     key: string,
     respond: (headers: Readonly<Record<string, string>>) => void,
     request: IncomingMessage,
@@ -24,7 +24,7 @@ export async function serving(
 ): Promise<{ readonly url: URL } & AsyncDisposable> {
   const server = createServer((request, response) => {
     request.resume().on("end", () =>
-      answer(
+      handle(
         String(request.headers["idempotency-key"]),
         (headers) => {
           const { status = "201", ...others } = headers;
