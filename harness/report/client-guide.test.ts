@@ -25,7 +25,7 @@ test("a statement is verified only if its situation was run, and a failed one is
       { id: "expired-retention", verdict: "skip" },
     ],
   });
-  expect(page).toMatch(/422 says .*✓$/m);
+  expect(page).toMatch(/422 means .*✓$/m);
   expect(page).toMatch(/A key is kept .*\.$/m);
   expect(page).toMatch(/A retry never executes .*✗$/m);
 });

@@ -90,7 +90,7 @@ function seen(run: RunResults | undefined, { when, scenarios }: Observed): strin
   if (limit !== undefined) return `**${limit.harm}**`;
   const verdicts = run?.scenarios.filter(({ id }) => scenarios.includes(id)).map(({ verdict }) => verdict) ?? [];
   if (verdicts.includes("fail")) return "**broken**";
-  if (verdicts.includes("inconclusive")) return "inconclusive";
+  if (verdicts.includes("inconclusive")) return "not decided";
   return verdicts.includes("pass") ? "kept" : NOTHING;
 }
 
