@@ -1,6 +1,6 @@
 /** Turns what a user chose into the options of the engine. Every run gets them here, so none skips the host check. */
 
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { shellWord } from "../core/shell-word.ts";
 import { TIMEOUT_MS } from "../model/run/load.ts";
 import { digestOf, type ReplaySettings, type Source } from "../model/run/replay-settings.ts";
@@ -11,6 +11,7 @@ import { checkHosts } from "./hosts.ts";
 import { ownCommand } from "./own-command.ts";
 import { version } from "./package.ts";
 import { type SizeOptions, sizeArguments } from "./run-size.ts";
+import { shownPath } from "./shown-path.ts";
 import type { TargetPart } from "./target-parts.ts";
 import { headerArguments, sourceArguments } from "./target-source.ts";
 
@@ -54,7 +55,7 @@ function replaySettingsOf(
   source: Source,
   { size, timeoutMs, directory }: RunOptions,
 ): ReplaySettings {
-  const report = relative(process.cwd(), join(directory, "report.json"));
+  const report = shownPath(join(directory, "report.json"));
   const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
   const { seed, rounds, samples, concurrency, takesTurns, inFlightMax, share, crowdMax } = size;
   return {

@@ -1,7 +1,9 @@
 /** `run --keep`: leaves a failed run's databases and replicas running, so that a person can look into them. */
+
 import { once } from "node:events";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import type { RunningEnvironments } from "../api/engine.ts";
+import { shownPath } from "../api/shown-path.ts";
 import { shellWord } from "../core/shell-word.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import { type Database, databasesIn } from "../environment/store.ts";
@@ -47,7 +49,7 @@ function copyLines(
   scenarios: readonly string[],
   directory: string,
 ): readonly string[] {
-  const logs = join(relative(process.cwd(), directory), "logs", name === "calm" ? "" : name);
+  const logs = join(shownPath(directory), "logs", name === "calm" ? "" : name);
   return [
     `  the environment that failed in ${scenarios.join(", ")}`,
     ...urls.map((url, replica) => `    replica ${replica}  ${url.origin}`),

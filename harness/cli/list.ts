@@ -1,7 +1,8 @@
 /** `idemproof list`: the names that other commands and target files can use. */
-import { relative } from "node:path";
+
 import { Argument, Command } from "commander";
 import { loadScenarios } from "../api/scenarios.ts";
+import { shownPath } from "../api/shown-path.ts";
 import { shippedTargets } from "../api/targets.ts";
 import { contracts } from "../contracts/list.ts";
 import { clientInvariants } from "../judge/client/invariants/list.ts";
@@ -29,7 +30,7 @@ const KINDS = {
       promises: promisesOf(contract),
     })),
   targets: async (): Promise<Entry[]> =>
-    (await shippedTargets()).map(({ id, kind, path }) => ({ id, text: `${kind}: ${relative(process.cwd(), path)}` })),
+    (await shippedTargets()).map(({ id, kind, path }) => ({ id, text: `${kind}: ${shownPath(path)}` })),
 } as const;
 
 type Kind = keyof typeof KINDS;

@@ -1,10 +1,11 @@
 /** Whole runs on the embedded PostgreSQL. Their scenarios need no Toxiproxy, and their verdicts depend on no race. */
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 
-async function run(target: string, only: string) {
-  const args = ["run", target, "--quick", "--seed", "7", "--only", only];
+async function run(target: string, only: string, ...more: string[]) {
+  const args = ["run", target, "--quick", "--seed", "7", "--only", only, ...more];
   return idemproof(args, { directory: await temporaryFiles() });
 }
 
@@ -18,7 +19,10 @@ test.each([
   ["no-fingerprint", "other-payload-after-completion", "no-replay-across-mismatch"],
   ["check-then-act", "orders-of-equal-requests", "at-most-one-effect"],
 ])("the broken target %s fails %s", async (target, scenario, invariant) => {
-  const { code, stdout, stderr } = await run(target, scenario);
+  const outside = await temporaryFiles();
+  const { code, stdout, stderr } = await run(target, scenario, "--report-dir", outside);
   expect(code, `${stderr}${stdout}`).toBe(1);
   expect(stdout).toContain(`✗ ${invariant}`);
+  // The report folder is outside the working directory, so its path is absolute.
+  expect(stdout).toContain(` replay ${join(outside, "report.json")} `);
 });

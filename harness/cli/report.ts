@@ -1,9 +1,11 @@
 /** `idemproof report <history.ndjson>`: writes report.html for any recorded history, also of earlier releases. */
+
 import { stat } from "node:fs/promises";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { Command } from "commander";
 import { pageOf } from "../api/page.ts";
 import { PAGE, writeReportFiles } from "../api/save-reports.ts";
+import { shownPath } from "../api/shown-path.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { folderPath } from "./options/options.ts";
 import { openPage } from "./output/open-page.ts";
@@ -23,7 +25,7 @@ export function reportCommand(): Command {
       const directory = resolve(reportDir ?? (await folderOf(path)));
       await writeReportFiles(directory, { [PAGE]: await pageOf(report, judgement, path) });
       const page = join(directory, PAGE);
-      process.stdout.write(`${relative(process.cwd(), page)}\n`);
+      process.stdout.write(`${shownPath(page)}\n`);
       if (open) await openPage(page);
     });
 }

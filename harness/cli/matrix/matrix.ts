@@ -1,11 +1,13 @@
 /** `idemproof matrix <targets…>`: runs several targets, one after the other, and compares them in one table. */
-import { join, relative, resolve } from "node:path";
+
+import { join, resolve } from "node:path";
 import { Command } from "commander";
 import type { EnvironmentChoices } from "../../api/backends.ts";
 import { version } from "../../api/package.ts";
 import { type SizeOptions, sizeOf } from "../../api/run-size.ts";
 import { writeReportFiles } from "../../api/save-reports.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
+import { shownPath } from "../../api/shown-path.ts";
 import { Failure } from "../../core/fail.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -102,6 +104,6 @@ async function deliver(columns: readonly Column[], directory: string, { json }: 
   const files = { "matrix.md": matrixMarkdown(matrix), "matrix.json": `${JSON.stringify(matrix, null, 2)}\n` };
   await writeReportFiles(directory, files);
   await writeJobSummary(files["matrix.md"]);
-  const page = relative(process.cwd(), join(directory, "matrix.md"));
+  const page = shownPath(join(directory, "matrix.md"));
   process.stdout.write(json ? files["matrix.json"] : `${matrixTerminal(matrix, hasColor())}evidence in ${page}\n`);
 }

@@ -1,7 +1,8 @@
 /** One run of one target of the zoo, and what it violated. */
-import { relative } from "node:path";
+
 import type { EnvironmentChoices } from "../../api/backends.ts";
 import { type SizeOptions, sizeOf } from "../../api/run-size.ts";
+import { shownPath } from "../../api/shown-path.ts";
 import type { ZooTarget } from "../../api/targets.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ZooResult } from "../../report/kill-matrix.ts";
@@ -23,7 +24,7 @@ export async function judged(
   { id, declared, possible, path, seenIn, repair, fuzzSeed }: ZooTarget,
   options: ZooRunOptions,
 ): Promise<ZooResult> {
-  const named = { name: id, path: relative(process.cwd(), path), target: await readTarget(path) };
+  const named = { name: id, path: shownPath(path), target: await readTarget(path) };
   const judgement = await (fuzzSeed === undefined ? namedRun : namedFuzz)(named, {
     ...options,
     scenarios: chosenOf(options.scenarios, seenIn, options),
