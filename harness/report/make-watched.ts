@@ -1,6 +1,7 @@
 /** Collects from a judgement what the run watched, and its warnings. */
 import type { Judgement } from "../judge/judge.ts";
 import { watchedCalls } from "./call-warnings.ts";
+import { firstOperationOnly } from "./first-operation.ts";
 import type { Report } from "./report.ts";
 
 export function watchedIn({ history }: Judgement): Pick<Report, "watched" | "weakEvidence"> {
@@ -15,6 +16,8 @@ export function watchedIn({ history }: Judgement): Pick<Report, "watched" | "wea
       dependencies: [...calls.dependencies],
       queries: (["effects", "totals"] as const).filter((name) => run.books[name]),
       omitted: [...omitted, ...calls.omitted],
+      ...(run.isReceiver && { isReceiver: true as const }),
+      ...firstOperationOnly(history),
       ...(footprints.length > 0 && { footprints: [...footprints] }),
     },
     ...(warnings.length > 0 && { weakEvidence: warnings.map((one) => ({ ...one, choices: [...one.choices] })) }),

@@ -10,6 +10,10 @@ export const watchedSchema = z.strictObject({
   queries: z.array(z.string()),
   /** What was not watched, and why, in sentences. */
   omitted: z.array(z.string()),
+  /** The operations are deliveries of webhooks or messages. Left out for requests of clients. */
+  isReceiver: z.literal(true).optional(),
+  /** The first of several operations, and the scenarios that used no other. Left out if there are none. */
+  firstOperationOnly: z.strictObject({ operation: z.string(), scenarios: z.array(z.string()) }).optional(),
   /** What one fault-free operation writes, and how each write is judged. */
   footprints: z
     .array(z.strictObject({ operation: z.string(), name: z.string(), role: z.string(), seen: z.string() }))

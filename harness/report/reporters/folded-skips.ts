@@ -1,6 +1,7 @@
 /** Skipped scenarios as one line that names the entries of the target file that would enable most of them. */
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
+import { receiverEntry } from "./receiver-entries.ts";
 
 /** Reasons name entries such as `operations.<name>.slow`, `contract.leaseMs`, or `${postgres}`. */
 const ENTRY =
@@ -8,7 +9,7 @@ const ENTRY =
 const ENTRIES_MAX = 3;
 const LEFT_OUT = /^left out, because/;
 
-export function foldedSkips({ scenarios, starts }: Report): readonly string[] {
+export function foldedSkips({ scenarios, starts, watched }: Report): readonly string[] {
   const skipped = scenarios.filter(({ verdict }) => verdict === "skip");
   if (starts !== undefined) {
     // A client has few scenarios, and no target file.
@@ -25,7 +26,9 @@ export function foldedSkips({ scenarios, starts }: Report): readonly string[] {
   if (others.length === 0) return lines;
   const counts = new Map<string, number>();
   for (const { reasons } of others) {
-    for (const entry of new Set(reasons[0]?.match(ENTRY) ?? [])) counts.set(entry, (counts.get(entry) ?? 0) + 1);
+    const named = [...new Set(reasons[0]?.match(ENTRY) ?? [])];
+    const usable = watched?.isReceiver ? named.flatMap((entry) => receiverEntry(entry) ?? []) : named;
+    for (const entry of usable) counts.set(entry, (counts.get(entry) ?? 0) + 1);
   }
   const most = [...counts].sort(([, one], [, other]) => other - one).slice(0, ENTRIES_MAX);
   const entries = most.map(([entry, count]) => `${entry} (${count})`).join(", ");

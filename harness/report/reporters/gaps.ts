@@ -3,6 +3,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { GAP_TOPICS } from "./gap-topics.ts";
+import { receiverEntry } from "./receiver-entries.ts";
 
 export interface Gaps {
   /** Checks that ran, or should have run, and prove nothing. Each reason appears once. */
@@ -14,20 +15,24 @@ export interface Gaps {
 }
 
 type Judged = Pick<Report["scenarios"][number], "id" | "verdict" | "reasons">;
+type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Pick<Report, "watched">;
 
 const INAPPLICABLE = "does not apply: ";
 const NAMES_MAX = 3;
 /** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
 
-export function gapsOf({ scenarios, invariants }: Record<"scenarios" | "invariants", readonly Judged[]>): Gaps {
+export function gapsOf({ scenarios, invariants, watched }: Checks): Gaps {
   // A scenario that passed has a reason only if it skipped its main check.
   const skipped = withoutImplied(
     scenarios.filter(({ verdict, reasons }) => verdict === "skip" || (verdict === "pass" && reasons.length > 0)),
   );
   const idle = invariants.filter(({ verdict }) => verdict === "skip");
   const found = new Set([...skipped, ...idle].map(topicOf));
-  const topics = GAP_TOPICS.filter((topic) => found.has(topic));
+  const topics = GAP_TOPICS.filter((topic) => found.has(topic)).map(({ topic, fix }) => ({
+    topic,
+    fix: fix !== undefined && watched?.isReceiver ? receiverEntry(fix) : fix,
+  }));
   const declared = [...skipped, ...idle].filter(isDeclared);
   const isOther = (one: Judged): boolean => topicOf(one) === undefined && !isDeclared(one);
   const unexercised = idle.filter(isOther);
@@ -36,7 +41,7 @@ export function gapsOf({ scenarios, invariants }: Record<"scenarios" | "invarian
     // The scenarios repeat the reasons of their invariants.
     inconclusive: byReason(open.find((some) => some.length > 0) ?? []),
     unchecked: [
-      ...topics.flatMap(({ topic, fix }) => (fix === undefined ? [] : `${topic} → ${fix}`)),
+      ...topics.flatMap(({ topic, fix }) => (fix ? `${topic} → ${fix}` : [])),
       ...byReason(skipped.filter(isOther)),
       ...(unexercised.length > 0
         ? [
@@ -46,6 +51,7 @@ export function gapsOf({ scenarios, invariants }: Record<"scenarios" | "invarian
     ],
     inapplicable: [
       ...topics.flatMap(({ topic, fix }) => (fix === undefined ? topic : [])),
+      ...(topics.some(({ fix }) => fix === null) ? ["checks of client requests"] : []),
       ...declared.map(({ id }) => id),
     ],
   };

@@ -1,6 +1,7 @@
 /** What a run says beside its verdict. The terminal, Markdown, and HTML all print this list, and escape it. */
 
 import { excusedLines } from "../excused.ts";
+import { firstOperationRemarks } from "../first-operation.ts";
 import { interleavingRemarks } from "../interleaving-remarks.ts";
 import { loadRemarks } from "../load-remarks.ts";
 import type { Report } from "../report.ts";
@@ -24,6 +25,7 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
   // A pass has 25 lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
   loadRemarks,
+  firstOperationRemarks,
   interleavingRemarks,
   ({ weakEvidence = [] }) =>
     weakEvidence.map(({ message, choices }) => ({

@@ -56,3 +56,36 @@ test("no text of a report can start a line with a CI command", () => {
 test("a run that --fail-on-limits fails does not print PASS", () => {
   expect(briefReport(passed, { ...OPTIONS, result: "fail" })).toMatch(/--fail-on-limits is set\nFAIL /);
 });
+
+test("an inconclusive run gives its reason right above the summary, even if no invariant is inconclusive", () => {
+  const reasons = ["no burst overlapped"];
+  const scenarios = passed.scenarios.map((one, index) =>
+    index === 0 ? { ...one, id: "race", verdict: "inconclusive" as const, reasons } : one,
+  );
+  const report: Report = { ...passed, verdict: "inconclusive", scenarios };
+  for (const print of [briefReport, terminalReport]) {
+    expect(print(report, OPTIONS).trimEnd().split("\n").slice(-2)).toEqual([
+      "because 1 scenario is inconclusive: race: no burst overlapped",
+      expect.stringMatching(/^INCONCLUSIVE {2}\d+ invariants hold, 0 violated, 0 inconclusive, /),
+    ]);
+  }
+  expect(linesOf(report).filter((line) => line.includes("no burst overlapped"))).toHaveLength(1);
+});
+
+test("a receiver of webhooks gets only hints that its target file can use", () => {
+  const reasons = ["(operations.<name>.invalid)", "(operations.<name>.slow)", "only one caller (callers)"];
+  const scenarios = passed.scenarios
+    .slice(0, 1)
+    .flatMap((one) => reasons.map((reason) => ({ ...one, verdict: "skip" as const, reasons: [reason] })));
+  const watched = { tables: [], dependencies: [], queries: [], omitted: [] };
+  expect(linesOf({ ...passed, scenarios, watched }).join()).toContain("operations.<name>.invalid");
+  const receiver: Report = { ...passed, scenarios, watched: { ...watched, isReceiver: true } };
+  for (const print of [briefReport, terminalReport]) {
+    const text = print(receiver, OPTIONS);
+    expect(text).toContain("→ deliveries.<name>.slow");
+    expect(text).toMatch(/does not apply to this service: .*checks of client requests/);
+    expect(text).not.toMatch(/operations\.<name>|→ callers/);
+  }
+  const unchecked = { ...OPTIONS, cells: { "wrong-answer": { state: "unchecked" as const, reason: "none" } } };
+  expect(briefReport(receiver, unchecked)).toMatch(/wrong responses +does not apply/);
+});

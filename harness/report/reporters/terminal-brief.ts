@@ -9,7 +9,7 @@ import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { harmLines } from "./terminal-harms.ts";
 import type { Colors } from "./terminal-style.ts";
-import { keyLines, summaryLines, titleLine } from "./terminal-summary.ts";
+import { inconclusiveReason, keyLines, summaryLines, titleLine } from "./terminal-summary.ts";
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
@@ -50,13 +50,15 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ...(options.isNarrowed ? ["the other scenarios → run without --only and --except"] : []),
     ...gaps.unchecked,
   ];
+  // The summary prints the first reason itself.
+  const inconclusive = gaps.inconclusive.slice(inconclusiveReason(report, result).length);
   const lists: readonly List[] = [
     {
       lines: [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors)],
       share: 2,
     },
     { lines: knownLines(report), share: 1 },
-    { lines: gaps.inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`), share: 1 },
+    { lines: inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`), share: 1 },
     { lines: remarks("warning").map(colors.yellow), share: 4 },
     { lines: [...remarks("partial"), ...remarks("coverage")], share: 2 },
     { lines: report.notes.map((note) => `${colors.yellow("note:")} ${note}`), share: 1 },

@@ -5,6 +5,8 @@ import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { type Colors, mark } from "./terminal-style.ts";
 
+type HarmResult = readonly [state: Parameters<typeof mark>[0], text: string];
+
 const LABELS: Readonly<Record<Harm, string>> = {
   twice: "duplicate effects",
   lost: "lost effects",
@@ -19,24 +21,22 @@ export function harmLines(report: Report, cells: Column["cells"], colors: Colors
   return HARM_IDS.flatMap((harm) => {
     const cell = cells[harm];
     if (cell === undefined) return [];
-    const [state, text] = isPartial(harm, cell, report) ? PARTIAL : resultOf(cell, report);
+    const [state, text] = uncheckedResponses(harm, cell, report) ?? resultOf(cell, report);
     return `  ${mark(state, colors)} ${LABELS[harm].padEnd(LABEL_CHARACTERS)}${text}`;
   });
 }
 
 /** The matrix counts wrong responses as checked only with a second caller or payload. */
-function isPartial(harm: Harm, { state }: Cell, { invariants }: Report): boolean {
-  return (
-    harm === "wrong-answer" &&
-    state === "unchecked" &&
-    invariants.some(({ id, verdict }) => id === "refusal-is-true" && verdict === "pass")
-  );
+function uncheckedResponses(harm: Harm, { state }: Cell, { invariants, watched }: Report): HarmResult | null {
+  if (harm !== "wrong-answer" || state !== "unchecked") return null;
+  if (watched?.isReceiver) return ["skip", "does not apply to webhooks and queues"];
+  return invariants.some(({ id, verdict }) => id === "refusal-is-true" && verdict === "pass") ? PARTIAL : null;
 }
 
-function resultOf(cell: Cell, { known }: Report): readonly [Parameters<typeof mark>[0], string] {
+function resultOf(cell: Cell, { known }: Report): HarmResult {
   if (cell.state === "held") return ["pass", "none found"];
   if (!("evidence" in cell))
-    return cell.state === "unchecked" ? ["skip", "not checked"] : ["inconclusive", "inconclusive"];
+    return cell.state === "unchecked" ? ["skip", "not checked"] : ["inconclusive", "not decided"];
   const scenarios = Object.keys(cell.evidence.seenIn);
   const found = `found in ${counted(scenarios.length, "scenario")}`;
   if (cell.state === "limit") return ["known", `${found}; a documented limit`];

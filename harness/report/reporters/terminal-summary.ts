@@ -1,6 +1,7 @@
 /** The lines that both forms of the terminal report share: the title, the keys, and the summary. */
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
+import { gapsOf } from "./gaps.ts";
 import { resultOf, stateOf } from "./known-text.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { type Colors, MARKS, paint } from "./terminal-style.ts";
@@ -28,6 +29,15 @@ export function keyLines({ reconciliation }: Report, colors: Colors): string[] {
   ];
 }
 
+/** One inconclusive scenario makes a run inconclusive, even if the summary counts 0 inconclusive invariants. */
+export function inconclusiveReason(report: Report, result: Verdict): readonly string[] {
+  const [reason] = gapsOf(report).inconclusive;
+  if (result !== "inconclusive" || report.reasons.length > 0 || reason === undefined) return [];
+  const count = report.scenarios.filter(({ verdict }) => verdict === "inconclusive").length;
+  if (count === 0) return [`an invariant is inconclusive: ${reason}`];
+  return [`${counted(count, "scenario")} ${count === 1 ? "is inconclusive:" : "are inconclusive, such as"} ${reason}`];
+}
+
 const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
 /** Scripts read the last line, so its start and its end keep their form. */
@@ -47,7 +57,9 @@ export function summaryLines(report: Report, result: Verdict, colors: Colors): s
   const scope = isResponsesOnly(report) ? "; judged responses only" : "";
   const byLimit = result === resultOf(report) ? [] : ["a documented limit was seen, and --fail-on-limits is set"];
   return [
-    ...[...report.reasons, ...byLimit].map((reason) => colors.yellow(`because ${reason}`)),
+    ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
+      colors.yellow(`because ${reason}`),
+    ),
     `${paint(result, colors)(colors.bold(result.toUpperCase()))}  ${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s`,
   ];
 }
