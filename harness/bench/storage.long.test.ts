@@ -137,7 +137,7 @@ describe("the bytes of a record", () => {
     expect(benchMarkdown(report)).toContain("1,000 new records per day, kept for 7 days: 7,000 records");
     const plot = storagePlot(report);
     expect(plot).toMatch(/^<svg [^>]+>[\s\S]+<\/svg>\n$/);
-    expect(plot).toContain("padded, small answers");
+    expect(plot).toContain("padded, small responses");
     expect(plot).not.toContain("NaN");
   });
 });
