@@ -95,7 +95,7 @@ export function generatorText({ generator: { started, lateMicros, mostInFlight }
   return `${countOf(started)} requests, started late by ${millis(lateMicros.p50)} ms (p50), ${millis(lateMicros.p99)} ms (p99), ${millis(lateMicros.max)} ms (max); at most ${countOf(mostInFlight)} in flight`;
 }
 
-export function machineText({ machine }: BenchReport): string {
+export function machineText({ machine }: Pick<BenchReport, "machine">): string {
   const { processors, model, memoryBytes, system, node } = machine;
   return `${processors} × ${model}, ${Math.round(memoryBytes / 2 ** 30)} GiB, ${system}, Node ${node}`;
 }
@@ -132,6 +132,6 @@ export function unseenIn(measured: BenchTarget): string[] {
     ...(booksNote === null ? [] : [booksNote]),
     ...(hasConflicts
       ? []
-      : [`${target} was sent no duplicate while its key was in flight: \`idemproof run\` does that`]),
+      : [`${target} was sent no duplicate while its key was in flight: use \`idemproof run\` to test that`]),
   ];
 }

@@ -45,7 +45,7 @@ export function PercentileChart({ target }: { target: BenchTarget }): VNode {
   };
   const y = latencyAxis(points.map(([, ms]) => ms));
   const label = `Latency of ${target.target} by percentile. The table of latencies has the figures.`;
-  return <Chart label={label} width={760} height={300} labelsWidth={140} x={x} y={y} lines={lines} />;
+  return <Chart label={label} width={760} height={300} labelsWidth={160} x={x} y={y} lines={lines} />;
 }
 
 const ROW = 44;
@@ -130,7 +130,7 @@ export function BenchLatencyChart({ target: { timeline = [], comparedWith } }: {
       label="Latency of first uses, over time"
       width={580}
       height={200}
-      labelsWidth={96}
+      labelsWidth={112}
       x={timeAxis(endOf(timeline))}
       y={latencyAxis(valuesIn(lines))}
       lines={lines}

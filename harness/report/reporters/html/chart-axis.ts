@@ -69,9 +69,11 @@ export function clockText(ms: number): string {
   return parts.flatMap(([count, unit]) => (count === 0 ? [] : [`${count} ${unit}`])).join(" ");
 }
 
+const RATE_FORMAT = new Intl.NumberFormat("en-US", { maximumFractionDigits: 1 });
+
 /** `0.5`, `12`, `1,250` */
 export function rateText(rate: number): string {
-  return rate.toLocaleString("en-US", { maximumFractionDigits: rate < 10 ? 1 : 0 });
+  return RATE_FORMAT.format(rate < 10 ? rate : Math.round(rate));
 }
 
 function shortCount(count: number): string {

@@ -1,9 +1,10 @@
 /** What the pages of `bench` and `load` add to the style of report.html. Red still means harm and nothing else. */
-export const CHART_STYLE = `h1 { -webkit-line-clamp: 3; }
+export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .verdict.missed svg, .verdict.interrupted svg { fill: var(--fault); }
 .next.charts { grid-template-columns: minmax(0, 760fr) minmax(0, 400fr); margin-top: 20px; }
 .next.half { grid-template-columns: repeat(2, minmax(0, 1fr)); }
 .next .pic { margin-block: 6px 4px; }
+.next .legend + h2, .next .pic + h2 { margin-top: 10px; }
 .next .pic + p, .next .legend + p { font-size: 12px; line-height: 17px; }
 .next h2 span, .next h3 span { font-weight: 400; color: var(--soft); font-size: 12px; }
 .count.plain { column-gap: 24px; }
@@ -19,6 +20,14 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 3; }
 .curve.dashed { stroke: var(--soft); stroke-width: 1.5; stroke-dasharray: 5 4; stroke-linecap: butt; }
 .curve.shed { stroke: var(--fault); stroke-width: 1.5; }
 .area { fill: var(--work-tint); }
+.band.fault { fill: var(--fault); fill-opacity: 0.13; }
+.band.harmed { fill: var(--harm); fill-opacity: 0.11; }
+.fault-ticks { stroke: var(--fault); }
+.level { fill: none; stroke: var(--held); stroke-width: 1.25; }
+.held-dot { fill: var(--held); stroke: var(--bg); }
+.speck { fill: var(--work); fill-opacity: 0.55; }
+h1.result span { display: block; }
+.count.totals { gap: 2px 24px; justify-content: start; }
 .whisker { fill: none; stroke: var(--work); stroke-width: 2; }
 .dot { fill: var(--work); stroke: var(--work); }
 .open { fill: var(--bg); stroke: var(--work); stroke-width: 2; }
@@ -37,7 +46,9 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 3; }
 .warn { color: var(--fault); }
 td.n { white-space: nowrap; }
 td strong { font-weight: 620; }
-.violation { margin-top: 24px; overflow-wrap: anywhere; }
+.wide table.fits:not(.small, .steps) { min-width: 0; }
+.violation { margin-top: 24px; }
+.violation > h3, .violation > p { overflow-wrap: anywhere; }
 .violation .count { justify-content: start; }
 .command { margin-top: 20px; }
 .command h2, .command h3 { font-size: 14px; line-height: 20px; letter-spacing: 0; display: flex; gap: 12px; margin-bottom: 6px; }
@@ -47,8 +58,8 @@ h1 { -webkit-line-clamp: 6; }
 .pic.small { max-width: 460px; }
 }
 @media (forced-colors: active) {
-.curve, .whisker, .zero, .open, .naive { stroke: CanvasText !important; }
-.dot { fill: CanvasText; }
+.curve, .whisker, .zero, .open, .naive, .level { stroke: CanvasText !important; }
+.dot, .speck, .held-dot { fill: CanvasText; }
 .area { fill: none; }
 }
 `;

@@ -65,7 +65,7 @@ export function Chart(props: ChartProps): VNode {
 }
 
 function Drawing(props: ChartProps & { readonly isNarrow: boolean }): VNode {
-  const { width, height, lines, isNarrow, labelsWidth = 84, headroom = 0 } = props;
+  const { width, height, lines, isNarrow, labelsWidth = 104, headroom = 0 } = props;
   const [right, top, bottom] = [width - Math.max(8, labelsWidth), 8 + headroom, height - AXIS_HEIGHT];
   const [x, y] = [scaleOf(props.x, LEFT, right), scaleOf(props.y, bottom, top)];
   const frame = { x, y, left: LEFT, right, top, bottom, isNarrow };
@@ -101,7 +101,7 @@ function Grid({ x, y, frame, width }: { x: Axis; y: Axis; frame: Frame; width: n
         </g>
       ))}
       <path class="thin" d={`M${left} ${bottom}H${right}`} />
-      {x.ticks(Math.max(3, Math.floor((right - left) / 80))).map((tick) => (
+      {x.ticks(Math.max(3, Math.floor((right - left) / 70))).map((tick) => (
         <g key={tick}>
           <path class="thin" d={`M${frame.x(tick)} ${bottom}v4`} />
           <text x={inside(frame.x(tick), x.text(tick), 0, width)} y={bottom + 18} class="s" text-anchor="middle">
@@ -136,9 +136,12 @@ function Labels({ lines, frame: { y, right, bottom } }: { lines: readonly Line[]
   return (
     <>
       {labels.map(({ label, look, at }) => (
-        <text key={label} x={right + 10} y={Math.round(at) + 4} class={LABEL_CLASSES[look]}>
-          {label}
-        </text>
+        <g key={label} transform={`translate(${right + 8} ${Math.round(at)})`}>
+          <path class={`curve ${look}`} d="M0 0h14" />
+          <text x={19} y={4} class={LABEL_CLASSES[look]}>
+            {label}
+          </text>
+        </g>
       ))}
     </>
   );

@@ -7,7 +7,7 @@ import { capitalized } from "./words.ts";
 const RESULTS = {
   pass: { words: "Passed", shape: SHAPES.pass },
   fail: { words: "Failed", shape: SHAPES.fail },
-  missed: { words: "Threshold missed", shape: SHAPES.fail },
+  missed: { words: "Limit missed", shape: SHAPES.fail },
   inconclusive: { words: "Inconclusive", shape: SHAPES.inconclusive },
   interrupted: { words: "Interrupted", shape: SHAPES.skip },
 };
@@ -81,12 +81,27 @@ interface TableProps {
   readonly textColumns?: number;
 }
 
-export function Figures({ label, head, rows, textColumns = 1 }: TableProps): VNode | null {
-  if (rows.length === 0) return null;
+/** A longer table is folded. A soak can have hundreds of steps and faults. */
+export const ROWS_OPEN_MAX = 30;
+
+export function Figures(props: TableProps): VNode | null {
+  if (props.rows.length === 0) return null;
+  if (props.rows.length <= ROWS_OPEN_MAX) return <Table {...props} />;
+  return (
+    <details>
+      <summary>{`Show ${props.rows.length} rows`}</summary>
+      <Table {...props} />
+    </details>
+  );
+}
+
+const COLUMNS_ON_PHONE_MAX = 5;
+
+function Table({ label, head, rows, textColumns = 1 }: TableProps): VNode {
   const classOf = (column: number): string | undefined => (column < textColumns ? undefined : "n");
   return (
     <Scrollable label={label}>
-      <table>
+      <table class={head.length <= COLUMNS_ON_PHONE_MAX ? "fits" : undefined}>
         <thead>
           <tr>
             {head.map((name, column) => (

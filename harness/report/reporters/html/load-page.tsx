@@ -1,0 +1,92 @@
+/** load.html. Its first screen says at which rate the service breaks, and whether it does harm then. */
+import type { VNode } from "preact";
+import type { LoadReport } from "../../load-report.ts";
+import { machineText } from "../bench-words.ts";
+import { counted } from "../counted.ts";
+import { clockText } from "./chart-axis.ts";
+import { CHART_STYLE } from "./chart-style.ts";
+import { documentOf } from "./document.tsx";
+import { headroomOf } from "./load-marks.tsx";
+import { LoadThresholds, Recoveries, Requests, Shards, Steps } from "./load-sections.tsx";
+import { Summary } from "./load-summary.tsx";
+import { modeText } from "./load-texts.ts";
+import { PeakChart, ThroughputChart } from "./load-throughput.tsx";
+import { LatencyChart, RateChart } from "./load-time-charts.tsx";
+import { LoadViolations } from "./load-violations.tsx";
+import { dateText, Facts, Notes, Reasons, ResultTop } from "./page-parts.tsx";
+import { readable } from "./readable.ts";
+
+const TEXT_CHARACTERS_MAX = 4_000;
+
+export function loadPage(given: LoadReport): string {
+  const report = readable(given, TEXT_CHARACTERS_MAX);
+  const { result, ending, target, violations, thresholds, disruptions, steps, shards = [] } = report;
+  const links = {
+    violations: violations.length > 0 && "Violations",
+    thresholds: thresholds.length > 0 && "Thresholds",
+    recovery: disruptions.length > 0 && "Recovery",
+    steps: steps.length > 0 && "Steps",
+    shards: shards.length > 0 && counted(shards.length, "shard"),
+    requests: "Requests",
+  };
+  const content = (
+    <>
+      <ResultTop
+        result={ending === "interrupted" && result !== "fail" ? "interrupted" : result}
+        name={target}
+        kind="load"
+        links={links}
+      />
+      <main>
+        <section class="first">
+          <Summary report={report} />
+          {violations.length === 0 && <Reasons reasons={report.reasons} />}
+          <Charts report={report} />
+          <Notes notes={report.notes} />
+        </section>
+        <LoadViolations report={report} />
+        <LoadThresholds report={report} />
+        <Recoveries report={report} />
+        <Steps report={report} />
+        <Shards report={report} />
+        <Requests report={report} />
+      </main>
+      <footer>
+        <dl>
+          <Facts
+            facts={{
+              Target: `${target} (${report.operation}, contract ${report.contract})`,
+              Run: `${dateText(report.startedAt)}, ${modeText(report)}, ${clockText(report.total.durationMs)}, seed ${report.seed}`,
+              Ended: report.endingMessage,
+              Machine: machineText(report),
+              Again: <code>{report.command}</code>,
+              "Made by": `Idemproof ${report.version}`,
+            }}
+          />
+        </dl>
+      </footer>
+    </>
+  );
+  return documentOf(`${report.headline.join(" ")} · ${target}`, content, CHART_STYLE);
+}
+
+function Charts({ report }: { report: LoadReport }): VNode {
+  if (report.timeline.length === 0) return <p class="rest">The load ended before anything was measured.</p>;
+  const hasPeak = report.peak !== null;
+  return (
+    <div class="next charts">
+      <div>
+        <h2>Operations per second</h2>
+        <RateChart report={report} />
+        <h2>Latency</h2>
+        <LatencyChart report={report} />
+      </div>
+      <div>
+        {hasPeak && <h2>Peak throughput</h2>}
+        <PeakChart report={report} />
+        <h2>Latency (p99) against throughput</h2>
+        <ThroughputChart report={report} height={(hasPeak ? 180 : 318) + headroomOf(report)} />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,169 @@
+/** The tables of load.html: thresholds, recoveries, steps, shards, and totals. */
+import type { VNode } from "preact";
+import type { LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
+import { countOf } from "../bench-words.ts";
+import { counted } from "../counted.ts";
+import { clockText, durationText, rateText } from "./chart-axis.ts";
+import { isLate } from "./load-limit.ts";
+import { latencyText, recoveryText, STEP_NAMES, shareText } from "./load-texts.ts";
+import { hasViolation } from "./load-throughput.tsx";
+import { RequestChart } from "./load-time-charts.tsx";
+import { Facts, Figures, ROWS_OPEN_MAX, sentence, ThresholdMark } from "./page-parts.tsx";
+
+type Props = { readonly report: LoadReport };
+
+export function LoadThresholds({ report: { thresholds, load } }: Props): VNode | null {
+  if (thresholds.length === 0) return null;
+  const scopes = { search: "the highest rate that was held", connections: "the part with keys" };
+  const scope = load.mode === "search" || load.mode === "connections" ? scopes[load.mode] : "the whole run";
+  const rows = thresholds.map(({ text, result, reason }) => [
+    <ThresholdMark key="result" result={result} />,
+    <code key="text">{text}</code>,
+    reason,
+  ]);
+  return (
+    <section id="thresholds">
+      <h2>Thresholds</h2>
+      <p>{`Limits for rate, latency, and errors apply to ${scope}.`}</p>
+      <Figures label="Thresholds" head={["result", "threshold", "found"]} rows={rows} textColumns={3} />
+    </section>
+  );
+}
+
+export function Recoveries({ report: { disruptions, stillDown } }: Props): VNode | null {
+  if (disruptions.length === 0) return null;
+  const rows = disruptions.map((one, index) => [
+    `#${index + 1}`,
+    one.label,
+    clockText(one.atMs),
+    clockText(one.untilMs - one.atMs),
+    <strong key="recovery" class={one.recovery === "recovered" ? "" : "warn"}>
+      {recoveryText(one)}
+    </strong>,
+  ]);
+  const failed = rows.filter((_, index) => disruptions[index]?.recovery === "not-recovered");
+  const head = ["no.", "event", "began", "lasted", "recovery"];
+  const hasUnknown = disruptions.some(({ recovery }) => recovery === "unknown");
+  return (
+    <section id="recovery">
+      <h2>Time to recover</h2>
+      <p>
+        From the end of a fault or overload until requests succeed in time again.
+        {hasUnknown && " It is unknown if the service was unhealthy before, or if the load ended too soon."}
+        {stillDown !== null && ` After the load, the service was still down: ${stillDown}`}
+      </p>
+      {rows.length > ROWS_OPEN_MAX && <Figures label="No recovery" head={head} rows={failed} textColumns={2} />}
+      <Figures label="Recoveries" head={head} rows={rows} textColumns={2} />
+    </section>
+  );
+}
+
+const FIGURES_HEAD = ["offered/s", "achieved/s", "p50", "p99", "max", "shed", "errors"];
+
+function cellsOf(figures: LoadFigures): string[] {
+  return [
+    rateText(figures.offeredRate),
+    rateText(figures.achievedRate),
+    ...(["p50", "p99", "max"] as const).map((percentile) => latencyText(figures, percentile)),
+    shareText(figures, "shed"),
+    shareText(figures, "errors"),
+  ];
+}
+
+export function Steps({ report }: Props): VNode | null {
+  if (report.steps.length === 0) return null;
+  const rows = report.steps.map((step) => [
+    STEP_NAMES[step.kind],
+    <StepResult key="result" step={step} report={report} />,
+    clockText(step.atMs),
+    clockText(step.durationMs),
+    ...cellsOf(step),
+  ]);
+  return (
+    <section id="steps">
+      <h2>Steps</h2>
+      <p>Rates count operations. Latency counts from when a request was due. Errors include shed requests.</p>
+      <Figures
+        label="Steps"
+        head={["step", "result", "began", "lasted", ...FIGURES_HEAD]}
+        rows={rows}
+        textColumns={2}
+      />
+    </section>
+  );
+}
+
+function StepResult({ step, report }: Props & { step: LoadStep }): VNode {
+  const harm = hasViolation(step, report) && <strong class="harm"> · violations</strong>;
+  if (step.kind === "warm-up") return <span class="soft">not counted{harm}</span>;
+  const isBest = report.held !== null && step === report.steps[report.held];
+  const failure = step.keepsUp ? "slow or failing" : "did not keep up";
+  const late = `generator ${durationText(step.lateMicros / 1000)} late`;
+  const text = step.isHeld ? `held${isLate(step, report) ? `, ${late}` : ""}` : isLate(step, report) ? late : failure;
+  const Tag = isBest ? "strong" : "span";
+  return (
+    <Tag class={`nowrap ${step.isHeld ? "held" : "warn"}`}>
+      {text}
+      {harm}
+    </Tag>
+  );
+}
+
+export function Shards({ report: { shards = [], total, result } }: Props): VNode | null {
+  if (shards.length === 0) return null;
+  const rows = [...shards, { index: null, result, total }].map((shard) => [
+    shard.index ?? <strong key="all">all</strong>,
+    <span key="result" class={{ pass: "held", fail: "harm", missed: "warn", inconclusive: "warn" }[shard.result]}>
+      {shard.result}
+    </span>,
+    countOf(shard.total.operations),
+    ...cellsOf(shard.total),
+  ]);
+  return (
+    <section id="shards">
+      <h2>Shards</h2>
+      <p>{`All other figures are those of ${counted(shards.length, "shard")} together, from merged histograms.`}</p>
+      <Figures label="Shards" head={["shard", "result", "operations", ...FIGURES_HEAD]} rows={rows} textColumns={2} />
+    </section>
+  );
+}
+
+export function Requests({ report }: Props): VNode {
+  const { total, timeline, judged, load } = report;
+  const { duplicates, retries, mismatches } = load.mix;
+  const mix = `${duplicates} % of the operations had simultaneous duplicates, ${retries} % a late retry, and ${mismatches} % a mismatch`;
+  const ofRequests = (count: "shed" | "errors"): string =>
+    total[count] === 0 ? "0" : `${countOf(total[count])} (${shareText(total, count)})`;
+  return (
+    <section id="requests">
+      <h2>Requests</h2>
+      <p>{`${sentence(mix)} Shed means 429, 503, or no response within ${durationText(load.timeoutMs)}.`}</p>
+      <div class="next charts">
+        {timeline.length > 0 && (
+          <div>
+            <h3>Requests per second, with duplicates and retries</h3>
+            <RequestChart report={report} />
+          </div>
+        )}
+        <div>
+          <h3>The whole run</h3>
+          <dl class="count plain totals">
+            <Facts
+              facts={{
+                Operations: `${countOf(total.operations)} started, ${countOf(total.completed)} completed`,
+                "Not started": total.notStarted > 0 && countOf(total.notStarted),
+                Judged: countOf(judged.operations),
+                Requests: countOf(total.requests),
+                Shed: ofRequests("shed"),
+                "All errors": ofRequests("errors"),
+                "p50, p90": `${latencyText(total, "p50")}, ${latencyText(total, "p90")}`,
+                "p99, p99.9": `${latencyText(total, "p99")}, ${latencyText(total, "p99.9")}`,
+                Slowest: latencyText(total, "max"),
+              }}
+            />
+          </dl>
+        </div>
+      </div>
+    </section>
+  );
+}

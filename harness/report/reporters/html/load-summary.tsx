@@ -1,0 +1,146 @@
+/** The text of the first screen: at which rate the service breaks, and whether it does harm. */
+import type { VNode } from "preact";
+import { percentText } from "../../bench-shed.ts";
+import type { LoadReport, LoadStep } from "../../load-report.ts";
+import { countOf } from "../bench-words.ts";
+import { counted } from "../counted.ts";
+import { clockText, largest, rateText } from "./chart-axis.ts";
+import { limitOf } from "./load-limit.ts";
+import { latencyText, perSecond, recoveryText, shareText } from "./load-texts.ts";
+import { Facts } from "./page-parts.tsx";
+
+export function Summary({ report }: { report: LoadReport }): VNode {
+  const [rate, harm] = report.headline;
+  return (
+    <div class="head">
+      <div>
+        <h1 class="result">
+          <span>{rate}</span> <span class={report.violations.length > 0 ? "harm" : ""}>{harm}</span>
+        </h1>
+        <p>
+          {report.ending === "interrupted" && `Interrupted after ${clockText(report.total.durationMs)}. `}
+          {report.load.mode === "connections" ? <Peak report={report} /> : <Break report={report} />}
+          <FirstViolation report={report} />
+        </p>
+      </div>
+      <KeyFigures report={report} />
+    </div>
+  );
+}
+
+function Break({ report }: { report: LoadReport }): VNode | null {
+  const { held, broken, late } = limitOf(report);
+  if (broken !== null) {
+    return (
+      <>
+        {held === null ? "It did not hold " : "It broke at "}
+        <strong>{`${rateText(broken.offeredRate)} operations/s`}</strong>
+        {`: ${symptomsOf(broken)}.`}
+      </>
+    );
+  }
+  if (late !== null) {
+    return (
+      <>{`The load generator fell behind at ${perSecond(late.offeredRate)}, so the limit of the service is unknown.`}</>
+    );
+  }
+  if (held === null) return null;
+  if (report.load.mode === "search") return <>No higher rate was measured, so the limit may be higher.</>;
+  return (
+    <>
+      No higher rate was measured. To find the limit, run without <code>{`--${report.load.mode}`}</code>.
+    </>
+  );
+}
+
+function symptomsOf(step: LoadStep): string {
+  const [failures, verb] =
+    step.shed === step.errors ? (["shed", "were shed"] as const) : (["errors", "failed"] as const);
+  return [
+    ...(step.keepsUp ? [] : [`only ${perSecond(step.achievedRate)} completed`]),
+    `p99 was ${latencyText(step, "p99")}`,
+    ...(step.errors === 0 ? [] : [`${shareText(step, failures)} of the requests ${verb}`]),
+  ].join(", ");
+}
+
+function Peak({ report: { peak, load } }: { report: LoadReport }): VNode {
+  const connections = counted(load.connections ?? 0, "connection");
+  if (peak === null || peak.withoutKeys === 0) {
+    return <>{`A closed loop over ${connections} waits for each response, so it does not overload the service.`}</>;
+  }
+  const share = percentText(Number((peak.withKeys / peak.withoutKeys).toFixed(2)));
+  return (
+    <>
+      With keys, the service reached <strong>{share}</strong>
+      {` of its ${rateText(peak.withoutKeys)} operations/s without keys, over ${connections}.`}
+    </>
+  );
+}
+
+function FirstViolation({ report: { violations, timeline, disruptions, load } }: { report: LoadReport }): VNode | null {
+  const [worst] = violations;
+  if (worst === undefined) return null;
+  const { atMs, harm } = worst;
+  const point = timeline.findLast((one) => one.atMs <= atMs);
+  const fault = disruptions.find((one) => one.id !== "overload" && one.atMs <= atMs && atMs <= one.untilMs);
+  const rate = point && load.mode !== "connections" ? `, with ${perSecond(point.offeredRate)} offered` : "";
+  return (
+    <>
+      {" "}
+      <a href="#violations">{harm === "twice" ? "The first duplicate" : "The first violation"}</a>
+      {atMs < 0
+        ? " came before the load."
+        : ` came after ${clockText(atMs)}${rate}${fault ? `, during a fault (${fault.label})` : ""}.`}
+    </>
+  );
+}
+
+function KeyFigures({ report }: { report: LoadReport }): VNode {
+  const { judged, total, thresholds } = report;
+  const { held, broken } = limitOf(report);
+  const met = thresholds.filter(({ result }) => result === "met").length;
+  const tone = judged.duplicated > 0 ? "harm" : judged.gaps.length === 0 && judged.operations > 0 ? "held" : "";
+  const unknown = held !== null && report.load.mode !== "connections" && "not reached";
+  return (
+    <dl class="count plain">
+      <Facts
+        facts={{
+          "Breaks at": broken === null ? unknown : <strong>{perSecond(broken.offeredRate)}</strong>,
+          Duplicates: judged.hasGroundTruth ? (
+            <>
+              <strong class={tone}>{countOf(judged.duplicated)}</strong>
+              {` in ${countOf(judged.operations)}`}
+            </>
+          ) : (
+            <strong class="warn">not checked</strong>
+          ),
+          Shed: total.requests > 0 && `${shareText(total, "shed")} of all requests`,
+          Recovery: recoveryOf(report),
+          Thresholds: thresholds.length > 0 && (
+            <a
+              href="#thresholds"
+              class={met < thresholds.length ? "warn" : ""}
+            >{`${met} of ${thresholds.length} met`}</a>
+          ),
+        }}
+      />
+    </dl>
+  );
+}
+
+/** The worst recovery. */
+function recoveryOf({ disruptions, stillDown }: LoadReport): VNode | null {
+  if (stillDown !== null) return <strong class="warn">still down at the end</strong>;
+  const slowestMs = largest(disruptions.map(({ recoveryMs }) => recoveryMs ?? 0));
+  const failed = disruptions.find(({ recovery }) => recovery === "not-recovered");
+  const worst = failed ?? disruptions.find(({ recoveryMs }) => recoveryMs === slowestMs) ?? disruptions[0];
+  if (worst === undefined) return null;
+  const unknown = disruptions.filter(({ recovery }) => recovery === "unknown").length;
+  const isOneOfMany = worst.recovery === "recovered" && disruptions.length > 1;
+  const rest = !isOneOfMany ? "" : unknown > 0 ? `, ${unknown} unknown` : slowestMs >= 50 ? " at most" : "";
+  return (
+    <a href="#recovery" class={failed ? "warn" : ""}>
+      {recoveryText(worst) + rest}
+    </a>
+  );
+}

@@ -1,0 +1,102 @@
+/** The charts of a load over time. They have the same time axis, so that a fault or harm lines up in all of them. */
+import type { VNode } from "preact";
+import type { LoadPoint, LoadReport } from "../../load-report.ts";
+import { counted } from "../counted.ts";
+import { Chart, type ChartProps, type Frame, type Line, valuesIn } from "./chart.tsx";
+import { latencyAxis, linearAxis, rateText, timeAxis } from "./chart-axis.ts";
+import { endOf, Hover, pointsOf } from "./chart-slices.tsx";
+import { limitOf } from "./load-limit.ts";
+import { Bands, headroomOf, TopMarks } from "./load-marks.tsx";
+import { latencyMs, latencyText, perSecond, shareText } from "./load-texts.ts";
+
+export function RateChart({ report }: { report: LoadReport }): VNode {
+  const lines = [lineOf(report, "achieved", "filled", ({ achievedRate }) => achievedRate)];
+  if (report.load.mode !== "connections") {
+    lines.push(lineOf(report, "offered", "dashed", ({ offeredRate }) => offeredRate));
+  }
+  const headroom = headroomOf(report);
+  return (
+    <Chart
+      {...shared(report)}
+      label="Offered and achieved operations per second, over time"
+      height={166 + headroom}
+      headroom={headroom}
+      y={linearAxis(valuesIn(lines))}
+      lines={lines}
+      inFront={(frame) => (
+        <>
+          <HeldLine report={report} frame={frame} />
+          <TopMarks report={report} frame={frame} />
+          <Hover slices={report.timeline} frame={frame} text={pointText} />
+        </>
+      )}
+    />
+  );
+}
+
+/** Only if the service also broke. Otherwise the line would cover the achieved rate. */
+function HeldLine({ report, frame: { y, left, right, top } }: { report: LoadReport; frame: Frame }): VNode | null {
+  const { held, broken } = limitOf(report);
+  if (held === null || broken === null) return null;
+  const at = y(held.offeredRate);
+  return (
+    <>
+      <path class="level" d={`M${left} ${at}H${right}`} />
+      <text x={left + 4} y={at - top < 16 ? at + 15 : at - 6} class="b g halo">
+        {`held ${perSecond(held.offeredRate)}`}
+      </text>
+    </>
+  );
+}
+
+export function LatencyChart({ report }: { report: LoadReport }): VNode {
+  const lines = [
+    lineOf(report, "p99", "strong", (point) => latencyMs(point, "p99")),
+    lineOf(report, "p90", "light", (point) => latencyMs(point, "p90")),
+    lineOf(report, "p50", "plain", (point) => latencyMs(point, "p50")),
+  ];
+  const label = "Latency at p50, p90, and p99, over time";
+  return <Chart {...shared(report)} label={label} height={160} y={latencyAxis(valuesIn(lines))} lines={lines} />;
+}
+
+export function RequestChart({ report }: { report: LoadReport }): VNode {
+  const { shed, errors } = report.total;
+  const rate = (count: number, { durationMs }: LoadPoint): number => (count * 1000) / Math.max(1, durationMs);
+  const lines = [lineOf(report, "requests", "strong", ({ requestRate }) => requestRate)];
+  if (shed > 0) lines.push(lineOf(report, "shed", "shed", (point) => rate(point.shed, point)));
+  if (errors > shed) {
+    lines.push(lineOf(report, "other errors", "plain", (point) => rate(point.errors - point.shed, point)));
+  }
+  const label = "Requests, shed requests, and other errors per second, over time";
+  return <Chart {...shared(report)} label={label} height={190} y={linearAxis(valuesIn(lines))} lines={lines} />;
+}
+
+function shared(report: LoadReport): Pick<ChartProps, "width" | "x" | "behind" | "inFront"> {
+  return {
+    width: 760,
+    x: timeAxis(endOf(report.timeline)),
+    behind: (frame) => <Bands report={report} frame={frame} />,
+    inFront: (frame) => <Hover slices={report.timeline} frame={frame} text={pointText} />,
+  };
+}
+
+function lineOf(
+  report: LoadReport,
+  label: string,
+  look: Line["look"],
+  read: (point: LoadPoint) => number | null,
+): Line {
+  return { label, look, points: pointsOf(wholePoints(report), read) };
+}
+
+/** Leaves out a last point that is much shorter than the others, because its rates are noise. */
+export function wholePoints({ timeline }: LoadReport): readonly LoadPoint[] {
+  const fullMs = timeline[0]?.durationMs ?? 0;
+  return timeline.filter(({ durationMs }) => durationMs >= fullMs / 2);
+}
+
+function pointText(point: LoadPoint): string {
+  const rates = `${rateText(point.offeredRate)} offered, ${rateText(point.achievedRate)} achieved`;
+  const harm = point.violations > 0 ? `, ${counted(point.violations, "violation")}` : "";
+  return `${rates}, p99 ${latencyText(point, "p99")}, ${shareText(point, "errors")} errors${harm}`;
+}
