@@ -192,7 +192,7 @@ test("without books, the report says that effects were not checked", async () =>
   const { effects: _, ...file } = server.target.file;
   const report = await benchOf([{ ...server.target, file }]);
   expect(benchTerminal(report, false)).not.toContain("no duplicate");
-  const words = "tested names no books (effects), so that effects were not checked";
+  const words = "tested has no `effects` in its target file, so effects were not checked";
   expect(benchTerminal(report, false)).toContain(words);
   expect(benchMarkdown(report)).toContain(words);
 });
@@ -267,6 +267,7 @@ describe("the command", () => {
 
   test("writes its history, its figures, and its plots", async () => {
     expect((await readdir(join(folder, "reference"))).sort()).toEqual([
+      "bench.html",
       "bench.json",
       "bench.md",
       "differences.svg",
