@@ -65,7 +65,7 @@ export async function bench(
     const ending = options.signal.aborted ? "interrupted" : "failed";
     for (const one of benches) one.end(ending, redacted(messageOf(error), one.stage.secrets));
   } finally {
-    options.progress.step("taking the lab down");
+    options.progress.step("stopping the environment");
     await Promise.all(benches.map((one) => one[Symbol.asyncDispose]()));
   }
   options.progress.step("judging");

@@ -1,5 +1,4 @@
-/** Makes the finished report of everything that a bench has measured and judged. */
-
+/** Builds the report from everything that a bench has measured and judged. */
 import type { Judgement } from "../judge/judge.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { BENCH_CLASSES } from "../report/bench-class.ts";
@@ -99,7 +98,9 @@ function targetReportOf(measured: MeasuredTarget, blocks: number, options: Repor
     history,
     check: checkCommand(history),
     booksNote:
-      file.effects === undefined ? `${file.name} names no books (effects), so that effects were not checked` : null,
+      file.effects === undefined
+        ? `${file.name} has no \`effects\` in its target file, so effects were not checked`
+        : null,
     againHoldsZero: difference === null ? null : difference.low <= 0 && difference.high >= 0,
     classes,
     timeline: benchTimelineOf(measured.planned, measured.measurements, operation.comparedWith),

@@ -14,9 +14,7 @@ const estimate = z.strictObject({ value: z.number(), low: z.number(), high: z.nu
 export const QUANTILES = ["p50", "p90", "p99", "p99.9"] as const;
 export type Quantile = (typeof QUANTILES)[number];
 export const SHARES: Readonly<Record<Quantile, number>> = { p50: 0.5, p90: 0.9, p99: 0.99, "p99.9": 0.999 };
-/**
- * With fewer samples, a 95 % interval of this quantile cannot be computed: too often all samples lie on one side of it.
- */
+/** The 95 % interval of a quantile needs this many samples. With fewer, too often all are on one side of it. */
 export const SAMPLES_MIN: Readonly<Record<Quantile, number>> = { p50: 6, p90: 40, p99: 400, "p99.9": 10_000 };
 
 const figure = z.strictObject({
@@ -64,7 +62,7 @@ const benchClass = z.strictObject({
   /** The quantiles for which there are enough samples. */
   figures: z.array(figure),
   maxMicros: z.number().nullable(),
-  /** Pairs of a share of all requests and the microseconds that this share does not exceed. */
+  /** Latency by percentile: pairs of a share from 0 to 1 and its latency in microseconds. */
   curve: z.array(z.tuple([z.number(), z.number()])),
   /** HdrHistogram, V2, compressed, base64; microseconds. */
   histogram: z.string().nullable(),
@@ -116,9 +114,9 @@ const benchTarget = z.strictObject({
   attempts: z.int(),
   /** The path of the history, relative to this report. */
   history: z.string(),
-  /** The command that lists every violation with its attempts. It runs in the folder of the bench. */
+  /** The command that lists every violation with its attempts. Run it in the folder where the bench was started. */
   check: z.string(),
-  /** Why the verdict says nothing about effects, or null. */
+  /** Why effects were not checked. Null if they were. */
   booksNote: z.string().nullable(),
   /** Whether the interval of A/A at p50 contains zero. Null if A/A was not requested or had too few samples. */
   againHoldsZero: z.boolean().nullable(),

@@ -26,14 +26,14 @@ export interface BenchArguments extends EnvironmentChoices {
   readonly allowHost?: readonly string[];
 }
 
-/** Two cores can easily send this many while they also run the target and its database. */
+/** Requests per second. Two cores can send this many while they also run the target and its database. */
 const RATE = 150;
 const SECONDS = 60;
-/** An hour would be a soak test, and its history would not fit into memory. */
+/** A longer history would not fit into memory. `idemproof load` runs soak tests. */
 const SECONDS_MAX = 3_600;
 const TIMEOUT_MS = 10_000;
 const LATE_MS = 5;
-/** These records take some gigabytes. */
+/** This many records take several gigabytes. */
 const EXPIRED_MAX = 10_000_000;
 const VOLUME_PER_DAY = 1_000_000;
 const RETENTION_DAYS = 1;
@@ -41,7 +41,7 @@ const RETENTION_DAYS = 1;
 export function addBenchOptions(command: Command): Command {
   const withLoad = command
     .option("--rate <number>", "requests per second of all targets together", upTo(100_000), RATE)
-    .option("--duration <seconds>", "how long to measure, after a warm-up of a tenth of it", seconds, SECONDS)
+    .option("--duration <seconds>", "how long to measure, after a warm-up of 10 % of that time", seconds, SECONDS)
     .addOption(new Option("--pace <gaps>", "gaps between requests").choices(PACES).default("exponential"))
     .option(
       "--seed <number>",
@@ -50,18 +50,22 @@ export function addBenchOptions(command: Command): Command {
     )
     .option("--operation <name>", "the operation to measure (default: the first one of each target file)")
     .option("--aa", "check the method: measure the comparison class twice, which must show no difference")
-    .option("--lateness <ms>", "99 of 100 requests must start at most this late", upTo(600_000), LATE_MS)
-    .option("--timeout <ms>", "how long to wait for an answer", upTo(600_000), TIMEOUT_MS);
+    .option("--lateness <ms>", "how late the generator may start requests, at p99", upTo(600_000), LATE_MS)
+    .option("--timeout <ms>", "how long to wait for a response", upTo(600_000), TIMEOUT_MS);
   const withStorage = withLoad
     .option("--volume <number/time>", "operations for which to project the storage (default: 1000000/day)", volumeOf)
     .option("--retention <time>", "how long the target keeps their keys (default: 24h)", retentionOf)
     .option(
       "--expired <number>",
-      "add so many records that expire, and measure while the target cleans them up",
+      "add this many expiring records, and measure latency during their cleanup",
       upTo(EXPIRED_MAX),
     );
   return addDatabaseOption(withStorage)
-    .option("--threshold <limit>", "a limit such as 'first-use.p99.difference < 5ms' (repeatable)", collect)
+    .option(
+      "--threshold <limit>",
+      "a limit such as 'first-use.p99.difference < 5ms' or 'first-use.shed < 1%' (repeatable)",
+      collect,
+    )
     .option("--report-dir <path>", "the folder for the histories and the reports", folderPath, "reports/latest/bench")
     .option("--json", "print bench.json instead of the readable report")
     .option("--allow-host <host>", "allow load on this host outside this machine (repeatable)", several);
@@ -73,7 +77,7 @@ function seconds(text: string): number {
   throw new InvalidArgumentError(`Expected a number of seconds up to ${SECONDS_MAX}.`);
 }
 
-/** The use for which to project the storage. */
+/** The volume and retention for the storage projection. */
 export function volumeIn({ volume, retention }: BenchArguments): Volume {
   return {
     perDay: volume ?? VOLUME_PER_DAY,

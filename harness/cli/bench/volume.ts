@@ -1,4 +1,4 @@
-/** Reads `--volume 2000000/day` and `--retention 7d`: the use for which a bench projects storage. */
+/** Reads `--volume 2000000/day` and `--retention 7d`: the inputs of the storage projection. */
 import { InvalidArgumentError } from "commander";
 
 const DAY_SECONDS = 86_400;
@@ -25,7 +25,7 @@ const RETENTION_FORMS = `a number and a unit, such as 7d, 24h, 90min or 2w, of a
 /** Allows commas and underscores only between thousands: `1,5M` would otherwise be read as 15M. */
 const NUMBER = "(?:\\d{1,3}(?:[_,]\\d{3})+|\\d+)(?:\\.\\d+)?";
 
-/** Operations a day. */
+/** Returns operations per day. */
 export function volumeOf(text: string): number {
   const [, digits = "", multiple = "", name = ""] =
     new RegExp(`^(${NUMBER})([km]?)\\s*(?:/|per )\\s*([a-z]+)$`, "i").exec(text.trim()) ?? [];
@@ -35,7 +35,7 @@ export function volumeOf(text: string): number {
   throw unexpected(text, VOLUME_FORMS);
 }
 
-/** Days. */
+/** Returns days. */
 export function retentionOf(text: string): number {
   const [, digits = "", name = ""] = new RegExp(`^(${NUMBER})\\s*([a-z]+)$`, "i").exec(text.trim()) ?? [];
   const days = (numberIn(digits) * secondsIn(name)) / DAY_SECONDS;

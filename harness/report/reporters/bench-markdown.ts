@@ -54,7 +54,7 @@ export function benchMarkdown(report: BenchReport): string {
     report.command,
     "```",
     "",
-    "All times are milliseconds from the intended start of a request to the end of its answer. Differences and ratios have",
+    "All times are milliseconds from the planned start of a request to the end of its response. Differences and ratios have",
     "95 % intervals, from a bootstrap over blocks. A p99.9 needs 10,000 samples.",
     "",
     "![latency by percentile](percentiles.svg)",

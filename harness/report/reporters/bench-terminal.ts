@@ -54,7 +54,7 @@ export function benchTerminal(given: BenchReport, color: boolean): string {
 function targetLines(target: BenchTarget, { volume }: BenchReport, colors: Colors): string[] {
   const classes = measuredIn(target.classes);
   return [
-    `${colors.bold(target.target)}  ${target.operation}; milliseconds from the intended start; differences and ratios to ${target.comparedWith} with 95 % intervals`,
+    `${colors.bold(target.target)}  ${target.operation}; milliseconds from the planned start; differences and ratios to ${target.comparedWith} with 95 % intervals`,
     ...table([["class", "samples", ...SHOWN_QUANTILES, "max"], ...classes.flatMap((one) => classRows(one))]),
     ...classes.flatMap((one) => (asideText(one) === "" ? [] : [colors.yellow(`  ${one.class}: ${asideText(one)}`)])),
     ...target.classes.flatMap((one) =>
@@ -158,7 +158,7 @@ function sideBySide(targets: readonly BenchTarget[], colors: Colors): string[] {
       ["  commits", ...cells((one) => costText(one, "commits"))],
     ].filter((row) => row.slice(1).some((cell) => cell !== NOTHING));
   });
-  // A target without a baseline is compared with its own replays, so its differences mean something else.
+  // A target without a baseline is compared with its own replays, so its differences are not the overhead of keys.
   const compared = ["compared with", ...targets.map(({ comparedWith }) => comparedWith)];
   return [colors.bold("Side by side"), ...table([["", ...targets.map(({ target }) => target)], compared, ...rows]), ""];
 }
