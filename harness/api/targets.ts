@@ -20,6 +20,13 @@ export interface ZooTarget extends ShippedTarget {
   readonly repair?: string;
   /** Only generated sequences show its defect. The search with this seed finds it soon. */
   readonly fuzzSeed?: number | undefined;
+  /** Only overload shows its defect. This load is enough. */
+  readonly load?: ZooLoad | undefined;
+}
+
+export interface ZooLoad {
+  readonly rate: number;
+  readonly seconds: number;
 }
 
 /** The file `violates.json` of a target in the zoo. */
@@ -29,6 +36,7 @@ interface Violates {
   readonly mayViolate?: readonly string[];
   readonly seenIn?: readonly string[];
   readonly fuzzSeed?: number;
+  readonly load?: ZooLoad;
 }
 
 const ROOT = join(packageRoot, "targets");
@@ -54,8 +62,8 @@ export async function zooTargets(): Promise<readonly ZooTarget[]> {
   return Promise.all(
     zoo.map(async (target) => {
       const text = await readFile(join(ROOT, "zoo", target.id, "violates.json"), "utf8");
-      const { violates, repair, mayViolate = [], seenIn = [], fuzzSeed } = JSON.parse(text) as Violates;
-      return { ...target, declared: violates, possible: mayViolate, seenIn, repair, fuzzSeed };
+      const { violates, repair, mayViolate = [], seenIn = [], fuzzSeed, load } = JSON.parse(text) as Violates;
+      return { ...target, declared: violates, possible: mayViolate, seenIn, repair, fuzzSeed, load };
     }),
   );
 }

@@ -43,7 +43,7 @@ export function withoutLateExecutions(history: History, verdict: Verdict): Verdi
   if (certain.length > 0) return verdictOf(verdict.checked, certain, "");
   return {
     result: "inconclusive",
-    reason: `${verdict.violations[0].message}. A request may have waited in the service for longer than the retention of ${retentionMs} ms, and then a second effect is right. Start the target with a longer retention, and set \`contract.retentionMs\``,
+    reason: `${verdict.violations[0].message}. A request may have waited in the service for longer than the retention of ${retentionMs} ms, and then a second effect is right. Start the target with a longer retention (\`load.env\`), and name it in \`load.retentionMs\``,
   };
 }
 

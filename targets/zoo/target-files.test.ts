@@ -14,12 +14,14 @@ const WITH_RECONCILER: readonly string[] = ["reconciler-completes-anyway", "reco
 /** Their defect shows without a processor and without failpoints, so that their files have neither. */
 const WITHOUT_FAULTS: readonly string[] = [
   "amount-rounded",
+  "busy-store-skips-key",
   "check-then-act",
   "claim-without-lease",
   "failed-key-taken-twice",
   "internal-header-obeyed",
   "invalid-requests-collide",
   "key-suffix-collides",
+  "lease-ends-in-pool-queue",
   "lease-shorter-than-work",
   "lock-without-second-look",
   "long-answer-cut",
@@ -39,6 +41,8 @@ const WITH_REPLICA_ONLY: readonly string[] = ["lease-on-app-clock"];
 
 /** Differences that the defect needs. */
 const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>> = {
+  "busy-store-skips-key": withSmallPool,
+  "lease-ends-in-pool-queue": withSmallPool,
   // The reconciler must look at a key with an unknown outcome before the client retries.
   "reconciler-guesses": (file) => ({
     ...file,
@@ -161,6 +165,11 @@ test.each(
   },
 );
 
+/** A low rate is enough to overload it. */
+function withSmallPool(file: TargetFile): TargetFile {
+  return { ...file, load: { env: { POOL_SIZE: "2", RETENTION_MS: "600000" }, retentionMs: 600_000 } };
+}
+
 /** The zoo has no second version to deploy. */
 function withoutRedeploy(file: TargetFile): TargetFile {
   const { redeploy: _, ...start } = startOf(file);
@@ -210,8 +219,8 @@ function startOf({ start }: Pick<TargetFile, "start">): NonNullable<TargetFile["
   return start;
 }
 
-/** The zoo needs no entries for a bench. */
-function withoutBenchParts({ records, ...file }: TargetFile): TargetFile {
+/** The zoo needs no entries for a bench or a load. */
+function withoutBenchParts({ records, load: _load, ...file }: TargetFile): TargetFile {
   if (records === undefined || !("sql" in records)) throw new Error("the records of the reference are read by SQL");
   const { fill: _, ...read } = records;
   const operations = Object.entries(file.operations).map(([name, { baseline: __, large: ___, ...operation }]) => [

@@ -18,6 +18,9 @@ export function loadJson(report: LoadReport): string {
 
 export async function saveLoad(report: LoadReport, directory: string): Promise<void> {
   await writeReportFiles(directory, { "load.json": loadJson(report), "load.md": loadMarkdown(report) });
+  // The figures are saved first, whatever happens to the page.
+  const { loadPage } = await import("../../report/reporters/html/load-page.tsx");
+  await writeReportFiles(directory, { "load.html": loadPage(report) });
 }
 
 /** The folder may be a project that has a folder "windows" of its own. */

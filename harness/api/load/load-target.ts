@@ -31,7 +31,7 @@ export async function loadTarget(
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);
-  const operation = measuredOperationOf(target, { operation: choices.operation, again: false });
+  const operation = measuredOperationOf(startedForLoad(target), { operation: choices.operation, again: false });
   checkTarget(target, operation.name, plan.shard.count);
   const directory = resolve(choices.reportDir);
   await using _ = await ReportDirectory.claim(directory);
@@ -61,6 +61,13 @@ export async function loadTarget(
   onConcluded?.(report, directory);
   await saveLoad(report, directory);
   return report;
+}
+
+function startedForLoad(target: DescribedTarget): DescribedTarget {
+  const { file, contract } = target;
+  const { env, retentionMs = contract.retentionMs } = file.load ?? {};
+  const start = file.start && { ...file.start, env: { ...file.start.env, ...env } };
+  return { ...target, file: { ...file, ...(start && { start }) }, contract: { ...contract, retentionMs } };
 }
 
 function checkTarget({ file }: DescribedTarget, operation: string, shards: number): void {

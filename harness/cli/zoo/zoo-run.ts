@@ -10,6 +10,7 @@ import { reportOf } from "../../report/make-report.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { namedFuzz, namedRun } from "../named-run.ts";
 import { writeReports } from "../output/run-reports.ts";
+import { judgedUnderLoad } from "./zoo-load.ts";
 
 export const REFERENCE = "reference";
 
@@ -20,10 +21,9 @@ export interface ZooRunOptions extends SizeOptions, EnvironmentChoices {
   readonly signal: AbortSignal;
 }
 
-export async function judged(
-  { id, declared, possible, path, seenIn, repair, fuzzSeed }: ZooTarget,
-  options: ZooRunOptions,
-): Promise<ZooResult> {
+export async function judged(target: ZooTarget, options: ZooRunOptions): Promise<ZooResult> {
+  if (target.load !== undefined) return judgedUnderLoad(target, target.load, options);
+  const { id, declared, possible, path, seenIn, repair, fuzzSeed } = target;
   const named = { name: id, path: shownPath(path), target: await readTarget(path) };
   const judgement = await (fuzzSeed === undefined ? namedRun : namedFuzz)(named, {
     ...options,

@@ -98,6 +98,15 @@ export const targetSchema = z
       })
       .optional()
       .describe("How the lab starts the target for `explore`, which plays every order of its SQL statements"),
+    load: z
+      .strictObject({
+        env: variables.optional().describe("Variables in addition to `start.env`, such as the retention of production"),
+        retentionMs: z.int().positive().optional().describe("Replaces `contract.retentionMs`"),
+      })
+      .optional()
+      .describe(
+        "How to start the target for `load`. An overloaded service can keep a request in its queue for longer than a short retention",
+      ),
     redact: z
       .array(field)
       .optional()

@@ -1,0 +1,42 @@
+/** One load on a target of the zoo that does harm only under overload, and what it violated. */
+import { join } from "node:path";
+import { loadTarget } from "../../api/load/load-target.ts";
+import { shownPath } from "../../api/shown-path.ts";
+import { storedRun } from "../../api/stored-run.ts";
+import type { ZooLoad, ZooTarget } from "../../api/targets.ts";
+import type { ZooResult } from "../../report/kill-matrix.ts";
+import { readTarget } from "../../target-file/target-file.ts";
+import { progressOn } from "../output/progress.ts";
+import type { ZooRunOptions } from "./zoo-run.ts";
+
+export async function judgedUnderLoad(
+  { id, path, declared, possible, repair }: ZooTarget,
+  { rate, seconds }: ZooLoad,
+  { directory, signal, seed, database }: ZooRunOptions,
+): Promise<ZooResult> {
+  const choices = {
+    rate,
+    durationMs: seconds * 1000,
+    reportDir: directory,
+    ...(seed !== undefined && { seed }),
+    ...(database && { database }),
+  };
+  const shown = progressOn(process.stderr);
+  const progress = { ...shown, step: (text: string) => shown.step(`${id}: ${text}`) };
+  const { violations, result, reasons } = await loadTarget(await readTarget(path), [shownPath(path)], choices, {
+    signal,
+    progress,
+  }).finally(shown.end);
+  const history = violations[0]?.history ?? null;
+  const causes = history === null ? [] : ((await storedRun(join(directory, history))).report.causes ?? []);
+  return {
+    id,
+    declared,
+    possible,
+    repair,
+    advised: causes.flatMap((cause) => cause.repair ?? []),
+    violated: violations.map(({ invariant }) => invariant),
+    verdict: result === "missed" ? "pass" : result,
+    reasons,
+  };
+}

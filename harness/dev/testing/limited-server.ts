@@ -1,0 +1,93 @@
+/**
+ * An order API in memory with a known capacity, for tests of a load: `SLOTS` orders at once, each for `WORK_MS`.
+ * With `SHEDS=yes` a request that finds no free slot gets 503. Otherwise it waits. `DEFECT` makes it wrong in one way.
+ */
+import { createServer, type ServerResponse } from "node:http";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+
+type Defect =
+  /** The claim of a request that waits for a slot ends after `LEASE_MS`, and nothing stops that request. */
+  | "lease-ends"
+  /** It acknowledges an order that it sheds. */
+  | "loses-shed"
+  /** The key of a shed request stays in progress. */
+  | "keeps-claim"
+  /** It writes the 50th order again when the traffic has ended. */
+  | "doubles-late"
+  /** The ledger shows its first 100 rows. */
+  | "one-page"
+  /** It fails every request once it has shed one. */
+  | "never-recovers"
+  /** It closes the connection after each response. That is no defect. */
+  | "closes";
+
+interface KeyRecord {
+  readonly body: string;
+  readonly claimedAt: number;
+  response: string | null;
+}
+
+const { PORT, SLOTS = "4", WORK_MS = "50", SHEDS, DEFECT } = process.env;
+const LEASE_MS = 300;
+const has = (defect: Defect): boolean => DEFECT === defect;
+const ledger: { readonly operation: string }[] = [];
+const records = new Map<string, KeyRecord>();
+/** When each slot is free. A late timer then costs no capacity. */
+const freeAt = Array.from({ length: Number(SLOTS) }, () => 0);
+let hasShed = false;
+
+/** Null: it is shed. */
+function takeSlot(): Promise<unknown> | null {
+  const now = performance.now();
+  const earliest = Math.min(...freeAt);
+  if (SHEDS === "yes" && earliest > now + Number(WORK_MS)) return null;
+  const end = Math.max(now, earliest) + Number(WORK_MS);
+  freeAt[freeAt.indexOf(earliest)] = end;
+  return sleep(end - now);
+}
+
+function execute(body: string): string {
+  const { reference } = JSON.parse(body) as { readonly reference: string };
+  if (ledger.push({ operation: reference }) === 50 && has("doubles-late")) void writeLate(reference);
+  return JSON.stringify({ id: ledger.length });
+}
+
+async function writeLate(operation: string): Promise<void> {
+  for (let seen = 0; seen < ledger.length; await sleep(1_500)) seen = ledger.length;
+  ledger.push({ operation });
+}
+
+function send(response: ServerResponse, status: number, body = "{}"): void {
+  response.writeHead(status, { "content-type": "application/json", ...(has("closes") && { connection: "close" }) });
+  response.end(body);
+}
+
+async function order(key: string, body: string, response: ServerResponse): Promise<void> {
+  if (hasShed && has("never-recovers")) return send(response, 500);
+  const known = records.get(key);
+  if (known !== undefined) {
+    if (known.body !== body) return send(response, 422);
+    if (known.response !== null) return send(response, 201, known.response);
+    if (!has("lease-ends") || performance.now() - known.claimedAt < LEASE_MS) return send(response, 409);
+  }
+  const record: KeyRecord = { body, claimedAt: performance.now(), response: null };
+  records.set(key, record);
+  const work = takeSlot();
+  if (work === null && !has("loses-shed")) {
+    hasShed = true;
+    if (!has("keeps-claim")) records.delete(key);
+    return send(response, 503);
+  }
+  await work;
+  record.response = work === null ? '{"id":0}' : execute(body);
+  send(response, 201, record.response);
+}
+
+createServer(async (request, response) => {
+  const body = await text(request).catch(() => null);
+  if (body === null) return;
+  if (request.url === "/orders") return order(String(request.headers["idempotency-key"]), body, response);
+  if (request.url === "/plain") return send(response, 201, execute(body));
+  send(response, 200, JSON.stringify({ rows: has("one-page") ? ledger.slice(0, 100) : ledger }));
+}).listen({ port: Number(PORT), host: "127.0.0.1", backlog: 4096 });
