@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { shippedTargets } from "../../harness/api/targets.ts";
 import { readTarget } from "../../harness/target-file/target-file.ts";
 
-/** The build does not copy target files, so that they are read from the sources. */
+/** The build does not copy target files, so they are read from the sources. */
 const TARGETS = join(import.meta.dirname, "..", "..", "..", "targets");
 
 const reference = (await readTarget(join(TARGETS, "reference"))).file;
@@ -29,7 +29,7 @@ test("unbounded.yaml differs from the reference only in its name and the size of
   expect(file).toEqual({ ...reference, name: "reference-unbounded", start });
 });
 
-test("one-transaction.yaml differs from the reference only in its name, way, connections, cleanup, and one phase", async () => {
+test("one-transaction.yaml differs from the reference only in its name, mode, connections, cleanup, and one phase", async () => {
   const { file } = await readTarget(join(TARGETS, "reference", "one-transaction.yaml"));
   const { "create-order": order, "create-refund": refund, ...others } = reference.operations;
   const env = { WAY: "one-transaction", POOL_SIZE: "25", CLEAN_UP_EVERY_MS: "60000" };

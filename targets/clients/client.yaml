@@ -1,4 +1,4 @@
-# Describes every client of this folder. Name another one after --.
+# Describes every client in this folder. To test another client, give its command after --.
 command: node javascript/correct.mjs
 env:
   ORDER: ${operation}

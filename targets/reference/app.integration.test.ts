@@ -71,7 +71,7 @@ describe("a body that cannot be read", () => {
     });
     const request = { method: "POST", headers: headersOf(randomUUID()), body, duplex: "half" as const };
     const sent = fetch(`${url}/orders`, request);
-    // The service answers and closes. A client that is still writing may see only one of the two.
+    // The service responds and closes the connection. A client that is still writing may see only one of the two.
     const status = await sent.then(
       (answer) => answer.status,
       () => 413,
@@ -135,7 +135,7 @@ describe("a service that closes", () => {
   /** Much shorter than the time for which a connection may be idle. */
   const PROMPT_MS = 5_000;
 
-  test("answers requests in flight, and then closes the connection (HTTP/1.1)", async () => {
+  test("finishes requests in flight, and then closes the connection (HTTP/1.1)", async () => {
     const gate = new Gate();
     await using closing = await Service.open(database.url, { gate, steps: held(gate) });
     await closing.app.listen({ port: 0, host: "127.0.0.1" });
@@ -158,7 +158,7 @@ describe("a service that closes", () => {
     agent.destroy();
   });
 
-  test("answers requests in flight, and then closes the session (HTTP/2)", async () => {
+  test("finishes requests in flight, and then closes the session (HTTP/2)", async () => {
     const gate = new Gate();
     await using closing = await Service.open(database.url, { gate, steps: held(gate), http2: true });
     const url = await closing.app.listen({ port: 0, host: "127.0.0.1" });

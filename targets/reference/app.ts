@@ -1,4 +1,4 @@
-/** Builds the service. `serve.ts` lets it listen. */
+/** Builds the service. `serve.ts` starts it. */
 
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import type { Pool } from "pg";
@@ -28,10 +28,10 @@ export interface AppOptions {
   readonly workMs: number;
   /** Lets requests ask for delays and failures. Never use it in production. */
   readonly lab: boolean;
-  /** Where failpoints ask the lab what to do. Null: there are no failpoints. */
+  /** The URL at which failpoints ask Idemproof what to do. Null turns failpoints off. */
   readonly failpointsUrl: string | null;
   readonly replica: string;
-  /** Null: there are no charges. */
+  /** Null turns charges off. */
   readonly processorUrl: string | null;
   readonly processorTimeoutMs: number;
   readonly reconcileTries: number;
@@ -114,8 +114,8 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
 }
 
 /**
- * Null: there are no charges. This is also the case with partitioned keys. A partition is dropped when its time is
- * over, but a key with an unknown outcome must outlive its retention.
+ * Returns null if charges are off. Partitioned keys turn them off too. A partition is dropped when its time is over,
+ * but a key with an unknown outcome must outlive its retention.
  */
 function processorOf({ processorUrl: url, processorTimeoutMs: timeoutMs, keyStore }: AppOptions): Processor | null {
   return url === null || keyStore === "partitioned" ? null : { url, timeoutMs };

@@ -14,7 +14,7 @@ afterAll(async () => {
 });
 
 test.each(["order", "refund"])(
-  "the baseline of an %s has the same effect and answer, and no key record",
+  "the baseline of an %s has the same effect and response, and no key record",
   async (kind) => {
     const body = orderNamed(`plain-${kind}`);
     const plain = await service.send({ key: null, path: `/baseline/${kind}s`, body });
@@ -38,7 +38,7 @@ test("the baseline ignores keys and executes every time", async () => {
   expect(rowCount).toBe(2);
 });
 
-test("the baseline needs a known caller, and exists only for the lab", async () => {
+test("the baseline needs a known caller, and exists only with LAB=on", async () => {
   const order = { key: null, path: "/baseline/orders", body: orderNamed("stranger") };
   expect((await service.send({ ...order, caller: "stranger" })).status).toBe(401);
   await using production = await Service.open(database.url, { lab: false });

@@ -1,9 +1,10 @@
 /**
- * The operations without the key layer, with which `idemproof bench` compares. They are routes in the same process, so
- * that requests with and without keys share the event loop, the connection pool, and compiled code: whatever slows down
- * one slows down the other. None of the key layer runs for these routes, because they have no `config.idempotency`. The
- * effect has a transaction here, too: an order needs one anyway, so that it is not a cost of the keys. Only with
- * LAB=on.
+ * The operations without the key layer. `idemproof bench` uses them as its baseline. They exist only with LAB=on.
+ *
+ * They are routes of the same process, so requests with and without keys share the event loop, the connection pool, and
+ * compiled code. Anything that slows one kind also slows the other. These routes have no `config.idempotency`, so no
+ * part of the key layer runs. The effect has a transaction here too: an order needs one anyway, so it is not a cost of
+ * the keys.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -28,7 +29,7 @@ declare module "fastify" {
 interface BaselineOptions {
   readonly pool: Pool;
   readonly workMs: (request: FastifyRequest) => number;
-  /** Null: there are no charges. */
+  /** Null turns charges off. */
   readonly processor: Processor | null;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Closes the service without losing answers. Requests in flight are answered, and from then on every HTTP/1.1 answer
- * closes its connection. The server itself closes idle connections. Without the header, a connection that becomes idle
- * later would keep the process running until its time limit.
+ * Closes the service without losing responses. Requests in flight finish, and each later HTTP/1.1 response has a header
+ * that closes its connection. The server itself closes only the connections that are idle now. Without the header, a
+ * connection that becomes idle later would keep the process running until it times out.
  */
 import type { FastifyInstance } from "fastify";
 

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../harness/target.schema.json
-# The reference as docker-compose.yml runs it. It is already running, so that the lab cannot pause or kill it.
+# The reference as docker-compose.yml runs it. It is already running, so Idemproof cannot pause or kill it.
 name: reference-compose
 urls: ["http://127.0.0.1:3001", "http://127.0.0.1:3002"]
 arrival: { header: lab-arrived-micros, answered: lab-answered-micros }

@@ -13,7 +13,7 @@ afterAll(async () => {
 });
 
 /**
- * After an error at this phase: the answer, the key's state and recovery point, and all calls to the processor in the
+ * After an error at this phase: the response, the key's state and recovery point, and all calls to the processor in the
  * end.
  */
 type AfterError = readonly [phase: Phase, status: number, state: string, point: string, calls: string[]];
@@ -122,7 +122,7 @@ describe("a failure at a failpoint", () => {
     expect(performance.now() - started).toBeGreaterThanOrEqual(49);
   });
 
-  test("cannot be asked for if the lab is off", async () => {
+  test("cannot be asked for without LAB=on", async () => {
     await using service = await lab.open({ lab: false });
     const key = randomUUID();
     expect((await service.send(watched(key))).status).toBe(201);

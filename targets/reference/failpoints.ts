@@ -1,5 +1,5 @@
 /**
- * Failpoints: at each phase that a request names in its header `lab-failpoints`, the service asks the lab what to do
+ * Failpoints: at each phase that a request names in its header `lab-failpoints`, the service asks Idemproof what to do
  * next. They exist only with LAB=on and FAILPOINTS_URL.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
@@ -32,7 +32,7 @@ export interface Failpoints {
   readonly replica: string;
 }
 
-/** The request that is being handled, and where to ask. */
+/** The request that is being handled, and the URL for its failpoints. */
 interface Watched extends Failpoints {
   readonly key: string;
   readonly phases: readonly string[];
@@ -64,7 +64,7 @@ export function failpointOf(failpoints: Failpoints | null, key: string, phase: P
     : watched.run({ ...failpoints, key, phases: [phase] }, () => failpoint(phase));
 }
 
-/** May take long: the lab kills, pauses, or disconnects processes before it answers. */
+/** May take long: Idemproof kills, pauses, or disconnects processes before it responds. */
 export async function failpoint(phase: Phase): Promise<void> {
   const request = watched.getStore();
   if (request?.phases.includes(phase)) await follow(await ask(request, phase), phase);
@@ -73,7 +73,7 @@ export async function failpoint(phase: Phase): Promise<void> {
 /** `fetch` would take five times as long at its first use, which matters in a process that has just started. */
 async function ask({ url, key, replica }: Watched, phase: Phase): Promise<Directive> {
   const request = httpRequest(url, { method: "POST", headers: { "content-type": "application/json" }, agent: false });
-  // Without a listener, an error after the first byte of the answer would end the process. `json` reports it, too.
+  // Without a listener, an error after the first byte of the response would end the process. `json` reports it, too.
   request.on("error", () => undefined);
   request.end(JSON.stringify({ phase, key, replica }));
   const [response] = (await once(request, "response")) as [IncomingMessage];
@@ -88,7 +88,7 @@ async function follow(directive: Directive, phase: Phase): Promise<void> {
       await sleep(directive.ms);
       return;
     case "throw":
-      throw new FailpointError(`The lab made ${phase} fail`);
+      throw new FailpointError(`Idemproof made ${phase} fail`);
     case "hang":
       await new Promise(() => undefined);
   }

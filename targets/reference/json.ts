@@ -25,7 +25,7 @@ export interface JsonObject {
 }
 
 export class JsonError extends Error {
-  /** Fastify answers with this status. */
+  /** Fastify responds with this status. */
   readonly statusCode = 400;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Headers for the lab: a request can ask to be slow, to fail, or to have a large answer, and its answer says when it
- * arrived. Only with LAB=on, which production never sets.
+ * Test headers for Idemproof. A request can ask to be slow, to fail, or to get a large response, and its response says
+ * when the request arrived. They work only with LAB=on, which production never sets.
  */
 import { randomUUID } from "node:crypto";
 import type { FastifyInstance } from "fastify";
@@ -26,10 +26,13 @@ export function openLab(app: FastifyInstance): void {
   });
 }
 
-/** Enough to measure storage with large answers. */
+/** Enough to measure storage with large responses. */
 const ANSWER_BYTES_MAX = 256 * 1024;
 
-/** As many bytes as the request asks for. They are identifiers, which compress as badly as those in real answers. */
+/**
+ * Returns as many bytes as the request asks for. They are identifiers, which compress as badly as those in real
+ * responses.
+ */
 export function labNote(headers: Readonly<Record<string, unknown>>): string {
   const bytes = Math.min(Number(headers["lab-answer-bytes"] ?? 0) || 0, ANSWER_BYTES_MAX);
   return Array.from({ length: Math.ceil(bytes / UUID_CHARACTERS) }, () => randomUUID())
@@ -42,7 +45,7 @@ const UUID_CHARACTERS = 36;
 /** The delay that the request asks for. Throws if it asks to fail. */
 export function labWorkMs(headers: Readonly<Record<string, unknown>>): number {
   if (headers["lab-fail"] === "before-effect") {
-    throw new Problem(503, "unavailable", "The lab asked for a failure before any effect");
+    throw new Problem(503, "unavailable", "The test asked for a failure before any effect");
   }
   return Math.min(Number(headers["lab-work-ms"] ?? 0) || 0, WORK_MS_MAX);
 }

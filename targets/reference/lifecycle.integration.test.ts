@@ -23,7 +23,7 @@ async function effectsOf(reference: string): Promise<number> {
   return rows.length;
 }
 
-/** For events that come soon, on a busy machine. */
+/** The timeout for events that come soon, on a busy machine. */
 const PATIENCE = { timeout: 10_000 };
 
 const statusesOf = (answers: readonly Answer[]): number[] => [...new Set(answers.map(({ status }) => status))].sort();
@@ -71,7 +71,7 @@ describe.each(stores)("with $name", (store: Store) => {
     return rows;
   };
 
-  test("fifty duplicates on two replicas have one effect, and every duplicate is answered or told to wait", async () => {
+  test("fifty duplicates on two replicas have one effect, and each duplicate gets a replay or is told to wait", async () => {
     for (let round = 0; round < 5; round += 1) {
       const key = randomUUID();
       const sent = { key, body: orderNamed(key) };
@@ -84,7 +84,7 @@ describe.each(stores)("with $name", (store: Store) => {
     }
   });
 
-  test("on every replica, a replay is the first answer byte for byte, and is marked", async () => {
+  test("on every replica, a replay is the first response byte for byte, and is marked", async () => {
     const key = randomUUID();
     const first = await one.send({ key, body: orderNamed(key) });
     expect(first).toMatchObject({ status: 201, isReplay: false });
@@ -212,7 +212,7 @@ describe.each(stores)("with $name", (store: Store) => {
   });
 
   leased(
-    "an expired lease is taken over once, and the late holder completes nothing and gets the new holder's answer",
+    "an expired lease is taken over once, and the late holder completes nothing and gets the new holder's response",
     async () => {
       const gate = new Gate();
       await using zombie = await heldService(gate);
@@ -244,7 +244,7 @@ describe.each(stores)("with $name", (store: Store) => {
       await expireLease(key);
       const winning = winner.send(sent);
       await winnerGate.reached;
-      // The new holder's lease is over by now, too. But nobody has taken over its claim, so that it may still finish.
+      // The new holder's lease is over by now, too. But no request has taken over its claim, so it may still finish.
       await expireLease(key);
       zombieGate.open();
       expect(await late).toMatchObject({ status: 409, headers: { "retry-after": "1" } });
@@ -282,7 +282,7 @@ describe.each(stores)("with $name", (store: Store) => {
     gate.open();
     expect(await late).toMatchObject({ status: 409, headers: { "retry-after": "1" } });
     expect(await effectsOf(key)).toBe(1);
-    // It does not hold the key either, so that the next request starts a new operation.
+    // It does not hold the key either, so the next request starts a new operation.
     expect(await other.send(sent)).toMatchObject({ status: 201, isReplay: false });
   });
 
@@ -373,7 +373,7 @@ describe.each(stores)("with $name", (store: Store) => {
     const key = randomUUID();
     const first = await service.send({ key, body: orderNamed(key) });
     expect((await service.send({ key, body: orderNamed(key) })).isReplay).toBe(true);
-    // Another request too, which is refused as a mismatch until the key is as good as never used.
+    // A different request can claim the key too. Until the key is free again, it is refused as a mismatch.
     const second = await vi.waitFor(async () => {
       const answer = await service.send({ key, body: orderNamed(key, { item: "pen" }) });
       expect(answer).toMatchObject({ status: 201, isReplay: false });
@@ -479,7 +479,7 @@ describe.each(stores)("with $name", (store: Store) => {
     },
   );
 
-  test("two hundred requests at once on a pool of two are all answered", async () => {
+  test("two hundred requests at once on a pool of two all get a response", async () => {
     await using service = await Service.open(database.url, { poolSize: 2, steps: store.steps });
     const keys = times(100, () => randomUUID());
     const answers = await Promise.all([...keys, ...keys].map((key) => service.send({ key, body: orderNamed(key) })));
@@ -488,7 +488,7 @@ describe.each(stores)("with $name", (store: Store) => {
     expect(service.pool.waitingCount).toBe(0);
   });
 
-  test("a client that hangs up during its request has one effect, and finds its answer later", async () => {
+  test("a client that disconnects during its request has one effect, and gets its response later", async () => {
     const gate = new Gate();
     const disconnected = vi.fn<Steps["disconnected"]>(async () => {});
     await using service = await heldService(gate, disconnected);

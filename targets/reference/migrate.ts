@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Pool, PoolClient } from "pg";
 import { inTransaction } from "./idempotency/complete.ts";
 
-/** The build does not copy SQL files, so that they are read from the sources. */
+/** The build does not copy SQL files, so they are read from the sources. */
 export const MIGRATIONS = join(import.meta.dirname, "..", "..", "..", "targets", "reference", "migrations");
 
 /** Any number that no other advisory lock in the database uses. */

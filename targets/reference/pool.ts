@@ -17,8 +17,8 @@ export function openPool({ databaseUrl, poolSize, leaseMs }: PoolOptions): pg.Po
   const pool = new pg.Pool({
     connectionString: databaseUrl,
     max: poolSize,
-    // A host that disappears neither answers queries nor closes connections. Without this option, each such query would
-    // keep its connection in the pool forever.
+    // A host that disappears neither responds to queries nor closes connections. Without this option, each such query
+    // would keep its connection in the pool forever.
     keepAlive: true,
     keepAliveInitialDelayMillis: KEEP_ALIVE_AFTER_MS,
     idle_in_transaction_session_timeout: leaseMs,

@@ -9,7 +9,7 @@ import { TestFailpoints } from "./testing/failpoints.ts";
 import { Processor } from "./testing/processor.ts";
 import { headersOf, orderNamed } from "./testing/service.ts";
 
-/** For events that come soon, on a busy machine. */
+/** The timeout for events that come soon, on a busy machine. */
 const PATIENCE = { timeout: 10_000 };
 
 let database: Database;
@@ -57,7 +57,7 @@ async function startServer(reaper: Reaper, settings: Readonly<Record<string, str
   return { url: `http://127.0.0.1:${port}`, server };
 }
 
-test("after SIGTERM, the process answers requests in flight and exits with 0", async () => {
+test("after SIGTERM, the process finishes requests in flight and exits with 0", async () => {
   await using reaper = new Reaper();
   const { url, server } = await startServer(reaper, { HTTP2_PORT: String(await freePort()) });
   const key = randomUUID();

@@ -1,4 +1,4 @@
-/** The reference as a process. */
+/** Starts the reference as a process. */
 import { serve } from "./serve.ts";
 
 await serve();

@@ -28,12 +28,12 @@ test("all settings except port, database, and callers have a default for product
   });
 });
 
-test("only LAB=on turns the lab on", () => {
+test("only LAB=on turns the test features on", () => {
   expect(settingsOf({ ...least, LAB: "true" }).lab).toBe(false);
   expect(settingsOf({ ...least, LAB: "on" }).lab).toBe(true);
 });
 
-test("failpoints exist only if the lab is on", () => {
+test("failpoints exist only with LAB=on", () => {
   const FAILPOINTS_URL = "http://127.0.0.1:1/";
   expect(settingsOf({ ...least, FAILPOINTS_URL }).failpointsUrl).toBeNull();
   expect(settingsOf({ ...least, FAILPOINTS_URL, LAB: "on" }).failpointsUrl).toBe(FAILPOINTS_URL);
@@ -82,7 +82,7 @@ test("every fingerprint algorithm can be chosen", () => {
   expect(settingsOf({ ...least, FINGERPRINT_VERSION: "2" }).fingerprintVersion).toBe(2);
 });
 
-test("both ways can be chosen, but one transaction not together with partitions", () => {
+test("both modes can be chosen, but one transaction not together with partitions", () => {
   expect(settingsOf({ ...least, WAY: "two-transactions" }).way).toBe("two-transactions");
   expect(settingsOf({ ...least, WAY: "one-transaction" }).way).toBe("one-transaction");
   expect(() => settingsOf({ ...least, WAY: "one-transaction", KEY_STORE: "partitioned" })).toThrow(

@@ -18,9 +18,9 @@ interface SharedSettings {
   readonly poolSize: number;
   /** Shorter than the lease, so that a call ends while its key is held. */
   readonly processorTimeoutMs: number;
-  /** The first wait between two looks at one key. Each further wait is twice as long. */
+  /** The first wait between two checks of one key. Each further wait is twice as long. */
   readonly reconcileEveryMs: number;
-  /** After so many looks, a key is listed for review. */
+  /** After this many checks, a key is listed for review. */
   readonly reconcileTries: number;
   /** The name of this process at failpoints. */
   readonly replica: string;
@@ -107,7 +107,7 @@ function callersOf(text: string): Record<string, string> {
   return Object.fromEntries(text.split(",").map((pair) => pair.split("=") as [string, string]));
 }
 
-/** The way with one transaction needs a unique key over all records, which partitions do not have. */
+/** The one-transaction mode needs a unique key over all records, which partitions do not have. */
 function wayOf(env: Environment): Way {
   const way = oneOf(env, "WAY", WAYS, "two-transactions");
   if (way === "one-transaction" && env["KEY_STORE"] === "partitioned") {

@@ -13,7 +13,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 interface Played {
   readonly code: number | null;
   readonly stderr: string;
-  /** Scenarios that were not played. */
+  /** Scenarios that did not run. */
   readonly skipped: readonly string[];
   readonly stdout: string;
 }

@@ -4,14 +4,14 @@ import { zooTargets } from "../../harness/api/targets.ts";
 import type { TargetFile } from "../../harness/model/target/target.ts";
 import { readTarget } from "../../harness/target-file/target-file.ts";
 
-/** The build does not copy target files, so that they are read from the sources. */
+/** The build does not copy target files, so they are read from the sources. */
 const TARGETS = join(import.meta.dirname, "..", "..", "..", "targets");
 /** Their key records cannot be read. */
 const WITHOUT_RECORDS: readonly string[] = ["process-local-store"];
 
 /** Their defect is in a reconciler of their own. */
 const WITH_RECONCILER: readonly string[] = ["reconciler-completes-anyway", "reconciler-guesses"];
-/** Their defect shows without a processor and without failpoints, so that their files have neither. */
+/** Their defect shows without a processor and without failpoints, so their files have neither. */
 const WITHOUT_FAULTS: readonly string[] = [
   "amount-rounded",
   "busy-store-skips-key",
@@ -52,7 +52,7 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
     ...file,
     contract: { ...file.contract, internalHeaders: ["idempotency-replayed", "x-replay"] },
   }),
-  // Its answers are short otherwise.
+  // Its responses are short otherwise.
   "long-answer-cut": (file) => ({
     ...file,
     operations: Object.fromEntries(
@@ -62,7 +62,7 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
       ]),
     ),
   }),
-  // Its ledger is correct, so that only a total shows the defect.
+  // Its ledger is correct, so only a total shows the defect.
   "total-per-delivery": (file) => ({
     ...file,
     totals: {

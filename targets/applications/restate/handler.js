@@ -1,4 +1,4 @@
-// The service behind Restate: one durable step that books an order.
+// The service behind Restate: one durable step that inserts an order.
 import http2 from "node:http2";
 import * as restate from "@restatedev/restate-sdk";
 import pg from "pg";

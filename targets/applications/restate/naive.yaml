@@ -1,4 +1,4 @@
-# As target.yaml, but the handler draws a new id each time that Restate repeats its step.
+# Like target.yaml, but the handler makes a new id each time that Restate repeats its step.
 name: restate-naive
 versions: { restate-server: "1.7.12", restate-sdk: "1.17.2" }
 start:

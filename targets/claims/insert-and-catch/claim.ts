@@ -1,6 +1,6 @@
 /**
- * The claim by an insert whose error is caught. The unique key raises 23505 for every duplicate, which then reads the
- * existing record.
+ * Claims a key with an insert, and catches its error. The unique key raises 23505 for every duplicate, which then reads
+ * the existing record.
  *
  * Compared with the reference (`on conflict do nothing`), a duplicate costs two statements instead of one. Its insert
  * leaves a dead row, uses a transaction id, and logs an error on the server. So a replay writes as much as a first

@@ -1,11 +1,11 @@
 /**
- * The claim by a select that locks: the record is read `for update`, and inserted if there is none.
+ * Claims a key with a locking select. It reads the record `for update`, and inserts one if there is none.
  *
  * Compared with the reference, a first use costs three more statements and a replay two. A replay also writes, because
- * PostgreSQL stores the lock in the row. Without a row there is nothing to lock, so that the unique key decides between
- * first uses. With a row, a select that waits for the lock would wait for a completion, which may have stopped. Each
- * duplicate would hold a connection, so that a few of them could block all other keys. Therefore this select does not
- * wait. If the row is locked, it is read without a lock.
+ * PostgreSQL stores the lock in the row. Without a row there is nothing to lock, so the unique key decides between
+ * first uses. With a row, the lock may belong to a request that is paused. Each waiting duplicate would hold a
+ * connection, and a few of them could block all other keys. Therefore this select does not wait. If the row is locked,
+ * it is read without a lock.
  */
 import type { Pool } from "pg";
 import type { ClaimResult } from "../../reference/idempotency/claim.ts";

@@ -1,10 +1,10 @@
 /**
- * The claim in a serializable transaction: a select, and an insert if there is no record. If PostgreSQL finds that the
- * result differs from that of transactions one after another, it aborts one, which starts again.
+ * Claims a key in a serializable transaction: a select, and an insert if there is no record. If PostgreSQL cannot
+ * serialize two transactions, it aborts one, and that one starts again.
  *
  * Compared with the reference, a first use costs three more statements and a replay two, and every repetition costs the
- * same again. Not only duplicates must repeat: PostgreSQL remembers what a select has read by page, so that claims of
- * different keys abort each other if they share one. This is frequent in a small table.
+ * same again. Claims of different keys repeat too: PostgreSQL tracks reads by page, so two claims on one page abort
+ * each other. This is frequent in a small table.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Pool } from "pg";
@@ -17,7 +17,7 @@ const BEGIN = "begin isolation level serializable";
 const SERIALIZATION_FAILURE = "40001";
 const DEADLOCK_DETECTED = "40P01";
 
-/** In each round at least one transaction commits, so that fifty at the same time need at most fifty rounds. */
+/** At least one transaction commits in each round, so fifty concurrent transactions need at most fifty rounds. */
 const TRIES = 100;
 /** A random pause, so that transactions that failed together do not start together again. */
 const PAUSE_MS_MAX = 20;

@@ -1,4 +1,4 @@
-/** Changes no habit. */
+/** The correct client: it replaces nothing in pay.mjs. */
 import { pay } from "./pay.mjs";
 
 await pay();

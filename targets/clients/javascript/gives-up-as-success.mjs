@@ -1,4 +1,4 @@
-/** Ends normally when its attempts are used up. */
+/** Exits with 0 when all its attempts have failed. */
 import { EXIT, pay } from "./pay.mjs";
 
 await pay({ withoutFinalAnswer: EXIT.succeeded });

@@ -1,4 +1,4 @@
-/** All clients that failed together come back together. */
+/** Waits without jitter, so clients that failed together retry together. */
 import { pay } from "./pay.mjs";
 
 await pay({ backoffMs: (attempt) => 100 * 2 ** attempt });

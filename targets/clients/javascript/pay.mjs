@@ -1,4 +1,4 @@
-/** Pays for one order, and retries correctly. Each broken client replaces one of the habits below. */
+/** Pays for one order, and retries correctly. Each broken client replaces one of the `habits` below. */
 import { randomUUID } from "node:crypto";
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const FIRST_WAIT_MS = 60;
 
 export const EXIT = { succeeded: 0, failed: 1, unknown: 2 };
 
-/** `answer` is null if there was no whole answer. */
+/** `answer` is null if no complete response arrived. */
 export const correct = {
   newKey: () => randomUUID(),
   remembered,
@@ -59,7 +59,7 @@ async function send(headers, body) {
     await answer.arrayBuffer();
     return answer;
   } catch (error) {
-    console.error(`no answer: ${error.cause?.message ?? error.message}`);
+    console.error(`no response: ${error.cause?.message ?? error.message}`);
     return null;
   }
 }

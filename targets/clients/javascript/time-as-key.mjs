@@ -1,4 +1,4 @@
-/** Two orders in one millisecond get the same key. */
+/** Uses the time as its key, so two orders in one millisecond get the same key. */
 import { pay } from "./pay.mjs";
 
 await pay({ newKey: () => `pay-${Date.now()}` });

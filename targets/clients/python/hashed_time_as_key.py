@@ -1,4 +1,4 @@
-"""Its keys look random, and are made from the clock alone."""
+"""Its keys look random, but are hashes of the time alone."""
 
 import hashlib
 import time

@@ -1,4 +1,4 @@
-"""Reports a failure when it gets no answer, although the charge may exist."""
+"""Reports a failure when it gets no response, although the charge may exist."""
 
 from pay import Payment
 

@@ -48,7 +48,7 @@ class Payment:
         return status in (0, 409, 429) or status >= 500
 
     def send(self, key: str) -> "tuple[int, int]":
-        """Returns the status, or 0 without a whole answer, and the seconds of Retry-After."""
+        """Returns the status (0 without a complete response), and the seconds of Retry-After."""
         body = json.dumps({"amount": 1999, "currency": "usd", "reference": self.order}).encode()
         headers = {"Content-Type": "application/json", "Idempotency-Key": key}
         request = urllib.request.Request(os.environ["API_URL"] + "/charges", body, headers)
@@ -60,7 +60,7 @@ class Payment:
             seconds = error.headers.get("Retry-After", "")
             return error.code, int(seconds) if seconds.isdigit() else 0
         except (OSError, http.client.HTTPException) as error:
-            print(f"no answer: {error!r}", file=sys.stderr)
+            print(f"no response: {error!r}", file=sys.stderr)
             return 0, 0
 
 

@@ -1,4 +1,4 @@
-"""Orders with idempotency keys, in Django. The key, the order, and the answer are written in one transaction."""
+"""Orders with idempotency keys, in Django. The key, the order, and the response are written in one transaction."""
 
 import hashlib
 import json
@@ -20,7 +20,7 @@ settings.configure(
             "PASSWORD": database.password or "",
             "HOST": database.hostname,
             "PORT": database.port or 5432,
-            # If this process stands still, the database ends its transaction, and a retry can go on.
+            # If this process is paused, the database ends its transaction, and a retry can continue.
             "OPTIONS": {"options": "-c idle_in_transaction_session_timeout=1000"},
         }
     },

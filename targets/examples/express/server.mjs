@@ -1,4 +1,4 @@
-// Orders with idempotency keys, in Express. The key, the order, and the answer are written in one transaction.
+// Orders with idempotency keys, in Express. The key, the order, and the response are written in one transaction.
 import { createHash } from "node:crypto";
 import express from "express";
 import pg from "pg";
@@ -6,7 +6,7 @@ import pg from "pg";
 const pool = new pg.Pool({
   connectionString: process.env.DATABASE_URL,
   max: 20,
-  // If this process stands still, the database ends its transaction, and a retry can go on.
+  // If this process is paused, the database ends its transaction, and a retry can continue.
   options: "-c idle_in_transaction_session_timeout=1000",
 });
 // Without these listeners a lost connection ends the process: the first is for idle connections, the second for those of

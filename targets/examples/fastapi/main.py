@@ -1,4 +1,4 @@
-"""Orders with idempotency keys, in FastAPI. The key, the order, and the answer are written in one transaction."""
+"""Orders with idempotency keys, in FastAPI. The key, the order, and the response are written in one transaction."""
 
 import hashlib
 import json
@@ -26,7 +26,7 @@ create table if not exists idempotency_keys (
 
 
 def check(connection) -> None:
-    """After one dead connection, looks at all. The pool would wait twice as long after each of them."""
+    """Checks all connections after one dead one. Otherwise the pool doubles its wait after each."""
     try:
         ConnectionPool.check_connection(connection)
     except Exception:
@@ -38,7 +38,7 @@ pool = ConnectionPool(
     os.environ["DATABASE_URL"],
     min_size=2,
     max_size=20,
-    # If this process stands still, the database ends its transaction, and a retry can go on.
+    # If this process is paused, the database ends its transaction, and a retry can continue.
     kwargs={"options": "-c idle_in_transaction_session_timeout=1000"},
     check=check,
     open=True,

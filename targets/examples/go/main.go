@@ -1,4 +1,4 @@
-// Orders with idempotency keys, in Go. The key, the order, and the answer are written in one transaction.
+// Orders with idempotency keys, in Go. The key, the order, and the response are written in one transaction.
 package main
 
 import (
@@ -45,7 +45,7 @@ func main() {
 		log.Fatal(err)
 	}
 	config.MaxConns = 20
-	// If this process stands still, the database ends its transaction, and a retry can go on.
+	// If this process is paused, the database ends its transaction, and a retry can continue.
 	config.ConnConfig.RuntimeParams["idle_in_transaction_session_timeout"] = "1000"
 	pool, err := pgxpool.NewWithConfig(context.Background(), config)
 	if err != nil {
@@ -77,7 +77,7 @@ func create(pool *pgxpool.Pool, w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	asked.ID = 0
-	// A client that hangs up does not stop the work.
+	// A client that disconnects does not stop the work.
 	stored, isReplay, err := place(context.WithoutCancel(r.Context()), pool, caller, key, asked)
 	switch {
 	case errors.Is(err, errMismatch):
@@ -93,7 +93,7 @@ func create(pool *pgxpool.Pool, w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// place creates the order once, and returns the stored answer to each later request with the key.
+// place creates the order once, and returns the stored response to each later request with the key.
 func place(ctx context.Context, pool *pgxpool.Pool, caller, key string, asked order) (stored []byte, isReplay bool, err error) {
 	request, err := json.Marshal(asked)
 	if err != nil {

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../harness/target.schema.json
-# Copy this folder, and replace what is yours: the command, the request, and the query that reads your orders.
+# Copy this folder, and replace the command, the request, and the query that reads your orders.
 name: orders-go
 start:
   prepare: go build -o orders .
@@ -19,7 +19,7 @@ contract:
   extends: strict
   scope: { query: undocumented }
   replay: { headers: [content-type] }
-  inFlight: { answers: [] } # a duplicate waits for the first answer
+  inFlight: { answers: [] } # a duplicate waits for the first response
   mismatchInFlight: [{ status: 422 }]
   stored: { validation: [released], declined: undocumented } # an invalid request leaves the key free
   leaseMs: 1000 # idle_in_transaction_session_timeout

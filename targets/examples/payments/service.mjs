@@ -17,7 +17,8 @@ const SCHEMA = `
 const hashOf = (...parts) => createHash("sha256").update(JSON.stringify(parts)).digest("hex");
 
 const STEPS = {
-  // The same for every retry, and different for every other operation. A rollback or a crash does not change it.
+  // The provider key is the same for every retry, and different for every other operation. A rollback or a crash does
+  // not change it.
   providerKey: ({ caller, path, key }) => hashOf(caller, path, key),
   // Mail has no idempotency key, so only the request that executed the operation sends it.
   sendsReceipt: ({ isReplay }) => !isReplay,
@@ -38,7 +39,7 @@ export async function serve(changes = {}) {
   const pool = new pg.Pool({
     connectionString: process.env.DATABASE_URL,
     max: 20,
-    // If this process stands still, the database ends its transaction, and a retry can go on.
+    // If this process is paused, the database ends its transaction, and a retry can continue.
     options: "-c idle_in_transaction_session_timeout=1000",
   });
   pool.on("error", () => undefined);

@@ -1,7 +1,7 @@
 /**
- * The effect of a charge after the processor's decision. A successful one gets a row in the ledger and a receipt, and a
- * declined one gets nothing. Requests and the reconciler both use this function, so that a retry gets the same answer
- * in both cases.
+ * The effect of a charge after the processor's decision. A successful charge gets a row in the ledger and a receipt,
+ * and a declined one gets nothing. Requests and the reconciler both use this function, so that a retry gets the same
+ * response in both cases.
  */
 import type { PoolClient } from "pg";
 import { PROBLEM_TYPE, problemBody } from "../idempotency/problem.ts";

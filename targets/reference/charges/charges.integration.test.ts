@@ -14,7 +14,7 @@ afterAll(async () => {
 });
 
 describe("a charge", () => {
-  test("is called once with the derived key, booked with its receipt, and replayed byte for byte", async () => {
+  test("is called once with the derived key, recorded with its receipt, and replayed byte for byte", async () => {
     const key = randomUUID();
     const first = await lab.one.send(chargeOf(key));
     expect(first).toMatchObject({ status: 201, isReplay: false });
@@ -39,7 +39,7 @@ describe("a charge", () => {
     expect(lab.processor.chargesOf(key)).toMatchObject([{ amount: "9007199254740993" }]);
   });
 
-  test("that is declined is stored as declined, and leaves no row in the books", async () => {
+  test("that is declined is stored as declined, and leaves no row in the ledger", async () => {
     const key = randomUUID();
     lab.processor.tell(key, "decline");
     const first = await lab.one.send(chargeOf(key));
@@ -126,7 +126,7 @@ describe("a failure of the processor", () => {
     },
   );
 
-  test("to answer the status query holds the key again", async () => {
+  test("to respond to the status query holds the key again", async () => {
     const key = randomUUID();
     lab.processor.tell(key, "reset-after");
     expect((await lab.one.send(chargeOf(key))).status).toBe(504);

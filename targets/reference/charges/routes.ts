@@ -10,7 +10,7 @@ import { book } from "./charge.ts";
 const STEP = "charge";
 
 export interface ChargeOptions extends OrderOptions {
-  /** After so many looks of the reconciler, a key is listed for review. */
+  /** A key is listed for review after the reconciler has checked it this many times. */
   readonly reconcileTries: number;
 }
 

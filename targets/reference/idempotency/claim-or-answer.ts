@@ -1,4 +1,4 @@
-/** Decides what a request with a key may do: execute the operation, get the stored answer, or be refused. */
+/** Decides what a request with a key may do: execute the operation, get the stored response, or be refused. */
 import type { FastifyReply } from "fastify";
 import type { Pool } from "pg";
 import { failpoint } from "../failpoints.ts";
@@ -30,12 +30,12 @@ export interface KeyedRequest {
   readonly fields: Json;
 }
 
-/** Returns the claim, or null if the stored answer was sent. Throws refusals. */
+/** Returns the claim, or null if the stored response was sent. Throws refusals. */
 export async function claimOrAnswer(options: KeyOptions, request: KeyedRequest): Promise<Claim | null> {
   try {
     return await claimOrStoredAnswer(options, request);
   } catch (error) {
-    // A claim that is made in a transaction can last longer than a lease. The database has then ended it.
+    // A claim that is made in a transaction can last longer than a lease. The database has then ended the transaction.
     if (!(error instanceof ClaimLost)) throw error;
     await answerWithoutClaim(options, request);
     return null;
@@ -67,8 +67,8 @@ async function claimOrStoredAnswer(options: KeyOptions, request: KeyedRequest): 
 }
 
 /**
- * Answers a request that has lost its claim. It gets the answer of the new holder, or is told to come back. It takes
- * nothing over: the request is old, and its operation may have been executed, answered, and forgotten meanwhile.
+ * Responds to a request that has lost its claim. It gets the response of the new holder, or is told to retry later. It
+ * never takes the key over: the request is old, and its operation may have finished and expired meanwhile.
  */
 export async function answerWithoutClaim(options: KeyOptions, request: KeyedRequest): Promise<void> {
   const { pool, fingerprintVersion } = options;
@@ -87,12 +87,12 @@ export async function answerWithoutClaim(options: KeyOptions, request: KeyedRequ
   await answer(pool, request, result.record, decision);
 }
 
-/** Uses the algorithm of the record, which an earlier or a later deployment may have made. */
+/** Compares with the algorithm of the record, because an earlier or a later deployment may have written it. */
 function fingerprintLike({ requestHash }: KeyRecord, { steps, fields }: KeyedRequest): string {
   return steps.fingerprintOf(fields, versionOf(requestHash));
 }
 
-/** Sends the stored answer, or throws the refusal. */
+/** Sends the stored response, or throws the refusal. */
 async function answer(
   pool: Pool,
   { reply, steps, identity }: KeyedRequest,
@@ -107,7 +107,7 @@ async function answer(
     }
     case "replay":
       await failpoint("replaying");
-      if (record.answer === null) throw new Error("A completed record has no answer");
+      if (record.answer === null) throw new Error("A completed record has no response");
       send(reply.header(REPLAYED_HEADER, "true"), steps.replay(record.answer));
       return;
     case "conflict":

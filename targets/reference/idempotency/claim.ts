@@ -1,6 +1,6 @@
 /**
  * The atomic claim: one statement either inserts the record or returns the existing one. The unique key decides between
- * any number of duplicates, so that there is no gap between a check and an insert.
+ * any number of duplicates, so there is no gap between a check and an insert.
  */
 import type { Pool } from "pg";
 import type { Claim, Durations, KeyIdentity, KeyRecord, StoredAnswer } from "./record.ts";

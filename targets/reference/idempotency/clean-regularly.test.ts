@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { cleanRegularly } from "./clean-regularly.ts";
 
-/** For what comes soon, on a machine with other work. */
+/** The timeout for events that come soon, on a busy machine. */
 const PATIENCE = { timeout: 10_000 };
 
 test("two runs never overlap, even if they take longer than the interval", async () => {

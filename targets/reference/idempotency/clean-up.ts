@@ -20,7 +20,10 @@ const CLEAN_UP = `
   ))`;
 
 export interface CleanUpOptions {
-  /** Infinity: everything in one statement. Only for comparison in `idemproof bench --expired`, not for production. */
+  /**
+   * Infinity removes all records in one statement. Only for comparison in `idemproof bench --expired`, not for
+   * production.
+   */
   readonly batchRows?: number;
   /** Ends the cleanup between two batches. */
   readonly signal?: AbortSignal;

@@ -1,13 +1,13 @@
 /**
- * Completion: the effect and the answer become durable together, in one transaction. A holder whose token was replaced
- * updates no row, and its effect is rolled back.
+ * Completion: the effect and the response become durable together, in one transaction. A holder whose token was
+ * replaced updates no row, and its effect is rolled back.
  */
 import type { Pool, PoolClient } from "pg";
 import { failpoint } from "../failpoints.ts";
 import type { Claim, StoredAnswer } from "./record.ts";
 import { OpenTransaction } from "./transaction.ts";
 
-/** The lease ended while this attempt was working, so that another one has the claim, or may take it over. */
+/** The lease ended while this attempt was working, so another attempt has the claim, or may take it over. */
 export class ClaimLost extends Error {}
 
 /** Only the token is checked, because each claim has its own, and a takeover replaces it. */
@@ -24,7 +24,7 @@ export function complete(pool: Pool, claim: Claim, effect: EffectInTransaction):
   return completeBy(COMPLETE, pool, claim, effect);
 }
 
-/** For other tables. `statement` completes the record only if this claim still holds it. */
+/** Completes a record in another table. `statement` completes the record only if this claim still holds it. */
 export async function completeBy(
   statement: string,
   pool: Pool,

@@ -10,7 +10,7 @@ const table: [KeyRecord["state"], number, boolean, boolean, Decision][] = [
   ["in_progress", 500, false, true, "conflict"],
   ["in_progress", 500, false, false, "mismatch"],
   ["in_progress", 0.5, false, true, "conflict"],
-  // At zero the lease is over, so that a client that waited exactly as long as it was told can take over.
+  // At zero the lease is over, so a client that waited exactly as long as it was told can take over.
   ["in_progress", 0, false, true, "take-over"],
   ["in_progress", -500, false, true, "take-over"],
   ["in_progress", -500, false, false, "mismatch"],

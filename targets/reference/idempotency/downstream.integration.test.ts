@@ -43,7 +43,7 @@ describe("a holder that lost its lease", () => {
     ["intent-recorded", ["query", "charge"]],
     ["downstream-called", ["charge", "query"]],
     ["outcome-recorded", ["charge"]],
-  ])("neither calls, records, nor completes, and gives the new holder's answer: %s", async (phase, calls) => {
+  ])("neither calls, records, nor completes, and gives the new holder's response: %s", async (phase, calls) => {
     const key = randomUUID();
     const { late, winner } = await overtakenAt(phase, key);
     expect(winner).toMatchObject({ status: 201, isReplay: false });
@@ -100,17 +100,20 @@ describe("a holder that lost its lease", () => {
     expect(await lab.recordOf(identity.key)).toEqual(before);
   });
 
-  test.each(["recordIntent", "renew"] as const)("does not call, even if nobody has taken over: %s", async (step) => {
-    const identity = { scope: "test", key: randomUUID() };
-    const held = await claimKey(lab.one.pool, identity, "hash", { leaseMs: 0, retentionMs: 60_000 });
-    if (!held.won) throw new Error("nobody else claims this key");
-    const intent = { downstreamKey: "k", caller: "alice", fields: {} };
-    const act = {
-      recordIntent: () => recordIntent(lab.one.pool, held.claim, intent, 1),
-      renew: () => renew(lab.one.pool, held.claim, 1),
-    };
-    await expect(act[step]()).rejects.toBeInstanceOf(ClaimLost);
-  });
+  test.each(["recordIntent", "renew"] as const)(
+    "does not call, even if no request has taken over: %s",
+    async (step) => {
+      const identity = { scope: "test", key: randomUUID() };
+      const held = await claimKey(lab.one.pool, identity, "hash", { leaseMs: 0, retentionMs: 60_000 });
+      if (!held.won) throw new Error("nobody else claims this key");
+      const intent = { downstreamKey: "k", caller: "alice", fields: {} };
+      const act = {
+        recordIntent: () => recordIntent(lab.one.pool, held.claim, intent, 1),
+        renew: () => renew(lab.one.pool, held.claim, 1),
+      };
+      await expect(act[step]()).rejects.toBeInstanceOf(ClaimLost);
+    },
+  );
 
   test("and forty retries at the same time make one charge", async () => {
     const key = randomUUID();
@@ -155,7 +158,7 @@ describe("a key with an unknown outcome", () => {
     expect(await takeOver(lab.one.pool, identity, held.claim, "hash", durations)).toBeNull();
   });
 
-  test("stays held and tells its client to come back, even if the rest of its lease cannot be read", async () => {
+  test("stays held and tells its client to retry, even if the rest of its lease cannot be read", async () => {
     const hold = async () => {
       throw new Error("no database");
     };
@@ -167,7 +170,7 @@ describe("a key with an unknown outcome", () => {
     expect(await lab.booksOf(key)).toEqual(ONCE);
   });
 
-  test("that was committed without an acknowledgement is answered at once by a retry", async () => {
+  test("that was committed without an acknowledgement is replayed at once to a retry", async () => {
     const completeUnacknowledged: typeof complete = async (...given) => {
       await complete(...given);
       throw new Error("the connection was lost before the commit was acknowledged");

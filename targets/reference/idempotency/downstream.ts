@@ -44,7 +44,10 @@ export type EffectOfOutcome = (transaction: PoolClient, outcome: Outcome) => Pro
 /** Something failed after the processor may have been called. This attempt still holds the key. */
 export class OutcomeUnknown extends Error {}
 
-/** Throws a `ClaimLost`, an `OutcomeUnknown` if the key must stay held, or another error from before the call. */
+/**
+ * Throws `ClaimLost` if the claim was taken over, and `OutcomeUnknown` if the key must stay held. Any other error comes
+ * from before the call.
+ */
 export async function carryOut(
   surroundings: Surroundings,
   claim: Claim,

@@ -89,6 +89,6 @@ test("the time for a number grows linearly with its length", () => {
   canonicalNumber(`1${"0".repeat(digits)}1`);
   canonicalNumber(`0.${"0".repeat(digits)}1`);
   canonicalNumber(`1e${"9".repeat(digits)}`);
-  // A regular expression that started again at every zero took four seconds.
+  // A regular expression that restarted at every zero needed four seconds for this input.
   expect(performance.now() - started).toBeLessThan(1_000);
 });

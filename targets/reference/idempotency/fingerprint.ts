@@ -24,8 +24,8 @@ export function fingerprintOf(fields: Json, version: FingerprintVersion = 1): st
 }
 
 /**
- * Throws if a later deployment made the fingerprint by an algorithm that this one does not know. Whether the request is
- * the same is then unknown, so that it is neither answered nor executed.
+ * Throws if a later deployment made the fingerprint by an algorithm that this one does not know. The service then
+ * cannot compare the requests, so it neither replays nor executes.
  */
 export function versionOf(fingerprint: string): FingerprintVersion {
   const [name, hash] = fingerprint.split(":");
@@ -56,7 +56,7 @@ export function canonicalNumber(text: string): string {
   return `${sign}${significant}e${power}`;
 }
 
-/** `/0+$/` would start again at every zero, so that a long body of zeros would block the service for seconds. */
+/** `/0+$/` would start again at every zero, so a long body of zeros would block the service for seconds. */
 function withoutTrailingZeros(digits: string): string {
   let length = digits.length;
   while (digits.charAt(length - 1) === "0") length -= 1;

@@ -1,7 +1,6 @@
 /**
- * Gives a key back after the reconciler could not find its outcome. The lease ends now, so that a client's retry can
- * take over at once, and the wait until the next look is longer than the last one. The key still belongs to its
- * operation.
+ * Gives a key back after the reconciler could not find its outcome. The lease ends now, so a client's retry can take
+ * over at once. The reconciler waits longer before each further check. The key still belongs to its operation.
  */
 import type { Pool } from "pg";
 import type { Claim } from "./record.ts";

@@ -1,4 +1,4 @@
-/** Keys with an unknown outcome: those that the reconciler must look at now, and a list of all for operators. */
+/** Keys with an unknown outcome: those that the reconciler must check now, and a list of all for operators. */
 import type { Pool } from "pg";
 import type { Intent, KeyIdentity } from "./record.ts";
 
@@ -40,7 +40,7 @@ interface DueRow {
   downstream_intent: Omit<Intent, "downstreamKey">;
 }
 
-/** Keys whose lease and wait are over, and that were looked at fewer than `triesMax` times. */
+/** Keys whose lease and wait are over, and that were checked fewer than `triesMax` times. */
 export async function dueKeys(pool: Pool, triesMax: number, rowsMax: number): Promise<DueKey[]> {
   const { rows } = await pool.query<DueRow>(DUE, [triesMax, rowsMax]);
   return rows.map((row) => ({

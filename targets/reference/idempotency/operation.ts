@@ -13,17 +13,17 @@ import type { Way } from "./steps.ts";
 export interface IdempotentRoute {
   /**
    * Returns every field that decides the outcome, with defaults and in normalised form. Throws a `Problem` for an
-   * invalid body; that answer is stored like any other.
+   * invalid body; that response is stored like any other.
    */
   fields(body: Json): Json;
-  /** Default: two transactions, the only way for an operation that calls a processor. */
+  /** Default: two transactions, the only mode for an operation that calls a processor. */
   readonly way?: Way;
 }
 
 /** The claimed operation, as a handler sees it. */
 export interface Operation<Fields = Json> {
   readonly fields: Fields;
-  /** Runs the effect and completes the record in one transaction, and then answers. */
+  /** Runs the effect and completes the record in one transaction, and then responds. */
   complete(effect: EffectInTransaction): Promise<FastifyReply>;
   /**
    * Calls the processor once, even if this request fails and others take over, and then does the same as `complete`.
@@ -49,8 +49,8 @@ declare module "fastify" {
 }
 
 /**
- * An invalid body has no fields. What was sent takes their place, marked so that it never equals the fields of a valid
- * body. A request without a body claims no key, because nothing would identify its retry.
+ * An invalid body has no fields. The fingerprint uses the whole body instead, wrapped so that it never equals the
+ * fields of a valid body. A request without a body claims no key, because nothing would identify its retry.
  */
 export function fieldsOf(
   { fields }: IdempotentRoute,

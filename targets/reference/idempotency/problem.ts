@@ -1,6 +1,6 @@
-/** An error answer as problem+json (RFC 9457). */
+/** An error response as problem+json (RFC 9457). */
 export class Problem extends Error {
-  /** Fastify answers with this status. */
+  /** Fastify responds with this status. */
   readonly statusCode: number;
   /** The last part of the problem's `type`. */
   readonly slug: string;

@@ -18,7 +18,7 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-/** For events that come soon, on a busy machine. */
+/** The timeout for events that come soon, on a busy machine. */
 const PATIENCE = { timeout: 10_000 };
 
 describe("the reconciler", () => {
@@ -27,7 +27,7 @@ describe("the reconciler", () => {
     await lab.database.pool.query("truncate idempotency_keys");
   });
 
-  /** A key whose holder got no answer, and whose lease is over. */
+  /** A key whose holder got no response, and whose lease is over. */
   async function heldKey(behaviour: Behaviour): Promise<string> {
     const key = randomUUID();
     lab.processor.tell(key, behaviour);
@@ -101,7 +101,7 @@ describe("the reconciler", () => {
     expect(await lab.booksOf(key)).toEqual(ONCE);
   });
 
-  test("doubles the wait before each look, and finally leaves the key for review", async () => {
+  test("doubles the wait before each check, and finally leaves the key for review", async () => {
     const key = await heldKey("fail-before");
     const waits: number[] = [];
     for (let tries = 1; tries <= 3; tries += 1) {
@@ -129,7 +129,7 @@ describe("the reconciler", () => {
     expect(await lab.listed(key)).toBeUndefined();
   });
 
-  test("starts to count its looks again after a retry has called again", async () => {
+  test("resets its count of checks after a retry has called again", async () => {
     const key = await heldKey("fail-before");
     await lab.database.pool.query("update idempotency_keys set tries = 3 where key = $1", [key]);
     lab.processor.tell(key, "reset-after");

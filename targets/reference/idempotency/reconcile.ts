@@ -1,6 +1,6 @@
 /**
  * Asks the processor about held keys. If it knows the outcome, the operation is completed in the same way as by a
- * request. If not, the key is given back: a client's retry can take it over, or the reconciler looks again later. The
+ * request. If not, the key is given back: a client's retry can take it over, or the reconciler checks again later. The
  * reconciler never charges, because only a client's retry shows that the operation is still wanted.
  */
 import type { Pool } from "pg";
@@ -35,9 +35,9 @@ export const reconcilerSteps: ReconcilerSteps = {
 export interface ReconcileOptions extends Durations {
   readonly pool: Pool;
   readonly processor: Processor;
-  /** The first wait between two looks at one key. */
+  /** The first wait between two checks of one key. */
   readonly everyMs: number;
-  /** After so many looks, a key is left to operators and to a client's retry. */
+  /** After this many checks, the reconciler leaves a key to operators and to a client's retry. */
   readonly triesMax: number;
   readonly failpoints: Failpoints | null;
   readonly effect: (intent: Intent) => EffectOfOutcome;
@@ -50,10 +50,10 @@ interface Reconciliation extends ReconcileOptions {
   readonly all: ReconcilerSteps;
 }
 
-/** Few enough that other keys do not wait long for the next round. */
+/** The batch is small, so that other keys do not wait long for the next round. */
 const BATCH_ROWS = 50;
 
-/** Looks once at the keys that are due, up to a batch. Returns how many it has completed. */
+/** Checks one batch of the keys that are due. Returns how many it has completed. */
 export async function reconcile(options: ReconcileOptions): Promise<number> {
   const reconciliation = { ...options, all: { ...reconcilerSteps, ...options.steps } };
   let resolved = 0;

@@ -2,7 +2,7 @@
  * Records the call to the processor before it is made. From here on, the operation can be finished without its request,
  * and is not forgotten before that. The lease starts again; a holder whose lease is over may not call.
  *
- * The processor may remember keys for longer than this service, where a key stands for another operation after its
+ * The processor may remember keys for longer than this service does. Here, a key belongs to a new operation after its
  * retention. So the key for the processor contains the time at which the operation began.
  */
 import type { Pool } from "pg";

@@ -1,7 +1,7 @@
 /** A key record, as the steps of the lifecycle use it. */
 import type { JsonObject } from "../json.ts";
 
-/** Every retry gets this answer, byte for byte. */
+/** Every retry gets this response, byte for byte. */
 export interface StoredAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
@@ -56,7 +56,7 @@ export interface Claim extends KeyIdentity {
   readonly progress?: Progress;
 }
 
-/** The processor may have been called, so that the operation must be finished and cannot start again. */
+/** The processor may have been called, so the operation must be finished and cannot start again. */
 export function isResumed({ progress }: Claim): boolean {
   return progress !== undefined && progress.point !== "claimed";
 }

@@ -1,6 +1,6 @@
 /**
  * Runs right before every call to the processor. A holder that has lost its claim may not call. The lease starts again,
- * so that the call, which is shorter than a lease, ends within it. The reconciler also starts to count its looks again,
+ * so that the call, which is shorter than a lease, ends within it. The reconciler also resets its count of checks,
  * because the call may give it something new to find.
  */
 import type { Pool } from "pg";

@@ -21,10 +21,10 @@ import { renew } from "./renew.ts";
 import { scopeOf } from "./scope.ts";
 import { takeOver } from "./take-over.ts";
 
-/** The claim and the effect have a transaction each, with a lease in between, or they share one. */
+/** Either the claim and the effect have a transaction each, with a lease in between, or they share one transaction. */
 export type Way = "two-transactions" | "one-transaction";
 
-/** A target of the zoo replaces one step, and is wrong in that one way. */
+/** Each target of the zoo replaces one step with a defective one. */
 export interface Steps extends DownstreamSteps {
   /** Runs before the key is looked up. It must not refuse a request for anything that the operation itself changes. */
   admit(pool: Pool, request: FastifyRequest): Promise<void>;
@@ -42,7 +42,7 @@ export interface Steps extends DownstreamSteps {
   ): Promise<Claim | null>;
   /** Runs after the handler has failed before any effect. */
   fail(pool: Pool, claim: Claim, error: Problem): Promise<void>;
-  /** Runs when the client hangs up before its answer. The handler goes on. */
+  /** Runs when the client disconnects before it has its response. The handler continues. */
   disconnected(pool: Pool, claim: Claim): Promise<void>;
   /** Runs before an attempt with another payload is refused. */
   refuse(pool: Pool, identity: KeyIdentity, error: Problem): Promise<void>;

@@ -34,7 +34,7 @@ test.each(leased)(
   },
 );
 
-test("a key of the other way can be taken over with another version of its fingerprint", async () => {
+test("a two-transaction key can be taken over with another version of its fingerprint", async () => {
   await using before = await Service.open(database.url, { fingerprintVersion: 1 });
   await using after = await Service.open(database.url, { fingerprintVersion: 2, way: "one-transaction" });
   const key = randomUUID();

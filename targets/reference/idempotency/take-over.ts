@@ -1,13 +1,13 @@
 /**
  * The conditional takeover gives a record a new holder if the lease is over, if the last attempt failed before any
  * effect, or if the retention is over. Of several attempts that saw the same token, the first one wins. A previous
- * holder that wakes up later finds another token, and can complete nothing.
+ * holder that resumes later finds another token, and can complete nothing.
  *
  * An operation in progress keeps its recovery point. After the first point it can only be resumed by the same request,
  * however old it is. All others start again, and after the retention the key stands for a new operation.
  *
- * A locked row is about to be completed, so that the statement skips it. Waiting would hold a connection for each
- * retry, and when the pool has none left, the whole service would stop.
+ * A locked row is about to be completed, so the statement skips it. Waiting would hold a connection for each retry, and
+ * when the pool has none left, the whole service would stop.
  */
 import type { Pool } from "pg";
 import type { Claim, Durations, KeyIdentity, KeyRecord, Outcome, Progress } from "./record.ts";

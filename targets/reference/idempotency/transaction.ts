@@ -35,7 +35,7 @@ export class OpenTransaction {
     this.giveBack();
   }
 
-  /** Did it fail with this error because the database ended it? */
+  /** True if this error means that the database ended the transaction. */
   wasTooSlow(error: unknown): boolean {
     return [error, this.#lost].some((one) => TOO_SLOW.includes(codeOf(one)));
   }

@@ -14,5 +14,5 @@ create table idempotency_keys (
   primary key (scope, key)
 );
 
--- The cleanup walks from the oldest; it never has to look at the rest.
+-- The cleanup starts with the oldest records, so it never has to read the others.
 create index idempotency_keys_expires_at on idempotency_keys (expires_at);

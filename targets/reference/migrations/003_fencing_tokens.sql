@@ -1,5 +1,5 @@
--- A token is given once. Counted for each record, it would begin anew when a record is forgotten and its key
--- claimed again, and a holder from before could finish for the one after.
+-- Each token is used only once. A counter for each record would restart when a record is removed and its key is claimed
+-- again. An earlier holder could then complete the claim of a later one.
 create sequence fencing_tokens;
 
 select setval('fencing_tokens', coalesce(max(fencing_token), 1)) from idempotency_keys;

@@ -1,8 +1,8 @@
--- The records of idempotency_keys in partitions by the time of their claim. What is over goes with its whole
--- partition, which costs the same for any number of records and leaves nothing to be vacuumed.
+-- The records of idempotency_keys, partitioned by the time of their claim. Expired records are dropped with their whole
+-- partition. That costs the same for any number of records, and leaves nothing to vacuum.
 --
--- PostgreSQL has no unique key across partitions, so (scope, key) is unique in each, and what makes a claim
--- atomic is claim_key_by_time: there is never more than one record of a key in all partitions together.
+-- PostgreSQL has no unique key across partitions, so (scope, key) is unique only within each one. The function
+-- claim_key_by_time makes a claim atomic: all partitions together never have more than one record of a key.
 create table idempotency_keys_by_time (
   scope text not null,
   key text not null,
@@ -13,7 +13,7 @@ create table idempotency_keys_by_time (
   lease_expires_at timestamptz not null,
   created_at timestamptz not null,
   expires_at timestamptz not null,
-  -- Until then the record's partition stays, even if its holder has long finished.
+  -- The record's partition is kept until this time, even if the holder finished long before.
   needed_until timestamptz not null generated always as (greatest(expires_at, lease_expires_at)) stored,
   response_status int,
   response_headers jsonb,
@@ -27,9 +27,9 @@ create view idempotency_key_partitions as
   cross join regexp_match(pg_get_expr(relpartbound, inhrelid), $$FROM \('(.+)'\) TO \('(.+)'\)$$) as bounds
   where inhparent = 'idempotency_keys_by_time'::regclass;
 
--- Creates what is missing of the partitions from now to so many periods ahead. A new partition begins where
--- the last one ends, so that neither a service that was down nor another length of the period makes two
--- overlap. To attach a table keeps no statement waiting, as to create it in place would.
+-- Creates the missing partitions, from now to the given number of periods ahead. A new partition begins where the last
+-- one ends, so partitions never overlap, even after downtime or a change of the period. The table is created first and
+-- then attached, because creating it as a partition would block other statements.
 create function create_key_partitions(period_ms bigint, periods_ahead int) returns int language plpgsql as $$
 declare
   period interval := period_ms * interval '1 ms';
@@ -38,7 +38,7 @@ declare
   name text;
   created int := 0;
 begin
-  -- Replicas create one after the other; the next one finds the work done.
+  -- Replicas create partitions one at a time. The next replica finds that they exist.
   perform pg_advisory_xact_lock(7229100412);
   from_time := greatest(
     (select max(ends_at) from idempotency_key_partitions), date_bin(period, clock_timestamp(), timestamptz 'epoch'));
@@ -56,11 +56,11 @@ begin
 end
 $$;
 
--- Drops the partitions whose time has passed and of which no record is needed any more. Nothing brings a record
--- into a partition of the past, and nothing prolongs one that is there, so what is over stays over.
+-- Drops the partitions whose period has passed and whose records are no longer needed. No statement adds a record to a
+-- past partition or extends a record there, so an expired partition stays expired.
 --
--- To drop one, every statement on the table has to pause. The wait for that pause is short, and then given up
--- for this time: behind a waiting drop all requests wait too.
+-- A drop needs a lock that blocks every statement on the table. The function waits only briefly for that lock, and
+-- otherwise gives up until the next call, because all requests queue behind a waiting drop.
 create function drop_key_partitions(lock_timeout_ms int) returns int language plpgsql as $$
 declare
   past record;
@@ -77,7 +77,7 @@ begin
     continue when found_needed;
     begin
       lock table only idempotency_keys_by_time in access exclusive mode;
-      -- A claim that was made in time may have been committed only now.
+      -- A claim that began before the end of the period may have committed only now.
       execute format(is_needed, past.partition) into found_needed;
       continue when found_needed;
       execute format('drop table %s', past.partition);
@@ -90,9 +90,9 @@ begin
 end
 $$;
 
--- The atomic claim. Looks through the partitions; where there is no record, looks again as the only one who may
--- claim this key, and claims it. The second look has a snapshot of its own, taken after the lock, and the lock
--- is kept until what was claimed is committed: whoever comes next sees it. A key that is known needs no lock.
+-- The atomic claim. It searches all partitions. If there is no record, it locks the key, searches again, and claims the
+-- key. The second search has its own snapshot, taken after the lock. The lock is held until the claim commits, so the
+-- next request sees the claim. A key that already has a record needs no lock.
 create function claim_key_by_time(of_scope text, of_key text, new_hash text, lease_ms float8, retention_ms float8)
 returns table (
   claimed boolean, fencing_token bigint, request_hash text, state text, lease_left_ms float8, is_expired boolean,
@@ -105,9 +105,9 @@ begin
   foreach is_alone in array array[false, true] loop
     if is_alone then
       perform pg_advisory_xact_lock(hashtextextended(of_scope || of_key, 0));
-      -- A session that already holds a lock on a table does not learn of partitions created since. Taking the
-      -- stronger one tells it; the second look would otherwise pass over a claim in a new partition. It also
-      -- keeps partitions from being dropped between this look's snapshot and its walk through them.
+      -- A session that already holds a lock on a table does not see partitions that were created since. Taking a
+      -- stronger lock refreshes its list. Without that, the second search would miss a claim in a new partition. The
+      -- lock also prevents a drop between the snapshot of this search and its scan of the partitions.
       lock table only idempotency_keys_by_time in row exclusive mode;
     end if;
     return query
@@ -128,10 +128,10 @@ begin
 end
 $$;
 
--- The conditional takeover. The record moves to the partition of now, so that its old one is not kept for it;
--- the previous holder, whose token was in the old one, finds nothing to finish. Who deletes the old record is
--- the one who may insert the new one, and every snapshot sees one of the two. Null when another attempt was
--- faster or the holder has finished meanwhile.
+-- The conditional takeover. The record moves to the current partition, so that it does not keep its old partition
+-- alive. The previous holder no longer finds its token, and can complete nothing. Only the transaction that deletes the
+-- old record inserts the new one, so every snapshot sees one of the two. Returns null if another attempt was faster, or
+-- if the holder has finished meanwhile.
 create function take_over_key_by_time(
   of_scope text, of_key text, seen_token bigint, new_hash text, lease_ms float8, retention_ms float8
 ) returns bigint language plpgsql as $$
@@ -139,7 +139,7 @@ create function take_over_key_by_time(
 declare
   new_token bigint;
 begin
-  -- Whoever has locked it is about to finish it, and is not waited for.
+  -- A transaction that has locked the record is about to complete it, so this statement does not wait.
   perform from idempotency_keys_by_time
   where scope = of_scope and key = of_key and fencing_token = seen_token
   for update skip locked;

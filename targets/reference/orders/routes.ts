@@ -20,7 +20,7 @@ const LEDGER = `
 
 interface LocalOptions extends OrderOptions {
   readonly way: Way;
-  /** Additional text in the answer, which the lab can ask for. Usually empty. */
+  /** Additional text in the response, which Idemproof can ask for. Usually empty. */
   readonly note: (request: FastifyRequest) => string;
 }
 

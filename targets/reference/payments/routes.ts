@@ -1,4 +1,7 @@
-/** `POST /payments` authorizes an amount. `POST /payments/:id/capture` books it, which a payment allows only once. */
+/**
+ * `POST /payments` authorizes an amount. `POST /payments/:id/capture` writes it to the ledger, which a payment allows
+ * only once.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { PoolClient } from "pg";

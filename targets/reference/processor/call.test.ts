@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { askProcessor } from "./ask.ts";
 import { callProcessor } from "./call.ts";
 
-/** The server gives this answer to every request. */
+/** The server sends this response to every request. */
 let answer: { readonly status: number; readonly body: string };
 let server: Server;
 beforeAll(async () => {
@@ -22,7 +22,7 @@ afterAll(() => {
 const processor = () => ({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, timeoutMs: 10_000 });
 const charge = (status: string, id: unknown = "ch_1"): string => JSON.stringify({ id, status });
 
-/** An answer, and what it means for a call and for a status query. */
+/** A response, and what it means for a call and for a status query. */
 const table: [status: number, body: string, call: string, ask: string][] = [
   [201, charge("succeeded"), "decided", "unknown"],
   [402, charge("declined"), "decided", "unknown"],

@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 
 export interface Processor {
   readonly url: string;
-  /** From the start of a request to the end of its answer. Must be shorter than a lease. */
+  /** From the start of a request to the end of its response. Must be shorter than a lease. */
   readonly timeoutMs: number;
 }
 
@@ -25,9 +25,9 @@ export interface Answered {
   readonly body: Readonly<Record<string, unknown>> | null;
 }
 
-/** There was no answer, or only a part of one. */
+/** There was no response, or only a part of one. */
 export class Unanswered extends Error {
-  /** False: there was no connection, so that nothing was sent. */
+  /** False: there was no connection, so nothing was sent. */
   readonly mayHaveArrived: boolean;
 
   constructor(mayHaveArrived: boolean, cause: unknown) {
@@ -45,7 +45,7 @@ export async function exchange({ url, timeoutMs }: Processor, { path, body, ...s
   });
   let isConnected = false;
   request.once("socket", (socket) => socket.once("connect", () => (isConnected = true)));
-  // Without a listener, an error after the first byte of the answer would end the process. `text` reports it, too.
+  // Without a listener, an error after the first byte of the response would end the process. `text` reports it, too.
   request.on("error", () => undefined);
   try {
     request.end(body);

@@ -1,4 +1,4 @@
-/** Reads the processor's decision about a charge from its answer. */
+/** Reads the processor's decision about a charge from its response. */
 import type { Outcome } from "../idempotency/record.ts";
 import type { Answered } from "./exchange.ts";
 

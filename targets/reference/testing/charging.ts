@@ -7,12 +7,12 @@ import { TestFailpoints } from "./failpoints.ts";
 import { Processor } from "./processor.ts";
 import { type Answer, orderNamed, type Sent, Service, type ServiceOptions } from "./service.ts";
 
-/** Longer than any answer on a busy machine, and shorter than a lease. */
+/** Longer than any response on a busy machine, and shorter than a lease. */
 const PROCESSOR_TIMEOUT_MS = 10_000;
 
 export const SCOPE = JSON.stringify(["alice", "POST", "/charges", ""]);
 
-/** The books after an operation that was executed once. */
+/** The rows after an operation that was executed once. */
 export const ONCE = { charges: 1, ledger: 1, receipts: 1 };
 
 export function chargeOf(key: string, changes: Partial<Sent> = {}): Sent {

@@ -7,7 +7,7 @@ import { MIGRATIONS, migrate } from "../migrate.ts";
 export class Database implements AsyncDisposable {
   readonly #reaper: Reaper;
   readonly url: string;
-  /** For reading the books. The services have pools of their own. */
+  /** For reading the tables in tests. The services have pools of their own. */
   readonly pool: pg.Pool;
   #databases = 0;
 

@@ -1,6 +1,5 @@
 /**
- * The lab's part of the failpoints, for tests. It remembers every phase that was reached, and strikes where a test
- * says.
+ * A failpoint server for tests. It records every phase that was reached, and injects a fault where a test asks for one.
  */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
@@ -44,7 +43,7 @@ export class TestFailpoints implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/`;
   }
 
-  /** Strikes once, when the key reaches the phase the next time. */
+  /** Injects the fault once, when the key next reaches the phase. */
   strike(key: string, phase: Phase, strike: Strike): void {
     this.#strikes.push({ key, phase, strike });
   }

@@ -1,4 +1,4 @@
-/** Stops code at `pass` until the test calls `open`. So a test can act in the middle of a step. */
+/** A barrier: it stops code at `pass` until the test calls `open`. So a test can act in the middle of a step. */
 export class Gate {
   readonly #reached = deferred();
   readonly #opened = deferred();

@@ -1,6 +1,6 @@
 /**
- * A processor for tests: a real HTTP server with its books in memory. It honours keys and answers status queries. A
- * test can make it misbehave in the next calls for a reference.
+ * A processor for tests: a real HTTP server that keeps its charges in memory. It honours keys and responds to status
+ * queries. A test can make it misbehave in the next calls for a reference.
  */
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -8,7 +8,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 
-/** `before` and `after`: whether the charge is already in the books when the processor fails, or stops answering. */
+/** `before` and `after`: whether the charge is already recorded when the processor fails or stops responding. */
 export type Behaviour =
   | "decline"
   | "fail-before"
@@ -39,7 +39,7 @@ export class Processor implements AsyncDisposable {
   readonly #charges = new Map<string, { readonly body: string; readonly charge: Charge }>();
   readonly #behaviours = new Map<string, Behaviour[]>();
   readonly #calls: Call[] = [];
-  /** The processor answers status queries with a 5xx. */
+  /** The processor responds to status queries with a 5xx. */
   refusesQueries = false;
 
   private constructor(server: Server) {

@@ -8,7 +8,8 @@ import type { Gate } from "./gate.ts";
 export interface ServiceOptions extends Partial<AppOptions> {
   readonly poolSize?: number;
   /**
-   * The handlers of this replica wait at it. It opens when the replica is closed, so that a failed test does not hang.
+   * The handlers of this replica wait at this barrier. It opens when the replica is closed, so that a failed test does
+   * not hang.
    */
   readonly gate?: Gate;
 }
@@ -102,7 +103,7 @@ export function orderNamed(key: string, changes: object = {}): object {
   return { amount: 1999, currency: "usd", item: "book", reference: key, ...changes };
 }
 
-/** The parts of an answer that must be equal in every replay. */
+/** The parts of a response that must be equal in every replay. */
 export function promised({ status, headers, body }: Answer): object {
   return { status, contentType: headers["content-type"], location: headers["location"], body };
 }

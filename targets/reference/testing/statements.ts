@@ -5,7 +5,7 @@ import type pg from "pg";
 export interface Cost {
   /** The first word of each statement, as the server reports it afterwards. */
   readonly statements: readonly string[];
-  /** Transactions that wrote something. They are counted for the whole database, so that nothing else may use it. */
+  /** Transactions that wrote something. They are counted for the whole database, so nothing else may use it. */
   readonly commits: number;
 }
 

@@ -1,4 +1,4 @@
-/** Every way to claim keys and to store their records, so that the same tests run for all of them. */
+/** Every mode of claiming keys and of storing their records, so that the same tests run for all of them. */
 import { claimKey } from "../idempotency/claim.ts";
 import { cleanUp } from "../idempotency/clean-up.ts";
 import { complete } from "../idempotency/complete.ts";

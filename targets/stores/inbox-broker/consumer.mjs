@@ -1,5 +1,6 @@
-// What every consumer here does: it takes messages from the queue `orders`, and acknowledges a message when `receive` has
-// returned. A message that fails goes back to the queue, except one that cannot be read: it would fail for ever.
+// The code that all consumers here share. It takes messages from the queue `orders`, and acknowledges a message when
+// `receive` has returned. A message that fails goes back to the queue, except one that cannot be read: it would fail
+// every time.
 import { createServer } from "node:http";
 import { connect } from "amqplib";
 import pg from "pg";
@@ -17,7 +18,7 @@ const TABLES = `
 export async function openPool() {
   const pool = new pg.Pool({
     connectionString: process.env.DATABASE_URL,
-    // If this process stands still, the database ends its transaction, and the next delivery can go on.
+    // If this process is paused, the database ends its transaction, and the next delivery can continue.
     options: "-c idle_in_transaction_session_timeout=1000",
   });
   // A connection can end between two queries. The next query fails, or gets another connection.

@@ -1,11 +1,11 @@
-// What every receiver of webhooks here does: it checks the signature, reads the message, and answers. `receive` does the
-// work, and its message is acknowledged when it returns.
+// The code that all webhook receivers here share. It checks the signature, reads the message, and responds. `receive`
+// does the work, and its message is acknowledged when it returns.
 import { createHmac } from "node:crypto";
 import { createServer } from "node:http";
 import pg from "pg";
 
 const SECRET = "secret-of-the-sender";
-/** Older signatures may have been recorded by somebody. */
+/** An older signature may come from a recorded request that an attacker sends again. */
 const SIGNED_SECONDS_MAX = 300;
 
 const TABLES = `
@@ -19,7 +19,7 @@ export async function serve(receive) {
   const pool = new pg.Pool({
     connectionString: process.env.DATABASE_URL,
     max: 20,
-    // If this process stands still, the database ends its transaction, and the next delivery can go on.
+    // If this process is paused, the database ends its transaction, and the next delivery can continue.
     options: "-c idle_in_transaction_session_timeout=1000",
   });
   // A connection can end between two queries. The next query fails, or gets another connection.

@@ -1,6 +1,6 @@
 /**
- * The claim: the unique key lets one insert win, and every other one fails with error 1062. The look before it does not
- * lock. An insert of a key that is being completed would wait for the end of that transaction.
+ * The claim: the unique key lets one insert win, and every other one fails with error 1062. The select before it does
+ * not lock. An insert of a key that is being completed would wait for the end of that transaction.
  */
 import { randomUUID } from "node:crypto";
 import type { Pool } from "pg";

@@ -1,6 +1,6 @@
 /**
- * MySQL behind the part of node-postgres that the reference uses, so that its routes run unchanged. Parameters are
- * written `$1`, and `returning id` is answered with the id that the insert gave.
+ * Wraps MySQL in the part of the node-postgres API that the reference uses, so that its routes run unchanged.
+ * Parameters are written `$1`, and `returning id` gives the id of the inserted row.
  */
 import { EventEmitter } from "node:events";
 import mysql from "mysql2/promise";
@@ -73,7 +73,7 @@ class Client extends EventEmitter {
     else this.#connection.destroy();
   }
 
-  /** MySQL closes the connection without a reason. */
+  /** MySQL closes the connection without an error code. */
   #explained(error: Error & { fatal?: boolean }): Error {
     const wasIdle = error.fatal === true && performance.now() - this.#startedAt >= this.#leaseMs;
     return wasIdle ? Object.assign(new Error(error.message, { cause: error }), { code: IDLE_IN_TRANSACTION }) : error;

@@ -1,4 +1,4 @@
-/** The target as a process. */
+/** Starts the target as a process. */
 import { serveMysql } from "./serve-mysql.ts";
 
 await serveMysql();

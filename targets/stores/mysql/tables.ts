@@ -1,6 +1,6 @@
 /**
- * The tables of the reference, for MySQL and MariaDB. Keys are compared byte by byte: the default collation takes `x` and
- * `X` for one key. A binary collation still ignores spaces at the end, but a key has none.
+ * The tables of the reference, for MySQL and MariaDB. Keys are compared byte by byte: the default collation treats `x`
+ * and `X` as one key. A binary collation still ignores spaces at the end, but a key has none.
  */
 import type { Pool } from "pg";
 

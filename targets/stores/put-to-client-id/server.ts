@@ -2,8 +2,8 @@
  * `PUT /orders/{id}` without a key layer. The client makes the id, and the primary key lets one request insert the order.
  * Every other one waits for that insert, and then gets the order. Another order under the same id is refused.
  *
- * The insert is the whole operation, so that it needs no transaction around it. PostgreSQL would end one that stands idle
- * on a busy machine, and the client would get an error.
+ * The insert is the whole operation, so it needs no transaction around it. PostgreSQL would end a transaction that is
+ * idle on a busy machine, and the client would get an error.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";

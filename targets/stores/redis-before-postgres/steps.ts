@@ -1,8 +1,8 @@
 /**
- * Redis in front of PostgreSQL. Redis can only say "answered, with this answer". PostgreSQL decides everything else, and
- * everything that Redis does not know. So Redis may be gone, empty, or behind without any harm.
+ * Redis in front of PostgreSQL. Redis only caches the responses of completed operations. PostgreSQL decides everything
+ * else, and everything that Redis does not know. So Redis may be gone, empty, or behind without any harm.
  *
- * An answer never changes until its retention is over, so that an old copy is a correct one. The copy has to expire
+ * A response never changes until its retention is over, so an old cache entry is still correct. The entry has to expire
  * before the record does. Only replays become faster.
  */
 import { claimKey } from "../../reference/idempotency/claim.ts";
@@ -13,13 +13,13 @@ import type { Steps } from "../../reference/idempotency/steps.ts";
 import { takeOver } from "../../reference/idempotency/take-over.ts";
 import type { Redis } from "../redis/connect.ts";
 
-/** A copy that took longer than this to write could outlive its record. */
+/** A cache entry that took longer than this to write could outlive its record. */
 const LATE_MS = 100;
 
-/** What a copy needs to know of its claim. */
+/** What a cache entry needs to know about its claim. */
 interface Held {
   readonly requestHash: string;
-  /** By the clock of this process. The record was claimed after it, and expires later than the copy. */
+  /** By the clock of this process. The record was claimed after it, and expires later than the cache entry. */
   readonly from: number;
 }
 
@@ -56,12 +56,12 @@ export function fastPath(redis: Redis, retentionMs: number): Partial<Steps> {
         isExpired: false,
         answer,
       };
-      // The client does not wait for the copy. Without one, replays come from PostgreSQL.
+      // The client does not wait for the cache entry. Without one, replays come from PostgreSQL.
       void keepCopy(redis, claim, record, own.from + retentionMs).catch(() => undefined);
       return answer;
     },
 
-    /** The claim is over without an answer. */
+    /** The claim is over without a response. */
     async fail(pool, claim) {
       held.delete(claim.fencingToken);
       await release(pool, claim);
@@ -74,7 +74,7 @@ async function keepCopy(redis: Redis, identity: KeyIdentity, record: KeyRecord, 
   if (leftMs <= 0) return;
   const name = nameOf(identity);
   await redis.set(name, JSON.stringify(record), { expiration: { type: "PX", value: leftMs } });
-  // The process stood still meanwhile, so that the copy would outlive its record.
+  // The process was paused meanwhile, so the cache entry would outlive its record.
   if (performance.now() > until - leftMs + LATE_MS) await redis.del(name);
 }
 

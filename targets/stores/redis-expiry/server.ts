@@ -1,4 +1,4 @@
-/** The target as a process. */
+/** Starts the target as a process. */
 import { serveRedis } from "./serve-redis.ts";
 
 await serveRedis();

@@ -1,9 +1,9 @@
 /**
- * Keys in Redis that expire. `SET NX PX` claims a key for the time of a lease, and the answer replaces the claim after
- * the effect was committed in PostgreSQL.
+ * Keys in Redis that expire. `SET NX PX` claims a key for the time of a lease, and the response replaces the claim
+ * after the effect was committed in PostgreSQL.
  *
  * The two stores have no common transaction. While nothing fails, each operation takes effect once. It can take effect
- * twice when the process ends between the effect and the answer, and when Redis loses the key.
+ * twice when the process ends between the effect and the response, and when Redis loses the key.
  */
 import { randomUUID } from "node:crypto";
 import { failpoint } from "../../reference/failpoints.ts";
@@ -18,7 +18,7 @@ interface Stored {
   readonly answer: StoredAnswer | null;
 }
 
-/** Each further try means that the key expired between the claim and the look. */
+/** Each further try means that the key expired between the claim and the read. */
 const TRIES = 10;
 
 const RELEASE = `
@@ -45,7 +45,8 @@ export function redisSteps(redis: Redis, retentionMs: number, setIfAbsent = setW
           claims.set(fencingToken, text);
           return { won: true, claim: { ...identity, fencingToken } };
         }
-        // Together. Otherwise the answer could be stored in between, and its expiry be taken for that of the claim.
+        // Reads both in one transaction. Otherwise the response could be stored in between, and its expiry would be
+        // mistaken for that of the claim.
         const [found, leftMs] = await redis.multi().get(name).pTTL(name).execTyped();
         if (found !== null) return { won: false, record: recordOf(JSON.parse(found) as Stored, leftMs) };
       }
@@ -54,7 +55,7 @@ export function redisSteps(redis: Redis, retentionMs: number, setIfAbsent = setW
 
     async complete(pool, { scope, key, fencingToken }, effect) {
       const answer = await inTransaction(pool, effect);
-      // Here a crash leaves an effect without an answer.
+      // Here a crash leaves an effect without a response.
       await failpoint("committed");
       const requestHash = (JSON.parse(claims.get(fencingToken) ?? "{}") as Partial<Stored>).requestHash ?? "";
       claims.delete(fencingToken);
@@ -63,7 +64,7 @@ export function redisSteps(redis: Redis, retentionMs: number, setIfAbsent = setW
       return answer;
     },
 
-    /** A claim ends by its expiry, so that nothing is ever taken over. */
+    /** A claim ends by its expiry, so nothing is ever taken over. */
     takeOver: async () => null,
 
     async fail(_pool, { scope, key, fencingToken }) {
@@ -86,7 +87,7 @@ function recordOf({ requestHash, fencingToken, answer }: Stored, leftMs: number)
     fencingToken,
     answer,
     state: answer === null ? "in_progress" : "completed",
-    // A claim that expires at this moment is gone at the next look.
+    // A claim that expires at this moment is gone at the next read.
     leaseLeftMs: Math.max(1, leftMs),
     isExpired: false,
   };

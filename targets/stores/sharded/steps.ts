@@ -1,6 +1,6 @@
 /**
  * Two databases, and each of them decides about its own keys. All requests for a key go to the same one, in whichever
- * region they arrive. The effect is in that database too, so that it shares a transaction with the record.
+ * region they arrive. The effect is in that database too, so it shares a transaction with the record.
  */
 import { createHash } from "node:crypto";
 import type { Pool } from "pg";

@@ -1,4 +1,5 @@
-// The message is acknowledged while its transaction is still open. What fails after that is lost, since nobody delivers it again.
+// The message is acknowledged while its transaction is still open. If the transaction then fails, the message is lost,
+// because the sender does not deliver it again.
 import { inTransaction, serve } from "../../stores/inbox-webhook/receiver.mjs";
 
 await serve(async (pool, { id, reference, amount }) => {

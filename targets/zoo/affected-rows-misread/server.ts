@@ -5,14 +5,14 @@
  * In the wild: `on duplicate key update id = id`, with `mysql2` or Connector/J, which set FOUND_ROWS. With Go's driver the
  * same statement is right.
  *
- * Why it looks right: MySQL's manual says that an upsert that changes nothing affects no row. One request after the
- * other finds the record before it comes to the upsert.
+ * Why it looks right: MySQL's manual says that an upsert that changes nothing affects no row. And a sequential retry
+ * finds the record before it reaches the upsert.
  */
 import { find, INSERT } from "../../stores/mysql/claim.ts";
 import { serveMysql } from "../../stores/mysql/serve-mysql.ts";
 
 const UPSERT = `${INSERT} on duplicate key update scope = scope`;
-/** Of each key's first holder. A takeover gives the key another token. */
+/** The token of each key's first holder. A takeover gives the key another token. */
 const FIRST_TOKEN = "first";
 
 await serveMysql({

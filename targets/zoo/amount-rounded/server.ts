@@ -1,9 +1,9 @@
 /**
- * Defect: the fingerprint contains the amount as a rounded number, so that 1999.4 counts as 1999. The second request
- * gets the first one's answer, as if its own amount had been accepted.
+ * Defect: the fingerprint contains the amount as a rounded number, so 1999.4 counts as 1999. The second request gets
+ * the first one's response, as if its own amount had been accepted.
  *
- * In the wild: `parseInt`, `Math.round`, or a column of integers in front of the comparison. Also JSON parsers that read
- * amounts as floats, so that large ones lose their last digits.
+ * In the wild: `parseInt`, `Math.round`, or a column of integers in front of the comparison. Also JSON parsers that
+ * read amounts as floats, so large ones lose their last digits.
  *
  * Why it looks right: every valid amount is a whole number, and tests change it by at least 1. But the comparison comes
  * before the validation, which would refuse the fraction.

@@ -1,6 +1,6 @@
 /**
- * Defect: the fast path decides. A key that Redis does not know is taken for a new one, and its record in PostgreSQL is
- * replaced. When Redis has removed the key early, a retry executes again.
+ * Defect: the cache decides whether a key is new. A key that Redis does not know is treated as new, and its record in
+ * PostgreSQL is replaced. When Redis has removed the key early, a retry executes again.
  *
  * In the wild: a cache is put in front of the table of keys "to save a query", and the query is then left out for keys
  * that the cache does not know.

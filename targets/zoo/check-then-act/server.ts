@@ -5,9 +5,9 @@
  * In the wild: this is the most common key middleware, in every language. A hook before the handler looks for a stored
  * response, and a hook after it stores one, in a cache or a table.
  *
- * Why it looks right: a manual retry always comes after the answer, when the record exists. The insert even respects
- * the unique key and becomes an update, so that nobody sees an error. But by then there are two effects, and one client
- * has an answer that is not the stored one.
+ * Why it looks right: a manual retry always comes after the response, when the record exists. The insert even respects
+ * the unique key and becomes an update, so no client sees an error. But by then there are two effects, and one client
+ * has a response that is not the stored one.
  */
 import type { Pool } from "pg";
 import type { ClaimResult } from "../../reference/idempotency/claim.ts";
@@ -69,7 +69,7 @@ async function look(
   };
 }
 
-/** `lookup` is what `look` returned as the claim. */
+/** `lookup` is the value that `look` returned as the claim. */
 async function actAndStore(pool: Pool, lookup: Lookup, effect: EffectInTransaction): Promise<StoredAnswer> {
   return inTransaction(pool, async (transaction) => {
     const answer = await effect(transaction);

@@ -1,6 +1,6 @@
 /**
  * Defect: the key records are in an unlogged table. After a crash of the database they are gone, but their effects are
- * still in the books. Every retry of an earlier request executes again.
+ * still in the ledger. Every retry of an earlier request executes again.
  *
  * In the wild: keys in Redis without an append-only file, or with one that is written once a second. Also unlogged
  * tables and `synchronous_commit = off`, because "keys are only a cache".

@@ -1,6 +1,6 @@
 /**
- * Defect: a claim never ends. If its holder dies before the answer, the record stays "in progress" forever. Every retry
- * gets a 409 that asks it to come back, and none ever gets an answer.
+ * Defect: a claim never ends. If its holder dies before the response, the record stays "in progress" forever. Every
+ * retry gets a 409 that asks it to retry later, and none ever gets a final response.
  *
  * In the wild: tables with a status but without the time of the claim, and locks without an expiry. Some had one, until
  * a slow handler took longer.

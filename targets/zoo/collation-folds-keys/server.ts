@@ -1,6 +1,6 @@
 /**
- * Defect: the column of the keys has the usual collation of MySQL, which takes `x` and `X` for one key. The second operation
- * is refused, or gets the answer of the first one.
+ * Defect: the column of the keys has the usual collation of MySQL, which treats `x` and `X` as one key. The second
+ * operation is refused, or gets the response of the first one.
  *
  * In the wild: `varchar(255)` in a migration, without a collation. That is what frameworks write.
  *

@@ -1,6 +1,6 @@
 /**
  * Defect: the completion does not check whether this holder still has the key. A holder that lost its lease commits its
- * effect in addition to that of the new holder, and overwrites the new holder's answer.
+ * effect in addition to that of the new holder, and overwrites the new holder's response.
  *
  * In the wild: `update … set status = 'done' where key = ?`, nearly everywhere. The lease and the takeover were added
  * later, and this statement was not changed.

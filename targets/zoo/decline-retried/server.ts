@@ -1,11 +1,11 @@
 /**
- * Defect: a decline is answered but not stored. It releases the key, and a retry charges the card again with a new key
- * for the processor. A client that was told "declined" and asks again to be sure may then be charged.
+ * Defect: a decline is sent to the client, but not stored. It releases the key, and a retry charges the card again with
+ * a new key for the processor. A client that was told "declined" and asks again to be sure may then be charged.
  *
- * In the wild: layers that store only 2xx answers and release the key after all others. They add a number to the
- * processor's key, because the old one "keeps answering 402".
+ * In the wild: layers that store only 2xx responses and release the key after all others. They add a number to the
+ * processor's key, because the old one "keeps returning 402".
  *
- * Why it looks right: a decline changed nothing, so that nothing must be protected. And the card may have money by now.
+ * Why it looks right: a decline changed nothing, so nothing must be protected. And the card may have money by now.
  */
 import type { Pool } from "pg";
 import { complete, type EffectInTransaction } from "../../reference/idempotency/complete.ts";

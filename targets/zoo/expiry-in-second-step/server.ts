@@ -1,6 +1,6 @@
 /**
- * Defect: the claim gets its expiry in a second command. A process that ends between the two leaves a claim without an end,
- * and the key is refused for good.
+ * Defect: the claim gets its expiry in a second command. A process that ends between the two leaves a claim without an
+ * end, and the key is refused permanently.
  *
  * In the wild: `SETNX` and then `EXPIRE`, as tutorials from before Redis 2.6.12 show it. `SET` with `NX` and `PX` does both
  * at once.

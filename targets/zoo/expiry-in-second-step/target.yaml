@@ -64,11 +64,11 @@ limits:
   - &twice
     harm: twice
     when: after-crash
-    says: A process that ends between the effect and the stored answer leaves a key that expires, and a retry executes
-    source: targets/README.md#other-stores
+    says: A process that ends between the effect and the stored response leaves a key that expires, and a retry executes
+    source: docs/stores.md#other-stores
   - <<: *twice
     when: after-failure
-    says: An answer that cannot be stored is forgotten, and a retry executes
+    says: A response that cannot be stored is forgotten, and a retry executes
   - <<: *twice
     when: after-eviction
     says: Redis removes keys when its memory is full, and a retry executes

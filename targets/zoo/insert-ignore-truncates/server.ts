@@ -1,7 +1,7 @@
 /**
- * Defect: the column is shorter than the longest key, and `insert ignore` cuts a key silently. Two long keys with the same
- * beginning become one, so that the second operation is refused for good. So are the retries of the first one, because no
- * record has the whole key.
+ * Defect: the column is shorter than the longest key, and `insert ignore` cuts a key silently. Two long keys with the
+ * same beginning become one, so the second operation is refused permanently. So are the retries of the first one,
+ * because no record has the whole key.
  *
  * In the wild: `insert ignore` claims a key without an error for the loser, and a column of 64 characters was made for
  * UUIDs.

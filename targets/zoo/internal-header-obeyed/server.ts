@@ -5,8 +5,8 @@
  * In the wild: headers by which gateways, workers, and consoles talk to a key layer ("bypass", "refresh", "force"). The
  * outermost server should remove them from the requests of clients, and one day it does not.
  *
- * Why it looks right: the header is not documented, and any other value has no effect, so that a test with
- * `x-replay: true` finds nothing.
+ * Why it looks right: the header is not documented, and any other value has no effect, so a test with `x-replay: true`
+ * finds nothing.
  */
 import { randomUUID } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";

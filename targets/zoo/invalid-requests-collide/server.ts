@@ -5,7 +5,7 @@
  * In the wild: failures that are stored with a plain insert, because they "only come once", and optimistic locks whose
  * error has no handler.
  *
- * Why it looks right: an invalid request executes nothing, so that nothing must be protected. And the unique key does its
+ * Why it looks right: an invalid request executes nothing, so nothing must be protected. And the unique key does its
  * work: there is only one record.
  */
 

@@ -3,7 +3,7 @@
  *
  * In the wild: the key as the unique id of a job, in a queue that removes what is done.
  *
- * Why it looks right: duplicates that come at once, or soon after the answer, all get the same job.
+ * Why it looks right: duplicates that come at once, or soon after the response, all get the same job.
  */
 import { executeDueJobs } from "../../stores/job-queue/jobs.ts";
 import { serve } from "../../stores/job-queue/serve.ts";

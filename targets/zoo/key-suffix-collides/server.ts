@@ -1,11 +1,11 @@
 /**
- * Defect: the answer is also stored under the client's key with `:response` at its end. A client whose own key ends like
- * that finds a record that it never made, or has its record overwritten.
+ * Defect: the response is also stored under the client's key with `:response` at its end. A client whose own key ends
+ * like that finds a record that it never made, or has its record overwritten.
  *
  * In the wild: `${key}:lock`, `${key}:response`, and `${key}:status` in one Redis, beside the keys of clients.
  *
- * Why it looks right: clients send UUIDs, which never end like that. Others send "order-7" and "order-7:response", and the
- * key layer promises to take any text.
+ * Why it looks right: clients send UUIDs, which never end like that. Others send "order-7" and "order-7:response", and
+ * the key layer promises to accept any text.
  */
 import type { Pool } from "pg";
 import { complete, type EffectInTransaction } from "../../reference/idempotency/complete.ts";

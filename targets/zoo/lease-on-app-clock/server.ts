@@ -5,8 +5,9 @@
  * In the wild: `Date.now() + LEASE_MS` in a column that another host compares with its `Date.now()`, in most self-made
  * lock tables. Hosts without a time server, or resumed from a snapshot, are wrong by seconds.
  *
- * Why it looks right: on the author's machine, all processes share one clock. So do the replicas of the lab. Therefore
- * the first replica adds AHEAD_MS to its clock, which would not matter if the service used the database's time.
+ * Why it looks right: on the author's machine, all processes share one clock. So do the replicas that Idemproof starts.
+ * Therefore the first replica adds AHEAD_MS to its clock, which would not matter if the service used the database's
+ * time.
  */
 import type { Pool } from "pg";
 import { type ClaimResult, claimBy } from "../../reference/idempotency/claim.ts";

@@ -3,7 +3,7 @@
  * loses the lock, the retry gets it, and both execute.
  *
  * In the wild: `SET key value NX EX 30` around a handler that sometimes takes 40 seconds. The expiry fits the usual
- * duration. Nobody renews the lock, and nobody checks at the end whether it was lost.
+ * duration. The handler neither renews the lock nor checks at the end whether it still has it.
  *
  * Why it looks right: the lock excludes all others for as long as the work usually takes, and is released when its
  * holder dies. In every test the handler is faster.

@@ -1,13 +1,13 @@
 /**
- * Defect: a request that finds no answer tries to lock the key, and executes if it gets the lock. It does not look for
- * the answer again. So it executes a second time if it looked while the first request was working, and got the lock
- * right after that one had finished.
+ * Defect: a request that finds no response tries to lock the key, and executes if it gets the lock. It does not check
+ * for the response again. So it executes a second time if it checked while the first request was working, and got the
+ * lock right after that one had finished.
  *
  * In the wild: `if (await cache.get(key)) replay`, then `SET lock NX`, then the work. The lock is released when the
- * answer is stored. Each of these steps is atomic.
+ * response is stored. Each of these steps is atomic.
  *
- * Why it looks right: two requests never work at the same time, and later ones get the answer. Only a request between
- * the two states finds neither an answer nor a lock.
+ * Why it looks right: two requests never work at the same time, and later ones get the response. Only a request between
+ * the two states finds neither a response nor a lock.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Pool } from "pg";

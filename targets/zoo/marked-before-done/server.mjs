@@ -1,4 +1,4 @@
-// The id of the message is stored before the work. When the work fails, the next delivery is taken for a duplicate.
+// The id of the message is stored before the work. When the work fails, the next delivery is treated as a duplicate.
 import { serve } from "../../stores/inbox-webhook/receiver.mjs";
 
 await serve(async (pool, { id, reference, amount }) => {

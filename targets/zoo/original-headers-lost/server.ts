@@ -1,6 +1,6 @@
 /**
- * Defect: a replay has only the content type of the first answer's headers. A client that lost the first answer never
- * learns the `Location` of what it created.
+ * Defect: a replay has only the content type of the first response's headers. A client that lost the first response
+ * never learns the `Location` of what it created.
  *
  * In the wild: records with columns for status, content type, and body, but none for headers, because the author
  * thought of JSON bodies. Also layers that store the headers before the handler has set all of them.

@@ -1,5 +1,6 @@
-// The inbox keeps the payment single, but the receipt is put into the outbox outside that condition. So each redelivery
-// sends another mail. No query names the outbox, and a relay empties it: only the change stream shows the defect.
+// The inbox prevents a second payment, but the receipt is put into the outbox outside that condition. So each
+// redelivery sends another mail. No query names the outbox, and a relay empties it: only the change stream shows the
+// defect.
 import pg from "pg";
 import { inTransaction, serve } from "../../stores/inbox-webhook/receiver.mjs";
 

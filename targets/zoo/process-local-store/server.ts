@@ -5,7 +5,7 @@
  * In the wild: the default "memory" store of many key middlewares. It is meant for development, and used in production.
  *
  * Why it looks right: with one process it is right, as on the author's machine and in the tests. There are not even
- * races, because nothing can happen between the look and the claim.
+ * races, because nothing can happen between the check and the claim.
  */
 import type { ClaimResult } from "../../reference/idempotency/claim.ts";
 import { ClaimLost, inTransaction } from "../../reference/idempotency/complete.ts";
@@ -18,7 +18,7 @@ interface Entry {
   readonly requestHash: string;
   readonly expiresAt: number;
   readonly leaseExpiresAt: number;
-  /** While this is true, nobody can take over. */
+  /** While this is true, no request can take the key over. */
   isCommitting: boolean;
   state: KeyRecord["state"];
   answer: StoredAnswer | null;

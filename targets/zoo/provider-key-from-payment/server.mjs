@@ -1,4 +1,4 @@
-// The key of a refund is made from the payment alone. Stripe takes a second partial refund for a retry of the first.
+// The key of a refund is made from the payment alone. Stripe treats a second partial refund as a retry of the first.
 import { serve } from "../../examples/payments/service.mjs";
 
 await serve({

@@ -1,12 +1,12 @@
 /**
- * Defect: the rate limiter runs behind the key layer, which stores its 429 like any other answer. The client waits as
+ * Defect: the rate limiter runs behind the key layer, which stores its 429 like any other response. The client waits as
  * long as `Retry-After` says, asks again, and gets the stored 429, every time.
  *
  * In the wild: limiters that belong to a handler or to the client of another service, while the key layer is a hook
  * around both. Layers that release a key only after a 5xx.
  *
- * Why it looks right: a 4xx is the client's mistake and would come again, so that it may be stored. But a 429 would not
- * come again after the wait.
+ * Why it looks right: a 4xx is the client's mistake and would come again, so it may be stored. But a 429 would not come
+ * again after the wait.
  */
 import type { Pool } from "pg";
 import { complete, type EffectInTransaction } from "../../reference/idempotency/complete.ts";
@@ -21,7 +21,7 @@ const REQUESTS_MAX = 20;
 const TOO_MANY: StoredAnswer = {
   status: 429,
   headers: { "content-type": PROBLEM_TYPE, "retry-after": "1" },
-  body: problemBody(new Problem(429, "too-many-requests", "Too many requests; come back later")),
+  body: problemBody(new Problem(429, "too-many-requests", "Too many requests; retry later")),
 };
 
 const window = { startedAt: 0, requests: 0 };

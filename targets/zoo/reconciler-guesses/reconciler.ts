@@ -1,6 +1,6 @@
 /**
- * Defect: if the processor does not know a charge, or does not answer, the reconciler assumes that it succeeded. The
- * order is booked and every retry gets a success, but nobody has paid.
+ * Defect: if the processor does not know a charge, or does not respond, the reconciler assumes that it succeeded. The
+ * order is recorded and every retry gets a success, but the customer has not paid.
  *
  * In the wild: jobs that close everything that has been pending for too long, in one way or the other. "Calls that
  * timed out have mostly gone through" is as common as "what is still pending has failed".

@@ -13,7 +13,7 @@ start:
     WORK_MS: 20
     PROCESSOR_URL: "${processor}"
     PROCESSOR_TIMEOUT_MS: 500
-    RECONCILE_EVERY_MS: 50 # before the client comes back
+    RECONCILE_EVERY_MS: 50 # before the client retries
     LAB: "on"
     FAILPOINTS_URL: "${failpoints}"
     REPLICA: "${replica}"

@@ -5,8 +5,8 @@
  * In the wild: a service is deployed to a second region, with a database of its own, behind an address that sends clients
  * to the nearest region.
  *
- * Why it looks right: a client nearly always reaches the same region, and within a region every promise is kept. Only
- * when the address leads elsewhere, as after an outage, are there two effects.
+ * Why it looks right: a client nearly always reaches the same region, and within a region every promise is kept. There
+ * are two effects only when the address leads to the other region, as it does after an outage.
  */
 import { serveSharded } from "../../stores/sharded/serve-sharded.ts";
 import { at } from "../../stores/sharded/steps.ts";

@@ -1,11 +1,11 @@
 /**
- * Defect: the refusal of another payload replaces the stored answer. After one wrong request, the rightful client's
+ * Defect: the refusal of another payload replaces the stored response. After one wrong request, the original client's
  * retries get a 422 for an operation that took effect.
  *
  * In the wild: layers that store "the response of this request" in a hook at the end. The refusals of the layer itself
  * pass through that hook, too.
  *
- * Why it looks right: the refusal is correct, and so is storing the answer of a request with its key. But the refused
+ * Why it looks right: the refusal is correct, and so is storing the response of a request with its key. But the refused
  * request had no right to that key.
  */
 import type { Pool } from "pg";

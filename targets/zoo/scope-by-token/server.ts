@@ -5,7 +5,7 @@
  * In the wild: a hash of the `Authorization` header in front of the key. It separates the callers before they are
  * authenticated.
  *
- * Why it looks right: two accounts never share a token, so that no account gets another one's answer. And tokens rarely
+ * Why it looks right: two accounts never share a token, so no account gets another one's response. And tokens rarely
  * expire between two attempts, except in a long outage, after which every client retries.
  */
 import type { FastifyRequest } from "fastify";

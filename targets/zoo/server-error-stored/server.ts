@@ -1,11 +1,11 @@
 /**
- * Defect: every answer is stored, even a 5xx from before any effect. After a short outage every retry gets that error,
- * and the client can never execute its operation with this key.
+ * Defect: every response is stored, even a 5xx from before any effect. After a short outage every retry gets that
+ * error, and the client can never execute its operation with this key.
  *
- * In the wild: layers that store answers in a hook around the handler, without checking the status. Some vendors store
- * 5xx on purpose, because the operation may have been executed. Here it was not.
+ * In the wild: layers that store responses in a hook around the handler, without checking the status. Some vendors
+ * store 5xx on purpose, because the operation may have been executed. Here it was not.
  *
- * Why it looks right: "every retry gets the same answer" is the promise, and this keeps it literally.
+ * Why it looks right: "every retry gets the same response" is the promise, and this keeps it literally.
  */
 import type { Pool } from "pg";
 import { PROBLEM_TYPE, type Problem, problemBody } from "../../reference/idempotency/problem.ts";

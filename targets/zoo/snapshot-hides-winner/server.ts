@@ -1,17 +1,18 @@
 /**
- * Defect: the claim is a transaction that looks for the record, inserts it, and looks again after error 1062. Under
- * REPEATABLE READ the second look sees what the first one saw: nothing. The service takes the key for free, and executes.
+ * Defect: the claim is a transaction that selects the record, inserts it, and selects again after error 1062. Under
+ * REPEATABLE READ the second select sees what the first one saw: nothing. The service treats the key as free, and
+ * executes.
  *
  * In the wild: "find or create" in an ORM, inside of a transaction. REPEATABLE READ is the default of MySQL.
  *
- * Why it looks right: with PostgreSQL's default, READ COMMITTED, the second look finds the record. So do tests that send
- * one request after the other.
+ * Why it looks right: with PostgreSQL's default, READ COMMITTED, the second select finds the record. So do tests that
+ * send one request after the other.
  */
 import { find, INSERT } from "../../stores/mysql/claim.ts";
 import { DUPLICATE, hasCode } from "../../stores/mysql/errors.ts";
 import { serveMysql } from "../../stores/mysql/serve-mysql.ts";
 
-/** Of each key's first holder. A takeover gives the key another token. */
+/** The token of each key's first holder. A takeover gives the key another token. */
 const FIRST_TOKEN = "first";
 
 await serveMysql({

@@ -5,8 +5,7 @@
  * In the wild: `try { await saveResponse() } catch (error) { log(error) }` at the end of a handler, because a short
  * problem of the key store should not fail a request. Later, somebody puts one transaction around both.
  *
- * Why it looks right: the answer existed, so that the work was done. And a client with a success never comes back to
- * check.
+ * Why it looks right: the response existed, so the work was done. And a client with a success never checks again.
  */
 import type { Pool } from "pg";
 import { ClaimLost, complete, type EffectInTransaction } from "../../reference/idempotency/complete.ts";
@@ -23,7 +22,7 @@ async function completeIfPossible(pool: Pool, claim: Claim, effect: EffectInTran
     });
   } catch (error) {
     if (done === null || error instanceof ClaimLost) throw error;
-    console.error("an answer could not be stored:", error);
+    console.error("a response could not be stored:", error);
     return done;
   }
 }

@@ -4,7 +4,7 @@
  *
  * In the wild: https://github.com/TokenBrice/pharos-watch/pull/449
  *
- * Why it looks right: the check for an old claim stands first, and the comparison below it. Tests try a crash with one
+ * Why it looks right: the check for an old claim comes first, and the comparison after it. Tests try a crash with one
  * payload, and two payloads without a crash.
  */
 import { decide } from "../../reference/idempotency/decide.ts";

@@ -1,5 +1,5 @@
 /**
- * Defect: a takeover starts a new lease but keeps the token. When the old holder wakes up, it has the same token as the
+ * Defect: a takeover starts a new lease but keeps the token. When the old holder resumes, it has the same token as the
  * new one, and completes the operation a second time.
  *
  * In the wild: leases and locks whose value is a constant, a host name, or the key itself. Also an "owner" column that

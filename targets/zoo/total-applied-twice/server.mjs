@@ -1,4 +1,4 @@
-// The inbox keeps the payment single, but every delivery reduces the stock before it looks into the inbox.
+// The inbox prevents a second payment, but every delivery reduces the stock before it checks the inbox.
 import pg from "pg";
 import { inTransaction, serve } from "../../stores/inbox-webhook/receiver.mjs";
 

@@ -1,11 +1,11 @@
 /**
- * Defect: a receipt is booked with each answer, also with a stored one. The order exists once, and its receipts grow with
- * every retry.
+ * Defect: a receipt is written with each response, also with a stored one. The order exists once, and its receipts grow
+ * with every retry.
  *
- * In the wild: "stock - 1", loyalty points, and usage meters in a hook around the handler, or in the consumer of an event
- * that is published after every answer.
+ * In the wild: "stock - 1", loyalty points, and usage meters in a hook around the handler, or in the consumer of an
+ * event that is published after every response.
  *
- * Why it looks right: there is one order, every retry gets the same answer, and no test adds up the rest.
+ * Why it looks right: there is one order, every retry gets the same response, and no test adds up the rest.
  */
 import type { Pool, PoolClient } from "pg";
 import { claimKey } from "../../reference/idempotency/claim.ts";

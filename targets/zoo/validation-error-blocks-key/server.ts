@@ -1,6 +1,6 @@
 /**
- * Defect: a request that fails validation keeps its key in use. Every retry gets a 409 that asks it to come back, for as
- * long as the process lives.
+ * Defect: a request that fails validation keeps its key in use. Every retry gets a 409 that asks it to retry later, for
+ * as long as the process lives.
  *
  * In the wild: a heartbeat prolongs the lease while a handler works. It ends when the record is completed or released,
  * and an early `return` for invalid requests does neither.

@@ -1,6 +1,6 @@
 /**
- * The claim of the way with one transaction, in one statement. It finds the record, and if no record decides, it tries
- * to lock the key without waiting. What happens then depends on the result:
+ * The claim of the one-transaction mode, in one statement. It finds the record. If no record settles the request, it
+ * tries to lock the key without waiting. What happens then depends on the result:
  *
  *   a record was found, or another transaction has the lock → the statement was the whole transaction
  *   this statement has locked the key                       → it becomes the first of a transaction, which keeps the lock
@@ -15,9 +15,9 @@ import type { ClaimRow } from "../claim.ts";
 import type { KeyIdentity } from "../record.ts";
 
 /**
- * Whether an existing record may be replaced. Before its retention is over, only the same request may do so. The
- * columns are those of `record`. Records in progress or failed come from the way with two transactions: a service can
- * change its way while there are records of the other.
+ * Whether an existing record may be replaced. Before its retention is over, only the same request may replace it. The
+ * columns are those of `record`. Only the two-transaction mode writes records that are in progress or failed. They can
+ * occur here because a service can change its mode while old records exist.
  */
 export const IS_FREE = `
   case record.state
@@ -28,11 +28,11 @@ export const IS_FREE = `
   and (record.request_hash = $3 or record.expires_at <= clock_timestamp())`;
 
 /**
- * The `case` guarantees that the lock is not tried if the record decides; an `and` would not.
+ * The `case` guarantees that the lock is not tried if the record settles the request; an `and` would not.
  *
  * From PostgreSQL 17 on, the whole transaction may last as long as a lease. The limit for idle transactions (pool.ts)
- * starts with the first answer that says "in transaction", which the answer to this statement does not. Without a
- * second limit, a process that stops right after this statement would keep its lock.
+ * starts with the first response that says "in transaction", and the response to this statement does not say that.
+ * Without a second limit, a process that stops right after this statement would keep its lock.
  */
 const FIND_OR_LOCK = `
   with found as materialized (
@@ -48,7 +48,7 @@ const FIND_OR_LOCK = `
       then set_config('transaction_timeout', $5, true) end as timeout
   from tried left join found on true`;
 
-/** `claimed` is null if the record decides, and false if another transaction has the lock. */
+/** `claimed` is null if the existing record settles the request, and false if another transaction has the lock. */
 export type Found =
   | (Omit<ClaimRow, "claimed"> & { readonly claimed: null })
   | { readonly claimed: false }
@@ -79,9 +79,9 @@ export function findOrLock(
 
 /**
  * 64 bits of SHA-256 over scope and key. If two keys have the same bits, and one is in flight, the other gets a false
- * conflict and is told to come back in a second. No effect and no answer is lost, because records are found by scope
- * and key, and the lock only decides who must wait. For each request in flight, this happens to one request in 2^64.
- * Nobody can cause it on purpose, as they could with a hash for tables.
+ * conflict and is told to retry in a second. No effect and no response is lost, because records are found by scope and
+ * key, and the lock only decides who must wait. For each request in flight, this happens to one request in 2^64. An
+ * attacker cannot cause a collision, which would be possible with a non-cryptographic hash.
  */
 export function lockOf({ scope, key }: KeyIdentity): bigint {
   return createHash("sha256")

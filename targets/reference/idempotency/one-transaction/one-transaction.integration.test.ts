@@ -19,7 +19,7 @@ const way = "one-transaction";
 
 let database: Database;
 let one: Service;
-/** The same table, with the other way. */
+/** The same table, in the two-transaction mode. */
 let leasing: Service;
 beforeAll(async () => {
   database = await Database.start();
@@ -116,7 +116,7 @@ describe("what a key costs", () => {
   });
 });
 
-test("every duplicate of a request in flight is told to come back soon, and the original goes on", async () => {
+test("every duplicate of a request in flight is told to retry soon, and the original goes on", async () => {
   const gate = new Gate();
   await using holder = await held(gate, { way });
   const key = randomUUID();
@@ -149,8 +149,8 @@ test("an attempt that finds another record when it writes its own has no effect,
   const key = randomUUID();
   const sent = late.send(order(key));
   await gate.reached;
-  // The other way ignores the lock. This has the same result as an attempt that reads before the commit and locks after
-  // it.
+  // The two-transaction mode ignores the lock. This has the same result as an attempt that reads before the commit and
+  // locks after it.
   const first = await leasing.send(order(key));
   expect(first).toMatchObject({ status: 201, isReplay: false });
   gate.open();
@@ -160,7 +160,7 @@ test("an attempt that finds another record when it writes its own has no effect,
   expect(await effectsOf(key)).toBe(1);
 });
 
-test("a key of the other way is in flight until the end of its lease, and its old holder can then complete nothing", async () => {
+test("a two-transaction key is in flight until the end of its lease, and its old holder can then complete nothing", async () => {
   const gate = new Gate();
   await using zombie = await held(gate);
   const key = randomUUID();
@@ -218,7 +218,7 @@ describe("a holder that is too slow", () => {
     expect(await recordsOf(key)).toEqual([]);
   });
 
-  test("even to begin gets the answer of the attempt that came after it", async () => {
+  test("even to begin gets the response of the attempt that came after it", async () => {
     const isLate = new Set<string>();
     const late: typeof oneTransactionSteps.claim = async (pool, identity, ...given) => {
       // The second attempt comes while the first one is waiting.

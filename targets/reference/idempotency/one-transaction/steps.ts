@@ -1,6 +1,6 @@
 /**
  * The claim and the effect in one transaction, for local operations. A claim is an open transaction that has locked the
- * key. Others see nothing of it until it commits, together with the effect and the answer. So it has no lease and is
+ * key. Others see nothing of it until it commits, together with the effect and the response. So it has no lease and is
  * never taken over: if its process dies, PostgreSQL ends the transaction, and the key is free.
  *
  *   find or lock → begin → effect → record → commit
@@ -8,8 +8,8 @@
  * The lock decides conflicts without waiting. The unique key decides the rest: an attempt may read before another one's
  * commit and get the lock after it. It then finds that record when it writes its own, and is rolled back.
  *
- * This way needs a connection for as long as the operation takes, including its work before the effect. An operation
- * that calls a processor needs the other way, because here a crash would forget the call.
+ * This mode needs a connection for as long as the operation takes, including its work before the effect. An operation
+ * that calls a processor needs the two-transaction mode, because here a crash would forget the call.
  */
 import type { Pool } from "pg";
 import { failpoint } from "../../failpoints.ts";
@@ -22,7 +22,8 @@ import { findOrLock, IS_FREE } from "./find-or-lock.ts";
 
 export const oneTransactionSteps: Pick<Steps, "claim" | "takeOver" | "complete" | "fail"> = {
   claim: claimInTransaction,
-  // A record of the other way may have a fingerprint of another version. It is claimed as if it did not exist.
+  // A record of the two-transaction mode may have a fingerprint of another version. It is claimed as if it did not
+  // exist.
   takeOver: async (pool, identity, _seen, requestHash, durations) => {
     const result = await claimInTransaction(pool, identity, requestHash, durations);
     return result.won ? result.claim : null;
@@ -70,8 +71,8 @@ async function claimInTransaction(
 }
 
 /**
- * Of a transaction that is not committed, others know only that it exists. They know neither its request nor its end.
- * The client is told to wait for a second, which is usually enough.
+ * Other requests know only that an uncommitted transaction exists. They cannot see its payload or when it will end. So
+ * the client is told to wait for a second, which is usually enough.
  */
 function inFlight(requestHash: string): KeyRecord {
   return {
@@ -84,7 +85,9 @@ function inFlight(requestHash: string): KeyRecord {
   };
 }
 
-/** `now()` is the start of the transaction. The other way counts from its claim, which is the same moment. */
+/**
+ * `now()` is the start of the transaction. The two-transaction mode counts from its claim, which is the same moment.
+ */
 const RECORD = `
   insert into idempotency_keys as record (scope, key, request_hash, state, recovery_point,
     lease_expires_at, created_at, expires_at, response_status, response_headers, response_body)
@@ -116,6 +119,6 @@ async function completeInTransaction(_pool: Pool, claim: Claim, effect: EffectIn
 
 function opened(claim: Claim): OpenClaim {
   if (!("transaction" in claim))
-    throw new Error("This key was claimed in the other way, so that it cannot be completed in one transaction");
+    throw new Error("This key was claimed in the two-transaction mode, so one transaction cannot complete it");
   return claim as OpenClaim;
 }

@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 beforeEach(removeAllPartitions);
 
-/** For events that come soon, on a busy machine. */
+/** The timeout for events that come soon, on a busy machine. */
 const PATIENCE = { timeout: 10_000 };
 const HOUR_MS = 3_600_000;
 const durations: Durations = { leaseMs: 60_000, retentionMs: 60_000 };

@@ -14,7 +14,8 @@ const PERIOD_MS_MIN = 1_000;
 const LOCK_TIMEOUT_MS = 100;
 
 /**
- * PostgreSQL's code for a row without a partition. A violated check has the same code, but also the name of the check.
+ * PostgreSQL's error code for a row without a partition. A violated check constraint has the same code, but its error
+ * also names the constraint.
  */
 const CHECK_VIOLATION = "23514";
 

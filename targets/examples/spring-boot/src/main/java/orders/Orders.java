@@ -22,7 +22,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Orders with idempotency keys. The key, the order, and the answer are written in one transaction. */
+/** Orders with idempotency keys. The key, the order, and the response are written in one transaction. */
 @SpringBootApplication
 @RestController
 public class Orders {
@@ -39,7 +39,7 @@ public class Orders {
   }
 
   public static void main(String[] arguments) {
-    // postgres://user:password@host:port/name, as the lab writes it, in the words of JDBC.
+    // Converts the URL from Idemproof, postgres://user:password@host:port/name, to JDBC settings.
     URI url = URI.create(System.getenv("DATABASE_URL"));
     String[] user = (url.getUserInfo() == null ? "" : url.getUserInfo()).split(":", 2);
     System.setProperty("spring.datasource.url", "jdbc:postgresql://" + url.getHost() + ":" + url.getPort() + url.getPath());
