@@ -4,7 +4,7 @@ import { targetFileSchema } from "../../target-file/target-file-schema.ts";
 import { allowedBy, code, sentence, table, text } from "./markdown.ts";
 
 /** These keys hold so much that each has a section of its own. */
-const SECTIONS = ["start", "callers", "operations", "effects", "records"];
+const SECTIONS = ["start", "callers", "operations", "deliveries", "dependencies", "effects", "totals", "records"];
 export const HEAD = ["key", "value", "default", "meaning"];
 
 export function targetFilePage(): string {
@@ -48,7 +48,9 @@ export function rowsOf(form: Form, path = "", links: Readonly<Record<string, str
     if (link !== undefined) return [row(link)];
     if (isMap(inner)) return [row("a map"), ...rowsOf(inner, `${path}${name}.`)];
     if (isMap(element)) return [row("a list of maps"), ...rowsOf(element, `${path}${name}[].`)];
-    return [row(allowedBy(inner))];
+    const named = inner.additionalProperties;
+    const under = typeof named === "object" && isMap(named) ? rowsOf(named, `${path}${name}.<name>.`) : [];
+    return [row(allowedBy(inner)), ...under];
   });
 }
 
