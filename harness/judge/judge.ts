@@ -275,7 +275,7 @@ function inconclusiveReasons(findings: readonly Finding[]): string[] {
   );
 }
 
-function overall(invariant: Invariant, scenarios: readonly ScenarioVerdict[]): InvariantVerdict {
+export function overall(invariant: Invariant, scenarios: readonly ScenarioVerdict[]): InvariantVerdict {
   const findings = scenarios.flatMap(({ findings }) => findings.filter((finding) => finding.invariant === invariant));
   let checked = 0;
   const result = combine(findings.map(({ verdict }) => verdict.result));

@@ -14,13 +14,18 @@ export interface Outline {
 }
 
 /** Assumes a machine that has everything, such as Toxiproxy. */
-export function outlineOf(target: Target, scenarios: readonly Scenario[], size: RunSize): Outline {
+export function outlineOf(
+  target: Target,
+  scenarios: readonly Scenario[],
+  size: RunSize,
+  isOwn: (scenario: Scenario) => boolean = () => true,
+): Outline {
   const running = expectedParts(target.file);
   const requests = new Map(Object.keys(target.file.operations).map((name) => [name, 0]));
   const faults = new Map<string, number>();
   const finished: string[] = [];
   const skipped: { id: string; reason: string }[] = [];
-  for (const scenario of scenarios) {
+  for (const scenario of scenarios.filter(isOwn)) {
     const plan = planOf(scenario, planContextOf(target, running, sizeFor(scenarios, size), scenario));
     if ("skip" in plan) skipped.push({ id: scenario.id, reason: plan.skip });
     else if ("lacking" in plan) skipped.push({ id: scenario.id, reason: plan.lacking });

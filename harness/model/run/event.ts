@@ -15,6 +15,7 @@ import type { PlainWrite } from "./plain-write.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
 import type { Batch } from "./sequence.ts";
+import type { ShardStart } from "./shard.ts";
 import type { TableReading } from "./writes.ts";
 
 /** What a run knew about its target when it began, without secrets. */
@@ -28,6 +29,8 @@ export interface RunFacts {
   readonly command: string;
   /** What `replay` needs. Left out if the run was not started from the command line, and by early versions. */
   readonly recipe?: ReplaySettings;
+  /** Only with `--shard`. */
+  readonly shard?: ShardStart;
   readonly urls: readonly string[];
   readonly callers: readonly string[];
   /** The names of each caller's headers, for curl lines. Their values are secrets. */
