@@ -2,7 +2,6 @@
 import { readFileSync } from "node:fs";
 import { access, chmod, chown, cp, readdir, readFile, rm, stat, symlink } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { userInfo } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Failure, messageOf } from "../../core/fail.ts";
@@ -11,7 +10,7 @@ import type { Owner } from "../../environment/process/reaper-messages.ts";
 
 /** PostgreSQL refuses to run as root. For root, this is another user that the system already has. */
 export function postgresOwner(): Owner | undefined {
-  if (userInfo().uid !== 0) return undefined;
+  if (process.getuid?.() !== 0) return undefined;
   const owner = ownerIn(readFileSync("/etc/passwd", "utf8"));
   if (owner !== undefined) return owner;
   throw new Failure(
