@@ -46,6 +46,11 @@ export const NEEDS: Readonly<Record<string, Need>> = {
     isMet: () => spawnSync("unshare", ["--pid", "--fork", "--mount-proc", "true"]).status === 0,
     dependsOnHost: true,
   },
+  kubernetes: {
+    advice: "install micromamba and use `.ci/run kubernetes`",
+    isMet: () => ["etcd", "kube-apiserver", "kube-controller-manager", "kubectl"].every((name) => programPath(name)),
+    dependsOnHost: true,
+  },
   docker: {
     advice: "install Docker and use `.ci/run docker`",
     isMet: () => process.env["IDEMPROOF_TEST_CONTAINERS"] === "on",
