@@ -17,12 +17,15 @@ jobs:
           - { os: ubuntu, steps: long, minutes: 35 }
           - { os: ubuntu, steps: zoo clients applications, minutes: 35 }
           - { os: ubuntu, steps: install docker, minutes: 25 }
+          - { os: ubuntu, steps: kubernetes, minutes: 15 }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - if: matrix.job.steps == 'kubernetes'
+        uses: mamba-org/setup-micromamba@v2
       - run: .ci/run ${{ matrix.job.steps }}
   action:
     runs-on: ubuntu-latest
