@@ -15,6 +15,15 @@ RUN npm ci --no-audit --no-fund && npm prune --omit=dev --ignore-scripts --no-au
 FROM ${NODE_IMAGE}
 COPY --from=toxiproxy /toxiproxy /usr/local/bin/toxiproxy-server
 COPY --from=build /idemproof /opt/idemproof
-RUN ln -s /opt/idemproof/dist/harness/cli/main.js /usr/local/bin/idemproof
+RUN ln -s /opt/idemproof/dist/harness/cli/main.js /usr/local/bin/idemproof \
+  && mkdir -p /work /var/cache/idemproof && chmod 1777 /work /var/cache/idemproof
+ENV XDG_CACHE_HOME=/var/cache/idemproof
+# The image also runs with any `--user`. PostgreSQL's initdb refuses a user without a name, so one short run puts its
+# result into the cache.
+USER 65534:65534
+RUN cd /tmp && { idemproof run --quick --only missing-key --report-dir /tmp/first-run; rm -rf /tmp/first-run; } \
+  && ls "$XDG_CACHE_HOME"/idemproof/postgres/*/*.tar
+# Root stays the default, so that it can write to any mounted folder, and an image FROM this one can install packages.
+USER 0:0
 WORKDIR /work
 ENTRYPOINT ["idemproof"]
