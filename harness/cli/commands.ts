@@ -48,6 +48,13 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => withVerbose((await import("./load/load.ts")).loadCommand()),
   },
   {
+    name: "merge",
+    group: "Test an API",
+    usage: "[options] <folders...>",
+    description: "join the shards of one run into one report",
+    load: async () => withVerbose((await import("./merge.ts")).mergeCommand()),
+  },
+  {
     name: "replay",
     group: "Work on a failure",
     usage: "[options] <report> <violation>",

@@ -11,12 +11,13 @@ import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown.ts";
 import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal.ts";
 import { briefReport } from "../../report/reporters/terminal-brief.ts";
+import { idleShardLine, isIdleShard } from "../../report/shard-report.ts";
 import { annotationsOf } from "./annotations.ts";
 import { hasColor } from "./color.ts";
 import { writeJobSummary } from "./job-summary.ts";
 import { isVerbose } from "./verbose.ts";
 
-interface Printing extends Pick<TerminalOptions, "result" | "isNarrowed"> {
+interface Printing extends Pick<TerminalOptions, "result" | "isNarrowed" | "stories"> {
   readonly json?: boolean | undefined;
   /** Where the reports are written. Null: nowhere. */
   readonly directory: string | null;
@@ -27,11 +28,12 @@ export function printReport(report: Report, judgement: Judgement | null, printin
 }
 
 function readable(report: Report, judgement: Judgement | null, printing: Printing): string {
+  if (isIdleShard(report)) return idleShardLine(report.shard);
   return (isVerbose() ? terminalReport : briefReport)(report, {
     ...printing,
     ...terminalOptions(judgement, printing.directory),
     ...(judgement && {
-      stories: storiesOf(judgement, report),
+      stories: printing.stories ?? storiesOf(judgement, report),
       cells: columnOf({ name: report.target, versions: {}, judgement, report }).cells,
     }),
   });
