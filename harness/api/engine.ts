@@ -15,6 +15,7 @@ import { type Judgement, judge } from "../judge/judge.ts";
 import type { Event, StageName } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import type { Scenario } from "../model/run/scenario.ts";
+import type { ShardStart } from "../model/run/shard.ts";
 import { redacted, secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { Journal } from "../recording/journal.ts";
@@ -39,6 +40,7 @@ export interface RunOptions extends FitOptions {
   readonly version: string;
   /** The command line that repeats the run. */
   readonly command: string;
+  readonly shard?: ShardStart | undefined;
   /** Runs instead of the scenarios, which then only say what to start. */
   readonly play?: typeof runAll;
   readonly onEvent?: (event: Event) => void;

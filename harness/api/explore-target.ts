@@ -8,6 +8,7 @@ import { ReportDirectory } from "../recording/report-directory.ts";
 import { reportOf } from "../report/make-report.ts";
 import { countOf } from "../report/replay.ts";
 import type { Report } from "../report/report.ts";
+import { divideInterleavings } from "../runner/division.ts";
 import type { EnvironmentChoices } from "./backends.ts";
 import { ViolationWatch } from "./early-stop.ts";
 import { type RunOptions, run } from "./engine.ts";
@@ -18,16 +19,22 @@ import { forInterleavings, runInterleavingAgain } from "./interleaving-again.ts"
 import { withRepeatCalls } from "./repeat-calls.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
+import { beginShard, type ShardChoices, withSharedSeed } from "./shards/begin-shard.ts";
+import { withTasks } from "./shards/explored-tasks.ts";
+import { asShard, finishIdle } from "./shards/idle-shard.ts";
+import { filesOf, hashOf } from "./shards/shard-plan.ts";
 import type { TargetParts } from "./target-parts.ts";
 
 const BUDGET_MS = 20_000;
 /** A held request waits for the whole of the other one, which takes seconds in a large application. */
 const TIMEOUT_MS = 20_000;
 const REPEATS = 10;
+/** The seed chooses no interleaving, so shards do not need one from the user. */
+const SEED_OF_SHARDS = 0;
 const DELIVERIES_LEFT_OUT =
   "the deliveries were not explored: add #deliveries to the path of the target file, or use run";
 
-export interface ExploreChoices extends EnvironmentChoices {
+export interface ExploreChoices extends EnvironmentChoices, Omit<ShardChoices, "seed"> {
   /** Counts from the start of the process. Each command, and each call of the API, has its own. */
   readonly budgetMs?: number | undefined;
   readonly reportDir: string;
@@ -45,12 +52,33 @@ export async function exploreTarget(
   const ms = choices.budgetMs ?? BUDGET_MS;
   const budget = new ExploreBudget(ms, choices.budgetMs !== undefined);
   const watch = new ViolationWatch(() => budget.firstLookAt);
-  const scenarios = (await loadScenarios()).filter(({ usesGate }) => usesGate).map((one) => budget.limit(one, watch));
+  const all = (await loadScenarios()).filter(({ usesGate }) => usesGate);
+  const seeded = withSharedSeed({ ...choices, ...(choices.shard && { seed: SEED_OF_SHARDS }) });
   const directory = resolve(choices.reportDir);
-  const size = { ...sizeOf({ quick: true }, false), orders: { switchesMax: null, ms, isWhole: true } };
+  const size = { ...sizeOf({ ...seeded, quick: true }, false), orders: { switchesMax: null, ms, isWhole: true } };
   const options = engineOptionsOf(part, { ...choices, timeoutMs: TIMEOUT_MS }, { size, directory, signal, progress });
   await using _ = await ReportDirectory.claim(directory);
-  const judgement = await run(forInterleavings(target), scenarios, invariants, { ...options, onEvent: watch.onEvent });
+  const division = choices.shard && divideInterleavings(target, all, size, choices.shard.count);
+  const settings = {
+    "--budget": choices.budgetMs && `${ms / 1000}s`,
+    "hash of the division of work": hashOf([division]),
+  };
+  const plan = { parts: [{ folder: "", division }] };
+  const shard = await beginShard(directory, choices, {
+    command: "explore",
+    target,
+    settings,
+    files: filesOf([part]),
+    plan,
+  });
+  const own = shard ? withTasks(all, division?.[shard.index - 1] ?? []) : all;
+  if (shard && own.length === 0) return await finishIdle({ target, shard, seed: size.seed, directory }, observer);
+  const scenarios = own.map((one) => budget.limit(one, watch));
+  const judgement = await run(forInterleavings(target), scenarios, invariants, {
+    ...options,
+    shard,
+    onEvent: watch.onEvent,
+  });
   const found = reportOf(judgement);
   const noted = {
     ...found,
@@ -59,7 +87,7 @@ export async function exploreTarget(
   const hasTime = !signal.aborted && budget.hasTimeForRepeats;
   const repeated = hasTime ? await withRepeats(noted, target, scenarios, options) : noted;
   const report = part.source === null ? withRepeatCalls(repeated, () => "await explore(target)") : repeated;
-  return await finish({ report, judgement, directory, result: report.verdict }, observer);
+  return await finish(asShard({ report, judgement, directory, result: report.verdict }), observer);
 }
 
 function checkStart({ file }: DescribedTarget): void {

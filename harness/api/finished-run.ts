@@ -10,7 +10,7 @@ export interface FinishedRun {
   readonly report: Report;
   readonly judgement: Judgement;
   readonly directory: string;
-  /** The verdict after `--known` and `--fail-on-limits`. */
+  /** The verdict after `--known` and `--fail-on-limits`. It is `pass` for a shard that had nothing to check. */
   readonly result: Result;
 }
 
@@ -30,6 +30,10 @@ export async function finish(finished: FinishedRun, { onJudged, onSaved }: Obser
   await keepFailures(report, directory);
   await onSaved?.(finished);
   return finished;
+}
+
+export function resultOf({ verdict, known, limits }: Report, failOnLimits: boolean | undefined): Result {
+  return failOnLimits && limits !== undefined ? "fail" : (known?.result ?? verdict);
 }
 
 const WORST_FIRST = ["fail", "inconclusive", "skip", "pass"] as const;

@@ -11,7 +11,15 @@ const circular: Record<string, unknown> = {};
 circular["start"] = circular;
 
 test("the API exports only what docs/api.md promises", () => {
-  expect(Object.keys(api).sort()).toEqual(["IdemproofError", "check", "defineTarget", "explore", "fuzz", "run"]);
+  expect(Object.keys(api).sort()).toEqual([
+    "IdemproofError",
+    "check",
+    "defineTarget",
+    "explore",
+    "fuzz",
+    "merge",
+    "run",
+  ]);
 });
 
 test.each<[string, unknown, unknown]>([

@@ -1,14 +1,23 @@
 /** The public API: `import { run } from "idemproof"`. Every export is a promise to users; docs/api.md describes them. */
 import { call } from "./call/call.ts";
-import { checkedPath, checkedTarget } from "./call/checked-arguments.ts";
+import { checkedFolders, checkedPath, checkedTarget } from "./call/checked-arguments.ts";
 import { checkedOptions } from "./call/checked-options.ts";
-import type { CheckOptions, ExploreOptions, FuzzOptions, Report, RunOptions, Target } from "./public-types.ts";
+import type {
+  CheckOptions,
+  ExploreOptions,
+  FuzzOptions,
+  MergeOptions,
+  Report,
+  RunOptions,
+  Target,
+} from "./public-types.ts";
 
 export { IdemproofError } from "./idemproof-error.ts";
 export type {
   CheckOptions,
   ExploreOptions,
   FuzzOptions,
+  MergeOptions,
   Progress,
   Report,
   RunOptions,
@@ -38,6 +47,11 @@ export async function fuzz(target: string | URL | Target, options: FuzzOptions =
 export async function check(history: string | URL, options: CheckOptions = {}): Promise<Omit<Report, "reportDir">> {
   const path = checkedPath("history", history, "the path of a history.ndjson");
   return call({ name: "check", path, choices: checkedOptions("check", options) }, options);
+}
+
+/** Joins the report folders of the shards of one run. A missing or killed shard makes the verdict inconclusive. */
+export async function merge(folders: readonly (string | URL)[], options: MergeOptions = {}): Promise<Report> {
+  return call({ name: "merge", folders: checkedFolders(folders), choices: checkedOptions("merge", options) }, options);
 }
 
 /** Returns its argument, so that the compiler checks it. A run checks it completely. */

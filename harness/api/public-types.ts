@@ -53,6 +53,10 @@ export interface ExploreOptions extends CheckOptions {
   readonly database?: string | undefined;
   /** Toxiproxy: `"embedded"` (default), `"container"`, or the URL of one on this machine. */
   readonly toxiproxy?: string | undefined;
+  /** Runs only this part of the work, such as `"2/4"`. It counts from 1. `merge` joins the folders. */
+  readonly shard?: string | { readonly index: number; readonly count: number } | undefined;
+  /** With `shard`: a name that all shards of this run share, such as the id of the CI run. It sets the default seed. */
+  readonly runName?: string | undefined;
 }
 
 export interface RunOptions extends ExploreOptions {
@@ -77,6 +81,8 @@ export interface RunOptions extends ExploreOptions {
   /** Hosts outside this machine that may be tested. */
   readonly allowHost?: readonly string[] | undefined;
 }
+
+export interface MergeOptions extends CheckOptions, Pick<RunOptions, "known" | "failOnLimits"> {}
 
 export interface FuzzOptions extends ExploreOptions, Pick<RunOptions, "seed" | "timeoutMs" | "allowHost"> {
   /** How long to search, at most an hour. Shrinking a failure can add a minute. Default: 2 minutes. */

@@ -4,23 +4,29 @@ import { resolve } from "node:path";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Scenario } from "../model/run/scenario.ts";
+import type { ShardStart } from "../model/run/shard.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { reportOf } from "../report/make-report.ts";
 import type { Report } from "../report/report.ts";
+import { type Division, divideScenarios } from "../runner/division.ts";
 import { outlineOf } from "../runner/outline.ts";
 import type { RunSize } from "../runner/plan-context.ts";
+import { runAll } from "../runner/running-order.ts";
 import { type RunningEnvironments, run } from "./engine.ts";
 import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
-import { type FinishedRun, finish, type Observer } from "./finished-run.ts";
+import { type FinishedRun, finish, type Observer, resultOf } from "./finished-run.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { checkHosts } from "./hosts.ts";
-import { knownReports } from "./known-reports.ts";
+import { knownFiles, knownReports } from "./known-reports.ts";
 import { runCall, withRepeatCalls } from "./repeat-calls.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
+import { beginShard, type ShardChoices, withSharedSeed } from "./shards/begin-shard.ts";
+import { asShard, finishIdle } from "./shards/idle-shard.ts";
+import { filesOf, hashOf, listSetting, type ShardPlan } from "./shards/shard-plan.ts";
 import type { TargetPart, TargetParts } from "./target-parts.ts";
 
-export interface RunChoices extends EngineChoices {
+export interface RunChoices extends EngineChoices, ShardChoices {
   readonly only?: readonly string[];
   readonly except?: readonly string[];
   /** Counts from the start of the process. Each command, and each call of the API, has its own. */
@@ -38,23 +44,53 @@ export interface RunObserver extends Observer {
 interface Work {
   readonly scenarios: readonly Scenario[];
   readonly size: RunSize;
+  /** With `--shard`: one for each part. */
+  readonly divisions: ReadonlyMap<TargetPart, Division>;
+}
+
+interface BegunWork extends Work {
+  readonly compared: (report: Report) => Report;
+  readonly shard: ShardStart | undefined;
 }
 
 /** One for each part. After an abort, the remaining parts are missing. */
 export async function runTarget(
   parts: TargetParts,
-  choices: RunChoices,
+  given: RunChoices,
   observer: RunObserver,
 ): Promise<readonly FinishedRun[]> {
+  const choices = withSharedSeed(given);
   const work = { ...(await workOf(parts, choices)), compared: await knownReports(choices.known) };
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
+  const shard = await beginRunShard(parts, work, choices);
   const finished: FinishedRun[] = [];
   for (const part of parts) {
     const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - finished.length) };
-    finished.push(await runPart(part, { ...work, size }, choices, observer));
+    finished.push(await runPart(part, { ...work, size, shard }, choices, observer));
     if (observer.signal.aborted) break;
   }
   return finished;
+}
+
+async function beginRunShard(parts: TargetParts, { divisions }: Work, choices: RunChoices) {
+  const { quick, rounds, concurrency, timeoutMs, budgetMs, failOnLimits } = choices;
+  const known = choices.shard && (await knownFiles(choices.known));
+  const divided = parts.map((part) => ({ folder: part.folder ?? "", division: divisions.get(part) }));
+  const settings = {
+    "--quick": quick,
+    "--only": listSetting(choices.only),
+    "--except": listSetting(choices.except),
+    "--rounds": rounds,
+    "--concurrency": concurrency,
+    "--timeout": timeoutMs,
+    "--budget": budgetMs && `${budgetMs / 1000}s`,
+    "--fail-on-limits": failOnLimits,
+    "hash of --known": known && hashOf(known),
+    "hash of the division of work": hashOf(divided),
+  };
+  const plan: ShardPlan = { parts: divided, known, failOnLimits };
+  const work = { command: "run", target: parts[0].target, settings, files: filesOf(parts), plan } as const;
+  return beginShard(resolve(choices.reportDir), choices, work);
 }
 
 /** The parts that are left share the remaining budget equally. */
@@ -68,37 +104,52 @@ export async function outlinesOf(
   parts: TargetParts,
   choices: RunChoices,
 ): Promise<readonly ReturnType<typeof outlineOf>[]> {
-  const { scenarios, size } = await workOf(parts, choices);
-  return parts.map(({ target }) => outlineOf(target, scenarios, size));
+  const work = await workOf(parts, withSharedSeed(choices));
+  return parts.map((part) => outlineOf(part.target, work.scenarios, work.size, ownIn(part, work, choices)));
+}
+
+/** Says which scenarios this shard runs. Without `--shard`, it runs all. */
+function ownIn(part: TargetPart, { divisions }: Work, { shard }: RunChoices): (scenario: Scenario) => boolean {
+  const tasks = shard && divisions.get(part)?.[shard.index - 1];
+  return ({ id }) => tasks?.some(({ scenario }) => scenario === id) ?? true;
 }
 
 /** Finds wrong choices before a folder is made. */
 async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
   for (const { target } of parts) checkHosts(target.file, choices.allowHost ?? []);
-  return {
-    scenarios: await loadScenarios(choices.only, choices.except),
-    size: sizeOf(choices, choices.only === undefined),
-  };
+  const scenarios = await loadScenarios(choices.only, choices.except);
+  const size = sizeOf(choices, choices.only === undefined);
+  const { shard } = choices;
+  const divisions =
+    shard && parts.map((part) => [part, divideScenarios(part.target, scenarios, size, shard.count)] as const);
+  return { scenarios, size, divisions: new Map(divisions) };
 }
 
 async function runPart(
   part: TargetPart,
-  { scenarios, size, compared }: Work & { readonly compared: (report: Report) => Report },
+  work: BegunWork,
   choices: RunChoices,
   observer: RunObserver,
 ): Promise<FinishedRun> {
+  const { scenarios, size, compared, shard } = work;
   const { signal, progress, inspect } = observer;
   const directory = resolve(choices.reportDir, part.folder ?? "");
   await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
+  const isOwn = ownIn(part, work, choices);
+  if (shard && !scenarios.some(isOwn))
+    return await finishIdle({ ...part, shard, seed: size.seed, directory }, observer);
   const conclude = (judgement: Judgement): Promise<FinishedRun> => {
     const found = compared(reportOf(judgement));
     const report = part.source === null ? withRepeatCalls(found, (id) => runCall(choices, size.seed, id)) : found;
-    return finish({ report, judgement, directory, result: resultOf(report, choices) }, observer);
+    return finish(asShard({ report, judgement, directory, result: resultOf(report, choices.failOnLimits) }), observer);
   };
   let finished: FinishedRun | undefined;
   const judgement = await run(part.target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
+    shard,
+    // A shard starts and learns all that the whole run would, so that its scenarios get the same plans.
+    play: (stages, all, fitted) => runAll(stages, all, fitted, progress, isOwn),
     timeoutMs: choices.timeoutMs ?? FIRST_TIMEOUT_MS,
     // A target that the run did not start keeps running anyway.
     ...(inspect &&
@@ -110,8 +161,4 @@ async function runPart(
       }),
   });
   return finished ?? (await conclude(judgement));
-}
-
-function resultOf({ verdict, known, limits }: Report, { failOnLimits }: RunChoices): Report["verdict"] {
-  return failOnLimits && limits !== undefined ? "fail" : (known?.result ?? verdict);
 }

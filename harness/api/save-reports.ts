@@ -17,13 +17,17 @@ export async function saveReports(
   history = join(directory, "history.ndjson"),
 ): Promise<void> {
   // Loading their libraries takes as long as a whole short command, and most commands write no report.
-  const { junitReport } = await import("../report/reporters/junit.ts");
   const { pageOf } = await import("./page.ts");
+  await saveReportsWith(report, directory, await pageOf(report, judgement, history));
+}
+
+export async function saveReportsWith(report: Report, directory: string, page: string): Promise<void> {
+  const { junitReport } = await import("../report/reporters/junit.ts");
   await writeReportFiles(directory, {
     "report.json": jsonReport(report),
     "junit.xml": junitReport(report),
     "report.md": markdownReport(report),
-    [PAGE]: await pageOf(report, judgement, history),
+    [PAGE]: page,
   });
 }
 

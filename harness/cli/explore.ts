@@ -3,23 +3,22 @@
  */
 
 import { Command } from "commander";
-import type { EnvironmentChoices } from "../api/backends.ts";
-import { exploreTarget } from "../api/explore-target.ts";
+import { type ExploreChoices, exploreTarget } from "../api/explore-target.ts";
 import { partsAt } from "../api/target-parts.ts";
 import { exploredReport } from "../report/reporters/explored.ts";
-import { jsonReport } from "../report/reporters/json.ts";
+import { isIdleShard } from "../report/shard-report.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { durationMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath } from "./options/options.ts";
+import { addShardOptions } from "./options/shard.ts";
 import { progressOn } from "./output/progress.ts";
-import { showOnGitHub, terminalOptions } from "./output/run-reports.ts";
+import { printReport, showOnGitHub, terminalOptions } from "./output/run-reports.ts";
 
-interface Options extends EnvironmentChoices {
+interface Options extends ExploreChoices {
   readonly budget?: number;
   readonly json?: boolean;
-  readonly reportDir: string;
 }
 
 export function exploreCommand(): Command {
@@ -27,7 +26,7 @@ export function exploreCommand(): Command {
     "[target]",
     "a target file, or a folder with a target.yaml (default: the reference target)",
   );
-  return addEnvironmentOptions(command)
+  return addShardOptions(addEnvironmentOptions(command), "the interleavings")
     .option(
       "--budget <time>",
       "how long the whole command may take, such as 20s or 5m (default: 20s, and up to 3m more to run every interleaving with at most one switch)",
@@ -50,9 +49,8 @@ async function explore(path: string | undefined, options: Options): Promise<numb
     progress,
     onJudged: ({ report, judgement, directory }) => {
       progress.end();
-      process.stdout.write(
-        options.json ? jsonReport(report) : exploredReport(report, terminalOptions(judgement, directory)),
-      );
+      if (options.json || isIdleShard(report)) printReport(report, judgement, { json: options.json, directory });
+      else process.stdout.write(exploredReport(report, terminalOptions(judgement, directory)));
     },
     onSaved: ({ report }) => showOnGitHub(report),
   }).finally(progress.end);

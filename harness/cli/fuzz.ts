@@ -9,6 +9,7 @@ import { interruption } from "./interruption.ts";
 import { durationMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath, several, upTo } from "./options/options.ts";
+import { addShardOptions } from "./options/shard.ts";
 import { progressOn } from "./output/progress.ts";
 import { printReport, showOnGitHub } from "./output/run-reports.ts";
 
@@ -23,7 +24,7 @@ export function fuzzCommand(): Command {
     "[target]",
     "a target file, or a folder with a target.yaml (default: the reference target)",
   );
-  return addEnvironmentOptions(command)
+  return addShardOptions(addEnvironmentOptions(command), "the search")
     .option(
       "--budget <time>",
       "how long to search, such as 30s or 10m; shrinking can add a minute (default: 2m)",

@@ -14,6 +14,7 @@ import { keepUntilStopped } from "./keep.ts";
 import { budgetOf } from "./options/budget.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { addSizeOptions, collect, folderPath, several, upTo } from "./options/options.ts";
+import { addShardOptions } from "./options/shard.ts";
 import { openPage } from "./output/open-page.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { progressOn } from "./output/progress.ts";
@@ -33,7 +34,7 @@ export function runCommand(): Command {
     "[target]",
     "a target file, a folder with a target.yaml, or a name from `idemproof list targets` (default: reference)",
   );
-  return addEnvironmentOptions(addSizeOptions(command))
+  return addShardOptions(addEnvironmentOptions(addSizeOptions(command)), "the scenarios")
     .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)

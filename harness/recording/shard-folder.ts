@@ -1,6 +1,6 @@
 /** The folder of a shard: its `shard.json`, and what earlier starts of the same run left in it. */
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
 import { differencesBetween, type ShardMark, shardMarkSchema } from "../model/run/shard.ts";
 
@@ -16,12 +16,22 @@ export async function markShard(directory: string, mark: ShardMark, files: reado
   try {
     const before = await readMark(directory).catch(() => null);
     if (before !== null && differencesBetween(before, mark).length === 0) await moveAside(directory, before, files);
-    else if (before !== null) await rm(join(directory, EARLIER_STARTS), { recursive: true, force: true });
+    else await unmarkShard(directory);
+    // Results of another run must not stay beside the new mark. Each command checks and removes its logs itself.
+    for (const name of files.filter((one) => basename(one) !== "logs")) {
+      await rm(join(directory, name), { recursive: true, force: true });
+    }
     await writeMark(directory, mark);
   } catch (error) {
     const message = `the report directory ${directory} cannot be used (${messageOf(error)})`;
     throw new Failure("usage", message, { cause: error });
   }
+}
+
+/** Another run replaces the shard in this folder, with its earlier starts. */
+export async function unmarkShard(directory: string): Promise<void> {
+  if ((await readMark(directory).catch(() => null)) === null) return;
+  for (const name of [EARLIER_STARTS, SHARD_FILE]) await rm(join(directory, name), { recursive: true, force: true });
 }
 
 export async function readMark(directory: string): Promise<ShardMark> {
@@ -31,8 +41,8 @@ export async function readMark(directory: string): Promise<ShardMark> {
 /** The mark moves last. If this process is killed before that, the next start completes the move. */
 async function moveAside(directory: string, { shard }: ShardMark, files: readonly string[]): Promise<void> {
   const aside = join(directory, EARLIER_STARTS, shard.id);
-  await mkdir(aside, { recursive: true });
   for (const name of [...files, SHARD_FILE]) {
+    await mkdir(dirname(join(aside, name)), { recursive: true });
     await rename(join(directory, name), join(aside, name)).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== "ENOENT") throw error;
     });

@@ -9,6 +9,7 @@ import { watchedIn } from "./make-watched.ts";
 import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
+import { shardNote } from "./shard-report.ts";
 
 export function reportOf(judgement: Judgement): Report {
   const { history } = judgement;
@@ -42,6 +43,7 @@ export function reportOf(judgement: Judgement): Report {
     books: { effects: false, records: false, downstream: false, ...run?.books },
     ...watchedIn(judgement),
     notes: [
+      ...(run?.shard ? [shardNote(run.shard)] : []),
       ...(run?.notes ?? []),
       ...history.notes,
       ...history.damage,
@@ -67,6 +69,7 @@ export function reportOf(judgement: Judgement): Report {
       }),
     ),
     ...searchIn(judgement),
+    ...(run?.shard && { shard: run.shard }),
     ...(causes.length > 0 && { causes }),
     ...(orders.length > 0 && { orders }),
     ...(limits.length > 0 && { limits: [...limits] }),

@@ -4,9 +4,11 @@ import { z } from "zod";
 import type { KeyClass } from "../judge/reconciliation.ts";
 import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
 import { replaySettingsSchema } from "../model/run/replay-settings.ts";
+import { shardStartSchema } from "../model/run/shard.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
+import { mergedShards } from "./shard-report.ts";
 import { TRIGGERS } from "./trigger.ts";
 import { warningSchema, watchedSchema } from "./watched.ts";
 
@@ -260,6 +262,10 @@ export const reportSchema = z.strictObject({
     .optional(),
   /** Only for `fuzz`: how much it searched. */
   fuzz: reportedSearch.optional(),
+  /** Only with `--shard`: the report covers this part of a run. */
+  shard: shardStartSchema.optional(),
+  /** Only for `merge`. */
+  shards: mergedShards.optional(),
   /** The comparison with earlier reports (`--known`). */
   known: z
     .strictObject({

@@ -2,6 +2,7 @@
 
 import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
+import type { ShardStart } from "../model/run/shard.ts";
 import type { Contract } from "../model/target/contract.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { callFactsOf } from "./call-facts.ts";
@@ -13,6 +14,7 @@ export interface FactsOptions {
   readonly version: string;
   readonly command: string;
   readonly recipe?: ReplaySettings;
+  readonly shard?: ShardStart | undefined;
   /** What the plain requests showed. */
   readonly found?: Pick<Found, "notes" | "foreignColumns" | "totals">;
 }
@@ -29,6 +31,7 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
     target: file.name,
     command: options.command,
     ...(options.recipe && { recipe: options.recipe }),
+    ...(options.shard && { shard: options.shard }),
     urls: running.urls.map((url) => redacted(withoutPassword(url), secrets)),
     callers: Object.keys(file.callers),
     callerHeaders: mapValues(file.callers, (_, name) => Object.keys(sessions.headersOf(name))),

@@ -33,10 +33,12 @@ export async function runAll(
   scenarios: readonly Scenario[],
   given: RunSize,
   progress: Progress,
+  isOwn: (scenario: Scenario) => boolean = () => true,
 ): Promise<void> {
+  // A shard runs only its own scenarios, at the size of the whole run.
   const size = sizeFor(scenarios, given);
   for (const { background, timeoutMs } of stages) background.fit(size.takesTurns ?? false, timeoutMs);
-  const waiting = new Set(scenarios);
+  const waiting = new Set(scenarios.filter(isOwn));
   const budget = new Budget(size.scenariosUntil);
   try {
     await runWaiting(stages, waiting, { size, budget, progress });

@@ -29,8 +29,9 @@ export async function call<Returned extends JobReport>(
   const warnings: string[] = [];
   const ended = endingOf(child, listenerOf(onProgress, warnings));
   send(child, job);
-  // `check` starts nothing that needs cleaning up, and reads no message while it judges.
-  const abort = (): void => (job.name === "check" ? void child.kill("SIGKILL") : send(child, "abort"));
+  // `check` and `merge` start nothing that needs cleaning up, and read no message while they judge.
+  const abort = (): void =>
+    job.name === "check" || job.name === "merge" ? void child.kill("SIGKILL") : send(child, "abort");
   // Many calls may share a signal. Node.js would warn about so many listeners on it.
   const own = signal && AbortSignal.any([signal]);
   own?.addEventListener("abort", abort);

@@ -17,6 +17,11 @@ export function checkedPath(name: string, path: unknown, expected: string): stri
   return fileURLToPath(String(path)) + (path as URL).hash;
 }
 
+export function checkedFolders(folders: unknown): readonly string[] {
+  if (!Array.isArray(folders) || folders.length === 0) throw wrongValue("folders", folders, "an array of paths");
+  return [...folders].map((folder) => checkedPath("folders", folder, "the path of a folder"));
+}
+
 function checkData(value: unknown, place: string, parents: readonly unknown[]): void {
   if (value === null || ["string", "boolean", "undefined"].includes(typeof value) || Number.isFinite(value)) return;
   if (!["Object", "Array"].includes(kindOf(value))) throw wrongValue(place, value, "a value that JSON can hold");

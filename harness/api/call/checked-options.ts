@@ -1,9 +1,10 @@
 /** Checks the options of a call. An unknown name is an error: a mistyped `failOnLimits` must not lead to a pass. */
 import { existsSync, statSync } from "node:fs";
+import { EXPECTED_SHARD, type Shard, shardIn, shardSchema, shardText } from "../../model/run/shard.ts";
 import { suggestion } from "../../target-file/nearest-name.ts";
 import { backendIn, type EnvironmentChoices, expectedBackend } from "../backends.ts";
 import { IdemproofError } from "../idemproof-error.ts";
-import type { CheckOptions, ExploreOptions, FuzzOptions, RunOptions } from "../public-types.ts";
+import type { CheckOptions, ExploreOptions, FuzzOptions, MergeOptions, RunOptions } from "../public-types.ts";
 import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run-size.ts";
 import { isText, kindOf, wrongValue } from "./checked-arguments.ts";
 import type { Choices, Job } from "./messages.ts";
@@ -32,6 +33,8 @@ const explore: Record<keyof ExploreOptions, Rule> = {
   budgetMs: wholeNumber(BUDGET_MS.least, BUDGET_MS.most),
   database: backend("database"),
   toxiproxy: backend("toxiproxy"),
+  shard: { expected: EXPECTED_SHARD, accepts: (value) => shardOf(value) !== undefined },
+  runName: { expected: "a name, such as the id of the CI run", accepts: isText },
 };
 
 const run: Record<keyof RunOptions, Rule> = {
@@ -56,10 +59,12 @@ const fuzz: Record<keyof FuzzOptions, Rule> = {
   allowHost: run.allowHost,
 };
 
+const merge: Record<keyof MergeOptions, Rule> = { ...check, known: run.known, failOnLimits: run.failOnLimits };
+
 /** Returns the options that the process of the call needs. */
 export function checkedOptions(job: Job["name"], options: RunOptions): Choices {
   if (kindOf(options) !== "Object") throw wrongValue("options", options, "an object");
-  const rules = new Map(Object.entries({ run, explore, fuzz, check }[job]));
+  const rules = new Map(Object.entries({ run, explore, fuzz, check, merge }[job]));
   for (const [name, value] of Object.entries(options)) {
     const rule = rules.get(name);
     if (rule === undefined) throw unknownOption(job, name, [...rules.keys()]);
@@ -70,6 +75,7 @@ export function checkedOptions(job: Job["name"], options: RunOptions): Choices {
     ...others,
     database: database && backendIn(database, "database"),
     toxiproxy: toxiproxy && backendIn(toxiproxy, "toxiproxy"),
+    shard: shardOf(others.shard),
     except: except?.length ? except : undefined,
     known: known?.length ? known : undefined,
   };
@@ -84,6 +90,12 @@ export function withOptionNames(message: string): string {
     return flags.has(flag) ? [`In the API, ${flag} is the option ${name}`] : [];
   });
   return [message, ...hints].join("\n");
+}
+
+function shardOf(value: unknown): Shard | undefined {
+  const { data } = shardSchema.safeParse(value);
+  const text = data === undefined ? value : shardText(data);
+  return (isText(text) && shardIn(text)) || undefined;
 }
 
 function unknownOption(job: string, name: string, names: readonly string[]): IdemproofError {

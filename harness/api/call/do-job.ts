@@ -8,6 +8,7 @@ import { returnedReport } from "./returned-report.ts";
 
 export async function doJob(job: Job, observer: Observer): Promise<JobReport> {
   if (job.name === "check") return check(job.path, job.choices, observer);
+  if (job.name === "merge") return merge(job.folders, job.choices, observer);
   const { partsAt, partsOfObject } = await import("../target-parts.ts");
   const parts = typeof job.target === "string" ? await partsAt(job.target) : partsOfObject(job.target);
   const choices = { reportDir: newReportDir(parts[0].target.file.name), ...job.choices };
@@ -30,6 +31,14 @@ async function check(path: string, { reportDir }: Choices, { progress }: Observe
   const { report, judgement } = await storedRun(path);
   if (reportDir !== undefined) await saveReports(report, judgement, resolve(reportDir), path);
   return { ...report, passed: report.verdict === "pass", warnings: [] };
+}
+
+async function merge(folders: readonly string[], choices: Choices, observer: Observer): Promise<JobReport> {
+  const { findShards } = await import("../merge/find-shards.ts");
+  const { mergeRuns } = await import("../merge/merge-runs.ts");
+  return returnedReport(
+    await mergeRuns(await findShards(folders), { reportDir: newReportDir("merged"), ...choices }, observer),
+  );
 }
 
 /** The names sort by time. */

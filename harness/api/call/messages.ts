@@ -7,6 +7,7 @@ export type Choices = Partial<RunChoices>;
 
 export type Job =
   | { readonly name: "run" | "explore" | "fuzz"; readonly target: string | object; readonly choices: Choices }
+  | { readonly name: "merge"; readonly folders: readonly string[]; readonly choices: Choices }
   | { readonly name: "check"; readonly path: string; readonly choices: Choices };
 
 /** `check` may have no folder. */

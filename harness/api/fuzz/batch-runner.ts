@@ -6,6 +6,7 @@ import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.
 import { sequencesBehind } from "../../judge/search.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Batch, Sequence } from "../../model/run/sequence.ts";
+import type { Shard } from "../../model/run/shard.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
 import type { HistoryBuilder } from "../../recording/history-builder.ts";
@@ -33,11 +34,11 @@ export type RunBatch = (batch: Batch) => Promise<BatchResult>;
 const SILENT = { step: () => undefined, scenario: () => undefined };
 
 /** `recorded` must get every event of the run. The verdicts steer the search; the report judges the stored history. */
-export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilder): RunBatch {
+export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilder, shard: Shard): RunBatch {
   let batches = 0;
   return async (batch) => {
+    const id = `fuzz-${batches * shard.count + shard.index}`;
     batches += 1;
-    const id = `fuzz-${batches}`;
     // Each reading repeats all earlier ones, so only the last one of the run is stored.
     await using journal = new Journal(devNull, (event) => {
       if (event.type !== "job" || event.scenario === id) recorded.add(event);

@@ -4,6 +4,7 @@ import { storeNamed } from "../../environment/store.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { hasLongLease } from "../../model/run/retry-policy.ts";
+import { shardText } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
 import { HistoryBuilder } from "../../recording/history-builder.ts";
@@ -25,16 +26,20 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
   // It tells the engine what to start. The store proxy can lose a response too, so most targets need no Toxiproxy.
   const needs = { ...batchScenario("fuzz", { purpose: "search", sequences: [] }), usesLinks: !usesStore(target) };
   const flag = budgetMs === undefined ? "" : ` --budget ${Math.ceil(budgetMs / 1000)}s`;
+  const { shard = { index: 1, count: 1 } } = options;
+  // Each shard has its own sequences, so the command that repeats them must name it.
+  const shardFlag = options.shard === undefined ? "" : ` --shard ${shardText(shard)}`;
   return run(target, [needs], invariants, {
     ...options,
-    command: ownCommand("fuzz") + options.command.slice(ownCommand().length) + flag,
+    command: ownCommand("fuzz") + options.command.slice(ownCommand().length) + flag + shardFlag,
     onEvent: (event) => recorded.add(event),
     play: async ([first], _, size, progress) => {
       const stage = { ...first, running: (await first.running.lateLinks?.open()) ?? first.running };
       stage.background.fit(hasLongLease(target.contract), stage.timeoutMs);
       await search({
         context: planContextOf(stage.target, stage.running, size, needs),
-        runBatch: batchRunner(stage, size, recorded),
+        runBatch: batchRunner(stage, size, recorded, shard),
+        shard,
         until: budgetMs === undefined ? Math.max(end, performance.now() + SEARCH_MS_MIN) : end,
         progress,
       });

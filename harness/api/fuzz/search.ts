@@ -5,6 +5,7 @@ import type { History } from "../../model/run/history.ts";
 import { assumedLeaseMs, isFinal, isToldToWait, LEASE_MS_MAX } from "../../model/run/retry-policy.ts";
 import type { PlanContext } from "../../model/run/scenario.ts";
 import type { Sequence } from "../../model/run/sequence.ts";
+import type { Shard } from "../../model/run/shard.ts";
 import { firstBatch, laneCountOf } from "../../plan/sequence-batch.ts";
 import { leftOutOf } from "../../plan/sequence-choices.ts";
 import { generateSequences } from "../../plan/sequence-generator.ts";
@@ -21,12 +22,13 @@ const SHRINK_MS = 60_000;
 interface Search {
   readonly context: PlanContext;
   readonly runBatch: RunBatch;
+  readonly shard: Shard;
   /** No batch begins that would probably end after this time, by `performance.now`. The first one always runs. */
   readonly until: number;
   readonly progress: Progress;
 }
 
-export async function search({ context, runBatch, until, progress }: Search): Promise<void> {
+export async function search({ context, runBatch, shard, until, progress }: Search): Promise<void> {
   const batchSize = laneCountOf(context);
   // The first batch has one sequence in each lane, so its time is the measure for deeper ones.
   let firstBatchMs = Infinity;
@@ -38,7 +40,7 @@ export async function search({ context, runBatch, until, progress }: Search): Pr
     progress.step(`${counted(count, "sequence")} so far, ${Math.max(0, Math.round((until - from) / 1000))} s left`);
     const leaseMs = Math.min(Math.max(assumedLeaseMs(context.contract), median(waits)), LEASE_MS_MAX);
     const depth = Math.min(DEPTH_MAX, Math.max(1, Math.floor((until - from) / firstBatchMs)));
-    const sequences = nextBatch(context, batches, depth, Math.round(leaseMs));
+    const sequences = nextBatch(context, batchNumberOf(batches, shard), depth, Math.round(leaseMs));
     const leftOut = count === 0 ? { leftOut: leftOutOf(context) } : {};
     const { history, failures } = await runBatch({ purpose: "search", sequences, ...leftOut });
     // The environment has lost a part, and every further batch would be skipped too.
@@ -50,6 +52,11 @@ export async function search({ context, runBatch, until, progress }: Search): Pr
     const shrinkUntil = Math.max(until, performance.now() + SHRINK_MS);
     if (await shrinkAndConfirm(failures, { runBatch, batchSize, until: shrinkUntil, progress })) return;
   } while (performance.now() + firstBatchMs < until);
+}
+
+/** The shards take turns with the batches of the unsharded search. They take pairs, so that each gets both kinds. */
+export function batchNumberOf(own: number, { index, count }: Shard): number {
+  return 2 * (Math.floor(own / 2) * count + index - 1) + (own % 2);
 }
 
 /** Every second batch is one sequence that must run alone. The clock decides only how many sequences run. */

@@ -4,7 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import { digestOf } from "../../model/run/replay-settings.ts";
 import type { Shard, ShardMark, ShardStart } from "../../model/run/shard.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { markShard } from "../../recording/shard-folder.ts";
+import { markShard, unmarkShard } from "../../recording/shard-folder.ts";
 import { version } from "../package.ts";
 import { SEED_MAX } from "../run-size.ts";
 
@@ -21,6 +21,7 @@ export interface ShardWork {
   readonly settings: Readonly<Record<string, string | number | boolean | undefined>>;
   /** The names of the files and folders that the command writes. */
   readonly files: readonly string[];
+  readonly plan?: ShardMark["plan"];
 }
 
 /** Throws a `usage` failure if each shard would draw its own seed. */
@@ -43,9 +44,9 @@ export function withSharedSeed<Choices extends ShardChoices>(choices: Choices): 
 export async function beginShard(
   directory: string,
   { shard, runName, seed }: ShardChoices,
-  { command, target, settings, files }: ShardWork,
+  { command, target, settings, files, plan }: ShardWork,
 ): Promise<ShardStart | undefined> {
-  if (shard === undefined) return undefined;
+  if (shard === undefined) return unmarkShard(directory).then(() => undefined);
   const all: ShardWork["settings"] = {
     "version of Idemproof": version,
     target: target.file.name,
@@ -61,6 +62,7 @@ export async function beginShard(
     shard: { ...shard, id: randomUUID() },
     startedAt: new Date().toISOString(),
     settings: Object.fromEntries(given.map(([name, value]) => [name, value === true ? "given" : String(value)])),
+    plan,
   };
   await markShard(directory, mark, files);
   return mark.shard;

@@ -31,6 +31,8 @@ export const shardMarkSchema = z.object({
    * It holds no secrets, and nothing that differs between machines.
    */
   settings: z.record(z.string(), z.string()),
+  /** What else the command tells `merge`, such as the scenarios of each shard. */
+  plan: z.unknown().optional(),
 });
 
 export type ShardMark = z.output<typeof shardMarkSchema>;

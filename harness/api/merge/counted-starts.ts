@@ -1,0 +1,59 @@
+/**
+ * Decides what counts when a shard was started several times. Its best start stands for the shard, and every failure of
+ * the other starts is added. So a rerun can complete a shard, and can never hide a failure.
+ */
+import { grouped } from "../../core/grouped.ts";
+import { renamed } from "../../judge/joined.ts";
+import type { ScenarioVerdict } from "../../judge/judge.ts";
+import type { JudgedStart } from "./judged-start.ts";
+
+export interface CountedScenario {
+  /** If several shards or starts ran the scenario, the ids of all but one have a label. */
+  readonly verdict: ScenarioVerdict;
+  readonly start: JudgedStart;
+}
+
+/** One for each shard that was found. `starts` are in the order of their time. */
+export function bestStarts(starts: readonly JudgedStart[]): readonly JudgedStart[] {
+  return [...grouped(starts, ({ shard }) => shard.index).values()].map((same) =>
+    same.reduce((best, one) => (rankOf(one) >= rankOf(best) ? one : best)),
+  );
+}
+
+function rankOf({ isComplete, judgement }: JudgedStart): number {
+  if (!isComplete) return judgement === null ? 0 : 1;
+  return judgement?.result === "inconclusive" ? 2 : 3;
+}
+
+export function countedScenarios(starts: readonly JudgedStart[]): readonly CountedScenario[] {
+  const best = bestStarts(starts);
+  const failures = starts
+    .filter((start) => !best.includes(start) && start.judgement?.result === "fail")
+    .flatMap(scenariosOf)
+    .filter(({ verdict }) => verdict.result === "fail");
+  const isReplaced = (one: CountedScenario): boolean =>
+    one.verdict.result !== "fail" &&
+    failures.some((other) => idOf(other) === idOf(one) && other.start.shard.index === one.start.shard.index);
+  const all = [...best.flatMap(scenariosOf).filter((one) => !isReplaced(one)), ...failures];
+  const sorted = all.sort((one, other) => idOf(one).localeCompare(idOf(other), "en", { numeric: true }));
+  return [...grouped(sorted, idOf).values()].flatMap(([first, ...others]) => [first, ...others.map(labelled)]);
+}
+
+function scenariosOf(start: JudgedStart): readonly CountedScenario[] {
+  return (start.judgement?.scenarios ?? []).map((verdict) => ({ verdict, start }));
+}
+
+export function idOf({ verdict }: CountedScenario): string {
+  return verdict.history.scenario.id;
+}
+
+/** Reports find the history of a violation by the id of its scenario, so the ids must differ while one is made. */
+function labelled(one: CountedScenario): CountedScenario {
+  return { ...one, verdict: renamed(one.verdict, `${idOf(one)}@${one.start.shard.id}`) };
+}
+
+/** Removes the labels from every text, such as the command that repeats a scenario. */
+export function withoutLabels<Value extends object>(value: Value, starts: readonly JudgedStart[]): Value {
+  const labels = new RegExp(`@(?:${starts.map(({ shard }) => shard.id).join("|")})`, "g");
+  return JSON.parse(JSON.stringify(value).replace(labels, "")) as Value;
+}

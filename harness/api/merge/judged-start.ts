@@ -1,0 +1,54 @@
+/** Judges what one start of a shard has recorded for one part of the target. */
+import { join } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import { reasonsOfShard } from "../../judge/joined.ts";
+import { type Judgement, judge } from "../../judge/judge.ts";
+import type { ShardStart } from "../../model/run/shard.ts";
+import { readHistory } from "../../recording/read-history.ts";
+import type { Report } from "../../report/report.ts";
+import { resultOf } from "../../report/reporters/known-text.ts";
+import { readReport } from "../report-file.ts";
+import { type FoundShard, notAShard } from "./find-shards.ts";
+
+export interface JudgedStart {
+  readonly shard: ShardStart;
+  readonly directory: string;
+  /** Null: its history is missing, or ends before the first scenario. */
+  readonly judgement: Judgement | null;
+  /** The report that it wrote itself. Null: it did not get that far. */
+  readonly saved: Report | null;
+  readonly isComplete: boolean;
+  /** Its own report shows a failure that its history no longer shows. */
+  readonly hasLostFailure: boolean;
+  /** Why it proves less than it should. */
+  readonly reasons: readonly string[];
+}
+
+/** `isIdle`: the shard has no task in this part, so it has no history. */
+export async function judgedStart(found: FoundShard, folder: string, isIdle: boolean): Promise<JudgedStart> {
+  const { shard } = found.mark;
+  const directory = join(found.directory, folder);
+  const judgement = await judgementOf(join(directory, "history.ndjson"));
+  const saved = await readReport(join(directory, "report.json")).catch(() => null);
+  if ([judgement?.history.run, saved].some((one) => one && one.shard?.id !== shard.id)) throw notAShard(directory);
+  const hasLostFailure = saved !== null && resultOf(saved) === "fail" && judgement?.result !== "fail";
+  const start = { shard, directory, judgement, saved, hasLostFailure };
+  if (judgement === null) {
+    const reason = saved === null ? "it ended before its first scenario" : "its history.ndjson is missing or damaged";
+    return { ...start, isComplete: isIdle, reasons: isIdle ? [] : [reason] };
+  }
+  const { ending, damage } = judgement.history;
+  return { ...start, isComplete: ending === "done" && damage.length === 0, reasons: reasonsOfShard(judgement) };
+}
+
+async function judgementOf(path: string): Promise<Judgement | null> {
+  try {
+    const judgement = judge(await readHistory(path), invariants);
+    return judgement.history.run === null ? null : judgement;
+  } catch (error) {
+    // A shard that was killed while its target started leaves no file, or one without a run.
+    if (error instanceof Failure && error.code === "usage") return null;
+    throw error;
+  }
+}

@@ -1,0 +1,129 @@
+/** Merges what the shards of `run`, `explore`, or `fuzz` have found about one part of the target. */
+import { join } from "node:path";
+import { invariants } from "../../judge/invariants/list.ts";
+import { joined } from "../../judge/joined.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { shardText } from "../../model/run/shard.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { storiesOf } from "../../report/make-story.ts";
+import type { Report } from "../../report/report.ts";
+import type { MergedShards } from "../../report/shard-report.ts";
+import type { Story } from "../../report/story.ts";
+import { type FinishedRun, resultOf } from "../finished-run.ts";
+import { withKnown } from "../known-reports.ts";
+import { withPlaces } from "../page.ts";
+import { loadScenarios } from "../scenarios.ts";
+import type { ShardPlan } from "../shards/shard-plan.ts";
+import { shownPath } from "../shown-path.ts";
+import { bestStarts, type CountedScenario, countedScenarios, idOf, withoutLabels } from "./counted-starts.ts";
+import type { FoundShards } from "./find-shards.ts";
+import { type JudgedStart, judgedStart } from "./judged-start.ts";
+import { notesOf, withScenarios, withViolationsOfShards } from "./merged-report.ts";
+import { missingIndexes, missingReasons, shardsNotes } from "./shard-texts.ts";
+
+export interface MergedRun extends FinishedRun {
+  /** They come from the histories of several shards. */
+  readonly stories: readonly Story[];
+}
+
+type Part = ShardPlan["parts"][number];
+
+export async function mergePart(
+  found: FoundShards,
+  part: Part,
+  plan: ShardPlan,
+  directory: string,
+): Promise<MergedRun> {
+  const starts: JudgedStart[] = [];
+  for (const one of found) {
+    starts.push(await judgedStart(one, part.folder, part.division?.[one.mark.shard.index - 1]?.length === 0));
+  }
+  const { shard, settings, startedAt } = found[0].mark;
+  const shards = shardsOf(starts, shard.count);
+  const scenarios = countedScenarios(starts);
+  const judgement = judgementOf(starts, scenarios, shard.count);
+  const labelled = withViolationsOfShards(reportOf(judgement), scenarios, directory);
+  const plain = withScenarios(withoutLabels(labelled, starts), await unrunScenarios(part, shards, scenarios));
+  const notes = [...new Set([...shardsNotes(shards), ...notesOf(bestStarts(starts)), ...plain.notes])];
+  const facts = judgement.history.run === null && { target: settings["target"] ?? "unknown", startedAt };
+  const report = withKnownOfShards({ ...plain, ...facts, notes, shards }, starts, plan);
+  const stories = await storiesFrom(judgement, labelled, scenarios);
+  return { report, judgement, directory, stories, result: resultOf(report, plan.failOnLimits) };
+}
+
+function shardsOf(starts: readonly JudgedStart[], count: number): MergedShards {
+  const complete = starts.flatMap(({ isComplete, shard }) => (isComplete ? shard.index : []));
+  return {
+    count,
+    incomplete: [...missingIndexes(count, complete)],
+    starts: starts.map(({ shard: { index, id }, directory, judgement, saved, isComplete, hasLostFailure }) => ({
+      index,
+      id,
+      folder: shownPath(directory),
+      verdict: hasLostFailure ? "fail" : saved?.verdict === "skip" ? "skip" : (judgement?.result ?? "inconclusive"),
+      isComplete,
+      durationMs: judgement?.history.durationMs ?? 0,
+    })),
+  };
+}
+
+function judgementOf(starts: readonly JudgedStart[], scenarios: readonly CountedScenario[], count: number): Judgement {
+  const best = bestStarts(starts);
+  const indexes = best.map(({ shard }) => shard.index);
+  const lost = starts.filter(({ hasLostFailure }) => hasLostFailure);
+  const reasons = [
+    ...missingReasons(count, missingIndexes(count, indexes)),
+    ...best.flatMap(({ shard, reasons }) => reasons.map((reason) => `shard ${shardText(shard)}: ${reason}`)),
+    ...lost.map(({ shard, directory }) => {
+      const report = shownPath(join(directory, "report.json"));
+      return `shard ${shardText(shard)} failed, as ${report} shows, but its history no longer has the evidence`;
+    }),
+  ];
+  // The sizes of the first history are those that `replay` uses.
+  const failed = starts.filter(({ judgement }) => judgement?.result === "fail");
+  const histories = [...new Set([...failed, ...best])].flatMap(({ judgement }) => judgement?.history ?? []);
+  const hasFailed = failed.length + lost.length > 0;
+  return joined({ histories, scenarios: scenarios.map(({ verdict }) => verdict), reasons, hasFailed }, invariants);
+}
+
+/** The scenarios that a missing or killed shard has not reached. */
+async function unrunScenarios(
+  { division }: Part,
+  { count, incomplete }: MergedShards,
+  scenarios: readonly CountedScenario[],
+): Promise<Report["scenarios"]> {
+  const all = incomplete.length === 0 ? [] : await loadScenarios();
+  return incomplete.flatMap((index) => {
+    const reached = scenarios.filter(({ start }) => start.shard.index === index).map((one) => idOf(one).split("@")[0]);
+    const reasons = [`shard ${shardText({ index, count })} did not run it`];
+    return all
+      .filter(({ id }) => !reached.includes(id) && division?.[index - 1]?.some(({ scenario }) => scenario === id))
+      .map(({ id, title, requirement }) => ({ id, title, requirement, reasons }))
+      .map((one) => ({ ...one, verdict: "inconclusive" as const, attempts: 0, failed: [] }));
+  });
+}
+
+/** `--known` accepts failures of the target. It never accepts a lost shard, even if the earlier report had one too. */
+function withKnownOfShards(found: Report, starts: readonly JudgedStart[], plan: ShardPlan): Report {
+  const report = withKnown(found, plan.known);
+  const { known, shards } = report;
+  if (known === undefined) return report;
+  if (starts.some(({ hasLostFailure }) => hasLostFailure)) return { ...report, known: { ...known, result: "fail" } };
+  const proved = starts.flatMap(({ judgement }) => (judgement?.result === "fail" ? judgement.scenarios : []));
+  const isProved = known.new.some(({ scenario }) =>
+    proved.some(({ history, result }) => result === "fail" && history.scenario.id === scenario),
+  );
+  const isOpen = known.result === "fail" ? !isProved : shards?.incomplete.length !== 0;
+  return isOpen ? { ...report, known: { ...known, result: "inconclusive" } } : report;
+}
+
+async function storiesFrom(judgement: Judgement, report: Report, scenarios: readonly CountedScenario[]) {
+  const violations = report.invariants.flatMap((invariant) => invariant.violations);
+  const stories: Story[] = [];
+  for (const story of storiesOf(judgement, report)) {
+    const scenario = violations.find(({ id }) => id === story.violation)?.scenario;
+    const directory = scenarios.find((one) => idOf(one) === scenario)?.start.directory ?? "";
+    stories.push(...(await withPlaces([story], join(directory, "history.ndjson"))));
+  }
+  return stories;
+}

@@ -1,0 +1,66 @@
+/** What `idemproof merge` and `merge()` do with the shards of `run`, `explore`, and `fuzz`. */
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { emptyOf, ReportDirectory, RUN_FILES } from "../../recording/report-directory.ts";
+import { SHARD_FILE } from "../../recording/shard-folder.ts";
+import { htmlReport } from "../../report/reporters/html/report-page.tsx";
+import type { Observer } from "../finished-run.ts";
+import { knownFiles } from "../known-reports.ts";
+import { saveReportsWith } from "../save-reports.ts";
+import { type ShardPlan, shardPlanSchema } from "../shards/shard-plan.ts";
+import { shownPath } from "../shown-path.ts";
+import type { FoundShards } from "./find-shards.ts";
+import { type MergedRun, mergePart } from "./merge-part.ts";
+
+export interface MergeChoices {
+  /** In addition to the files that the shards were given. */
+  readonly known?: readonly string[];
+  readonly failOnLimits?: boolean;
+  readonly reportDir: string;
+}
+
+interface MergeObserver extends Pick<Observer, "progress"> {
+  readonly onJudged?: (merged: MergedRun) => void;
+  readonly onSaved?: (merged: MergedRun) => Promise<void>;
+}
+
+/** One for each part of the target. */
+export async function mergeRuns(
+  shards: FoundShards,
+  choices: MergeChoices,
+  { progress, onJudged, onSaved }: MergeObserver,
+): Promise<readonly MergedRun[]> {
+  const plan = await planOf(shards, choices);
+  await using output = await claimOutput(choices.reportDir);
+  const merged: MergedRun[] = [];
+  for (const part of plan.parts) {
+    const directory = join(output.path, part.folder);
+    await emptyOf(directory, RUN_FILES);
+    progress.step("judging");
+    const one = await mergePart(shards, part, plan, directory);
+    onJudged?.(one);
+    await saveReportsWith(one.report, directory, htmlReport(one.report, one.stories));
+    await onSaved?.(one);
+    merged.push(one);
+  }
+  return merged;
+}
+
+async function planOf([{ directory, mark }]: FoundShards, choices: MergeChoices): Promise<ShardPlan> {
+  const { data: plan } = shardPlanSchema.safeParse(mark.plan);
+  if (plan === undefined) {
+    const advice = "Merge with the version of Idemproof that ran the shards";
+    throw new Failure("usage", `${shownPath(join(directory, SHARD_FILE))} has no plan that can be read. ${advice}`);
+  }
+  const known = [...(plan.known ?? []), ...((await knownFiles(choices.known)) ?? [])];
+  return { ...plan, ...(known.length > 0 && { known }), failOnLimits: plan.failOnLimits || choices.failOnLimits };
+}
+
+/** The merged report must not replace the evidence of a shard. */
+export async function claimOutput(reportDir: string): Promise<ReportDirectory> {
+  const path = resolve(reportDir);
+  if (![path, join(path, "..")].some((folder) => existsSync(join(folder, SHARD_FILE))))
+    return ReportDirectory.claim(path);
+  throw new Failure("usage", `--report-dir: ${shownPath(path)} belongs to a shard. Give merge a folder of its own`);
+}

@@ -1,0 +1,79 @@
+/** Completes the report of joined judgements with what only the shards know. */
+import { join, relative } from "node:path";
+import { grouped } from "../../core/grouped.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { combine } from "../../model/run/invariant.ts";
+import type { Report, ReportedViolation } from "../../report/report.ts";
+import { shardNote } from "../../report/shard-report.ts";
+import { ownCommand } from "../own-command.ts";
+import { headerArguments } from "../target-source.ts";
+import { type CountedScenario, idOf } from "./counted-starts.ts";
+import type { JudgedStart } from "./judged-start.ts";
+
+type ReportedScenario = Report["scenarios"][number];
+
+/** Violations get new ids in the merged report, so `replay` must read that report. */
+export function withViolationsOfShards(
+  report: Report,
+  scenarios: readonly CountedScenario[],
+  directory: string,
+): Report {
+  const recipe = report.recipe && { ...report.recipe, command: replayCommand(report.recipe, directory) };
+  const completed = (violation: ReportedViolation): ReportedViolation => {
+    const own = scenarios.find((one) => idOf(one) === violation.scenario)?.start.saved;
+    const saved = own?.invariants.flatMap(({ violations }) => violations) ?? [];
+    const inScenario = saved.filter(({ scenario }) => scenario === violation.scenario.split("@")[0]);
+    // `explore` repeats a failed interleaving after its history has ended.
+    const again = inScenario.find(({ order }) => order?.again && isSameOrder(order, violation.order))?.order?.again;
+    return {
+      ...violation,
+      ...(again && violation.order && { order: { ...violation.order, again } }),
+      // A target that is an object has a call instead of a command.
+      repeat: recipe === null ? (inScenario[0]?.repeat ?? violation.repeat) : violation.repeat,
+      replay: recipe === null ? "" : `${recipe.command} ${violation.id}`,
+    };
+  };
+  const invariants = report.invariants.map((one) => ({ ...one, violations: one.violations.map(completed) }));
+  return { ...report, recipe, command: report.command.replace(/ --shard \d+\/\d+$/, ""), invariants };
+}
+
+function replayCommand({ source }: NonNullable<Report["recipe"]>, directory: string): string {
+  const report = relative(process.cwd(), join(directory, "report.json"));
+  const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
+  return [ownCommand("replay"), ...words.map(shellWord)].join(" ");
+}
+
+function isSameOrder(one: NonNullable<ReportedViolation["order"]>, other: ReportedViolation["order"]): boolean {
+  return one.endpoint === other?.endpoint && one.start === other.start && one.number === other.number;
+}
+
+/** One line for each scenario, also if several shards or starts ran it. */
+export function withScenarios(report: Report, unrun: readonly ReportedScenario[]): Report {
+  const scenarios = [...grouped([...report.scenarios, ...unrun], ({ id }) => id).values()].map(
+    (same): ReportedScenario => ({
+      ...same[0],
+      verdict: combine(same.map(({ verdict }) => verdict)),
+      reasons: [...new Set(same.flatMap(({ reasons }) => reasons))],
+      attempts: same.reduce((sum, { attempts }) => sum + attempts, 0),
+      failed: [...new Set(same.flatMap(({ failed }) => failed))],
+    }),
+  );
+  const causes = report.causes?.map((one) => ({ ...one, scenarios: [...new Set(one.scenarios)] }));
+  return { ...report, scenarios, ...(causes && { causes }) };
+}
+
+/** Notes that are not in the histories, such as those of `explore` about its budget. */
+export function notesOf(starts: readonly JudgedStart[]): readonly string[] {
+  const saved = starts.flatMap(({ saved, shard }) => saved?.notes.filter((note) => note !== shardNote(shard)) ?? []);
+  const sizes = grouped(
+    starts.flatMap(({ judgement, shard }) => {
+      const size = judgement?.history.run?.recipe?.size;
+      return size === undefined ? [] : { text: `bursts of ${size.concurrency} and ${size.rounds} rounds`, shard };
+    }),
+    ({ text }) => text,
+  );
+  const each = [...sizes].map(([text, same]) => `${text} in shard ${same.map(({ shard }) => shard.index).join(", ")}`);
+  const advice = "Give --concurrency and --rounds to make them equal";
+  const differing = `the target was slower on some machines, so the sizes differ: ${each.join("; ")}. ${advice}`;
+  return [...(sizes.size > 1 ? [differing] : []), ...saved];
+}

@@ -1,0 +1,30 @@
+/** What a merged report says about its shards. */
+import { counted } from "../../core/counted.ts";
+import { shardText } from "../../model/run/shard.ts";
+import type { MergedShards } from "../../report/shard-report.ts";
+
+/** The indexes from 1 to `count` that no start has. */
+export function missingIndexes(count: number, found: readonly number[]): readonly number[] {
+  return Array.from({ length: count }, (_, place) => place + 1).filter((index) => !found.includes(index));
+}
+
+export function missingReasons(count: number, missing: readonly number[]): readonly string[] {
+  if (missing.length === 0) return [];
+  const names = missing.map((index) => shardText({ index, count })).join(", ");
+  return missing.length === 1
+    ? [`shard ${names} is missing. Run it, and give its folder to merge too`]
+    : [`shards ${names} are missing. Run them, and give their folders to merge too`];
+}
+
+export function shardsNotes({ count, starts }: MergedShards): readonly string[] {
+  const found = new Set(starts.map(({ index }) => index)).size;
+  const reruns = starts.length > found ? `, with ${counted(starts.length - found, "rerun")}` : "";
+  const failures = starts.flatMap(({ index, verdict, folder }, place) => {
+    if (verdict !== "fail" && verdict !== "missed") return [];
+    const failed = `shard ${shardText({ index, count })} ${verdict === "fail" ? "failed" : "missed a threshold"}`;
+    const isRerun = starts[place + 1]?.index === index;
+    const rule = ". A rerun never removes a failure. After a fix, use a new --run-name or empty folders";
+    return isRerun ? `an earlier start of ${failed}: see ${folder}${rule}` : `${failed}: see ${folder}`;
+  });
+  return [`merged ${found} of ${counted(count, "shard")}${reruns}`, ...failures];
+}

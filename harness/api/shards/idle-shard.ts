@@ -1,0 +1,34 @@
+/** A shard can have nothing to run. That is no failure and no pass: its verdict is `skip`, and its exit code is 0. */
+import { invariants } from "../../judge/invariants/list.ts";
+import { type Judgement, judge } from "../../judge/judge.ts";
+import type { ShardStart } from "../../model/run/shard.ts";
+import type { Target } from "../../model/target/target.ts";
+import { historyOf } from "../../recording/history-builder.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { isIdleShard } from "../../report/shard-report.ts";
+import { type FinishedRun, finish, type Observer } from "../finished-run.ts";
+import { version } from "../package.ts";
+
+interface Idle {
+  readonly target: Target;
+  readonly shard: ShardStart;
+  readonly seed: number;
+  readonly directory: string;
+}
+
+/** For a shard without tasks. It starts nothing, and writes reports without scenarios. */
+export function finishIdle({ target, shard, seed, directory }: Idle, observer: Observer): Promise<FinishedRun> {
+  const judgement: Judgement = { ...judge(historyOf([]), invariants), result: "skip", reasons: [] };
+  const facts = { target: target.file.name, contract: target.contract.id, startedAt: new Date().toISOString() };
+  const report = { ...reportOf(judgement), ...facts, seed, version, shard };
+  return finish({ report, judgement, directory, result: "pass" }, observer);
+}
+
+/** For a shard that ran. If all its scenarios were skipped, only `merge` can tell whether the run checked anything. */
+export function asShard(finished: FinishedRun): FinishedRun {
+  const { history, scenarios } = finished.judgement;
+  const isSkipped = history.ending === "done" && scenarios.every(({ result }) => result === "skip");
+  const { known: _, ...found } = finished.report;
+  const report = { ...found, verdict: "skip" as const, reasons: [] };
+  return isSkipped && isIdleShard(report) ? { ...finished, report, result: "pass" } : finished;
+}

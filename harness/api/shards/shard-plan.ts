@@ -1,0 +1,41 @@
+/** What `shard.json` of `run`, `explore`, and `fuzz` tells `merge`: who runs what, and what counts as a failure. */
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { z } from "zod";
+import { RUN_FILES } from "../../recording/report-directory.ts";
+import { knownFileSchema } from "../../report/known-file.ts";
+import type { TargetParts } from "../target-parts.ts";
+
+const task = z.object({ scenario: z.string(), operation: z.string().optional() });
+
+export const shardPlanSchema = z.object({
+  parts: z
+    .array(
+      z.object({
+        /** Inside the folder of the shard. Empty for the first part. */
+        folder: z.string().regex(/^\w*$/),
+        /** The tasks of each shard. Left out by `fuzz`, where every shard has work. */
+        division: z.array(z.array(task).readonly()).readonly().optional(),
+      }),
+    )
+    .min(1),
+  /** The files of `--known`, so that `merge` accepts the same failures on another machine. */
+  known: z.array(knownFileSchema).optional(),
+  failOnLimits: z.boolean().optional(),
+});
+
+export type ShardPlan = z.output<typeof shardPlanSchema>;
+
+export function filesOf(parts: TargetParts): readonly string[] {
+  return parts.flatMap(({ folder = "" }) => RUN_FILES.map((name) => join(folder, name)));
+}
+
+/** For a setting that is too long to show in an error. */
+export function hashOf(value: unknown): string {
+  return createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 16);
+}
+
+/** The order of a list option changes nothing. */
+export function listSetting(values: readonly string[] | undefined): string | undefined {
+  return values && [...new Set(values)].sort().join(",");
+}

@@ -1,0 +1,50 @@
+/** A small order API in the test's own process. A test can break it between two runs of the same target file. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { onTestFinished } from "vitest";
+
+export interface SwitchableApi {
+  /** The text of its target file. */
+  readonly target: string;
+  /** It ignores the keys, so that a retry creates a second order. */
+  isBroken: boolean;
+  requests: number;
+  /** Later requests get no response. */
+  requestsMax: number;
+}
+
+/** Each takes well under a second here. Only the first one fails if the API is broken. */
+export const SHORT_SCENARIOS = ["retry-after-answer", "missing-key", "distinct-keys-at-once"] as const;
+
+export async function switchableApi(): Promise<SwitchableApi> {
+  const responses = new Map<string, string>();
+  const server = createServer(async (request, response) => {
+    await text(request).catch(() => "");
+    api.requests += 1;
+    if (api.requests > api.requestsMax) return;
+    const key = String(request.headers["idempotency-key"] ?? "");
+    const stored = api.isBroken ? undefined : responses.get(key);
+    const body =
+      key === "" ? '{"error":"the key is missing"}' : (stored ?? JSON.stringify({ id: `order-${api.requests}` }));
+    if (key !== "") responses.set(key, body);
+    const marker = stored === undefined ? {} : { "idempotent-replayed": "true" };
+    response.writeHead(key === "" ? 400 : 201, { "content-type": "application/json", ...marker }).end(body);
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => {
+    server.closeAllConnections();
+    server.close();
+  });
+  const target = JSON.stringify({
+    name: "broken-at-times",
+    urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`],
+    callers: { alice: { headers: {} } },
+    operations: {
+      order: { request: { method: "POST", path: "/orders", body: { note: "${operation}" } }, success: [201] },
+    },
+  });
+  const api: SwitchableApi = { target, isBroken: false, requests: 0, requestsMax: Infinity };
+  return api;
+}

@@ -1,0 +1,97 @@
+/** Joins the judgements of the shards of one run. Each history was judged alone, because each has its own ground truth. */
+import type { WatchedTables } from "../model/run/footprint.ts";
+import type { History, RunHistory } from "../model/run/history.ts";
+import { combine, type Invariant } from "../model/run/invariant.ts";
+import { type Judgement, overall, type ScenarioVerdict } from "./judge.ts";
+import { runReasons } from "./run-reasons.ts";
+import { concludeSearch } from "./search.ts";
+
+export interface Joining {
+  /** The first one gives the facts of the run. */
+  readonly histories: readonly RunHistory[];
+  /** Their ids must differ. */
+  readonly scenarios: readonly ScenarioVerdict[];
+  /** Why single shards prove less, such as that one is missing. */
+  readonly reasons: readonly string[];
+  /** A failed scenario is not enough: the judge doubts it if its environment failed too. */
+  readonly hasFailed: boolean;
+}
+
+export function joined(
+  { histories, scenarios, hasFailed, ...given }: Joining,
+  invariants: readonly Invariant[],
+): Judgement {
+  const whole = joinedHistory(histories, scenarios);
+  const reasons = [...new Set([...given.reasons, ...reasonsOfWhole(whole, scenarios)])];
+  const results = scenarios.map(({ result }) => (result === "fail" ? "inconclusive" : result));
+  return {
+    history: given.reasons.length > 0 ? { ...whole, ending: "cut" } : whole,
+    result: hasFailed ? "fail" : combine(reasons.length > 0 ? ["inconclusive"] : results),
+    reasons,
+    scenarios,
+    invariants: invariants.map((invariant) => overall(invariant, scenarios)),
+  };
+}
+
+/** Without the reasons that other shards can remove, such as that every scenario was skipped. */
+export function reasonsOfShard({ history, scenarios, reasons }: Judgement): readonly string[] {
+  const ofWhole = reasonsOfWhole({ ...history, ending: "done", damage: [] }, scenarios);
+  return reasons.filter((reason) => !ofWhole.includes(reason));
+}
+
+function reasonsOfWhole(history: RunHistory, scenarios: readonly ScenarioVerdict[]): readonly string[] {
+  const isSearchOver = scenarios.some(({ result }) => result === "fail");
+  return [...runReasons(history, scenarios), ...(isSearchOver ? [] : concludeSearch(scenarios).reasons)];
+}
+
+function joinedHistory(histories: readonly RunHistory[], verdicts: readonly ScenarioVerdict[]): RunHistory {
+  const scenarios = verdicts.map(({ history }) => history);
+  const runs = histories.flatMap(({ run }) => run ?? []);
+  const [first] = runs;
+  const { shard: _, ...facts } = first ?? {};
+  const watched = histories.flatMap(({ watchedTables }) => watchedTables ?? []);
+  const startedAt = runs.map((run) => run.startedAt).sort()[0] ?? "";
+  return {
+    run: first === undefined ? null : { ...(facts as typeof first), startedAt },
+    scenarios,
+    ...(watched.length > 0 && { watchedTables: joinedTables(watched) }),
+    // Shards run at the same time.
+    durationMs: Math.max(0, ...histories.map(({ durationMs }) => durationMs)),
+    attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),
+    ending: "done",
+    endingMessage: null,
+    clockSetMs: 0,
+    lostAt: null,
+    damage: [],
+    hasGaps: false,
+    notes: [...new Set(histories.flatMap(({ notes }) => notes))],
+  };
+}
+
+function joinedTables(all: readonly WatchedTables[]): WatchedTables {
+  const footprints = all.flatMap((one) => one.footprints);
+  const warnings = all.flatMap((one) => one.warnings);
+  return {
+    tables: [...new Set(all.flatMap(({ tables }) => tables))].sort(),
+    omitted: [...new Set(all.flatMap(({ omitted }) => omitted))],
+    footprints: distinct(footprints, ({ operation, name }) => [operation, name]),
+    warnings: distinct(warnings, ({ choices }) => choices),
+  };
+}
+
+function distinct<Item>(items: readonly Item[], nameOf: (item: Item) => unknown): readonly Item[] {
+  return [...new Map(items.map((item) => [JSON.stringify(nameOf(item)), item])).values()];
+}
+
+/** The same verdict under another id. */
+export function renamed(verdict: ScenarioVerdict, id: string): ScenarioVerdict {
+  // The history keeps its getters, which make its attempts only when they are needed.
+  const history = Object.defineProperties(
+    {},
+    {
+      ...Object.getOwnPropertyDescriptors(verdict.history),
+      scenario: { value: { ...verdict.history.scenario, id }, enumerable: true },
+    },
+  ) as History;
+  return { ...verdict, history, findings: verdict.findings.map((finding) => ({ ...finding, history })) };
+}
