@@ -4,8 +4,8 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { missingNeeds, NEEDS } from "./harness/dev/ci/needs.ts";
 import { closingReporter } from "./harness/dev/ci/reporter.ts";
 
-/** Where whole labs are brought up: begun last, one of these files would keep two cores waiting for it. */
-const LONGEST = /\/harness\/(api|cli|bench|lab|stores|dev\/benchmarks)\/|misbehaving|simulated-server/;
+/** These start whole environments: begun last, one of these files would keep two cores waiting for it. */
+const LONGEST = /\/harness\/(api|cli|bench|environment|stores|dev\/benchmarks)\/|misbehaving|simulated-server/;
 /** A whole run of the reference needs both cores, or its scenarios outlast the retention. */
 const LAST = /zoo\.integration/;
 

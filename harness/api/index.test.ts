@@ -17,6 +17,7 @@ test("the API exports only what docs/api.md promises", () => {
     "defineTarget",
     "explore",
     "fuzz",
+    "load",
     "merge",
     "run",
   ]);

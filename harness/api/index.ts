@@ -1,11 +1,14 @@
 /** The public API: `import { run } from "idemproof"`. Every export is a promise to users; docs/api.md describes them. */
 import { call } from "./call/call.ts";
 import { checkedFolders, checkedPath, checkedTarget } from "./call/checked-arguments.ts";
+import { checkedLoadOptions } from "./call/checked-load-options.ts";
 import { checkedOptions } from "./call/checked-options.ts";
 import type {
   CheckOptions,
   ExploreOptions,
   FuzzOptions,
+  LoadOptions,
+  LoadReport,
   MergeOptions,
   Report,
   RunOptions,
@@ -17,6 +20,8 @@ export type {
   CheckOptions,
   ExploreOptions,
   FuzzOptions,
+  LoadOptions,
+  LoadReport,
   MergeOptions,
   Progress,
   Report,
@@ -41,6 +46,11 @@ export async function explore(target: string | URL | Target, options: ExploreOpt
 /** Like `run`, but runs generated sequences of requests and faults, and shrinks one that fails. */
 export async function fuzz(target: string | URL | Target, options: FuzzOptions = {}): Promise<Report> {
   return call({ name: "fuzz", target: checkedTarget(target), choices: checkedOptions("fuzz", options) }, options);
+}
+
+/** Sends traffic with duplicates and retries, measures rate and latency, and checks every request for harm. */
+export async function load(target: string | URL | Target, options: LoadOptions = {}): Promise<LoadReport> {
+  return call({ name: "load", target: checkedTarget(target), choices: checkedLoadOptions(options) }, options);
 }
 
 /** Judges the history.ndjson of an earlier run again. It sends nothing, and writes reports only with `reportDir`. */

@@ -1,6 +1,7 @@
 /** The types of the public API. Users compile what this file imports, so it must not reach types of Node.js or a store. */
 import type { z } from "zod";
 import type { targetSchema } from "../model/target/target.ts";
+import type { LoadReport as SavedLoad } from "../report/load-report.ts";
 import type { Report as SavedReport } from "../report/report.ts";
 
 type Written = z.input<typeof targetSchema>;
@@ -89,4 +90,38 @@ export interface FuzzOptions extends ExploreOptions, Pick<RunOptions, "seed" | "
   readonly budgetMs?: number | undefined;
   /** At most so many sequences run at once. Default: up to 24. */
   readonly concurrency?: number | undefined;
+}
+
+/** Give one of `rate`, `stages`, and `connections`. With none, the load searches for the highest rate. */
+export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunOptions, "seed" | "allowHost"> {
+  /** Operations per second. */
+  readonly rate?: number | undefined;
+  /** Each stage moves from the rate before it to its own. The first one is flat. */
+  readonly stages?: readonly { readonly durationMs: number; readonly rate: number }[] | undefined;
+  /** A closed loop over so many connections. */
+  readonly connections?: number | undefined;
+  readonly durationMs?: number | undefined;
+  /** Such as `"p99 < 250ms"`, `"errors < 1%"`, or `"rate > 500"`. */
+  readonly thresholds?: readonly string[] | undefined;
+  /** `true`: all faults that the target allows. Or their ids, such as `"kill-replica"`. */
+  readonly faults?: boolean | readonly string[] | undefined;
+  /** How many percent of the operations get a further request of each kind. */
+  readonly mix?: { readonly duplicates?: number; readonly retries?: number; readonly mismatches?: number } | undefined;
+  readonly pace?: "constant" | "exponential" | undefined;
+  /** Default: the first one of the target. */
+  readonly operation?: string | undefined;
+  /** How long a client waits before it retries. Default: 2 s. */
+  readonly timeoutMs?: number | undefined;
+  /** 99 of 100 operations must start at most this late. Default: 100 ms. */
+  readonly latenessMs?: number | undefined;
+  /** When to start: the same for all shards. A number is in milliseconds since 1970. */
+  readonly startAt?: Date | number | undefined;
+  /** Keeps the history of every request, however much disk that takes. */
+  readonly keepHistory?: boolean | undefined;
+}
+
+/** The fields of load.json, and a few more. */
+export interface LoadReport extends SavedLoad, Pick<Report, "passed" | "warnings"> {
+  /** The absolute path of the folder with load.html, load.json, and load.md. */
+  reportDir: string;
 }

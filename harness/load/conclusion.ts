@@ -74,7 +74,7 @@ function heldStep(steps: readonly LoadStep[], mode: LoadReport["load"]["mode"]):
   if (mode !== "search") return held.toSorted((one, other) => other.offeredRate - one.offeredRate)[0];
   // A search that was cut short has only its trials.
   const confirmations = steps.filter(({ kind }) => kind === "confirm");
-  return confirmations.length > 0 ? confirmations.find((step) => step.isHeld) : held.at(-1);
+  return confirmations.length > 0 ? confirmations.findLast((step) => step.isHeld) : held.at(-1);
 }
 
 function peakOf(steps: readonly LoadStep[]): LoadReport["peak"] {

@@ -1,5 +1,5 @@
 /** The result of a load in two sentences: what rate the service held, and whether it did harm. */
-import { HARMS } from "../model/target/harm.ts";
+import type { Harm } from "../model/target/harm.ts";
 import type { LoadFigures, LoadReport } from "../report/load-report.ts";
 import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
 
@@ -37,7 +37,7 @@ function p99Of({ latencyMicros }: LoadFigures): string {
   return latencyMicros === null ? "" : ` at p99 ${timeText(latencyMicros.p99)}`;
 }
 
-function harmSentence({ judged, violations, timeline }: Concluded): string {
+function harmSentence({ judged, violations, steps }: Concluded): string {
   const all = `${countText(judged.operations)} operation${judged.operations === 1 ? "" : "s"}`;
   const [worst] = violations;
   if (worst === undefined) {
@@ -45,10 +45,16 @@ function harmSentence({ judged, violations, timeline }: Concluded): string {
     const seen = judged.hasGroundTruth ? `No duplicate in ${all}` : `No duplicate in the responses of ${all}`;
     return judged.gaps.length === 0 ? `${seen}.` : `${seen}, but others could not be checked.`;
   }
-  const point = timeline.findLast(({ atMs }) => atMs <= worst.atMs);
-  const isDuring = point !== undefined && worst.history !== null && worst.atMs <= point.atMs + point.durationMs;
-  const when = isDuring && point.offeredRate > 0 ? `, first at ${rateText(point.offeredRate)} operations/s` : "";
-  if (judged.duplicated > 0) return `${countText(judged.duplicated)} of ${all} took effect more than once${when}.`;
-  const what = worst.harm === undefined ? `${worst.invariant} is violated` : HARMS[worst.harm];
-  return `In ${countText(worst.count)} of ${all}, ${what}${when}.`;
+  const step = steps.find(({ atMs, durationMs }) => atMs <= worst.atMs + 1 && worst.atMs < atMs + durationMs);
+  const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} operations/s`;
+  const what = worst.harm === undefined ? `violated ${worst.invariant}` : HAPPENED[worst.harm];
+  return `${countText(worst.harm === "twice" ? judged.duplicated : worst.count)} of ${all} ${what}${when}.`;
 }
+
+const HAPPENED: Readonly<Record<Harm, string>> = {
+  twice: "took effect more than once",
+  lost: "got a success without an effect",
+  "wrong-answer": "got a wrong response",
+  stuck: "left a key stuck",
+  "fails-for-good": "failed at every retry",
+};

@@ -90,7 +90,7 @@ export function judgeLoadThreshold(
     const reason = figure === "recovery" ? "no recovery was measured: add --faults" : "no request was sent";
     return { text, result: "unknown", reason };
   }
-  const found = value === Infinity ? "the service did not recover" : `${figure} was ${inWords(figure, value)}`;
+  const found = value === Infinity ? "the service did not recover" : `measured ${inWords(figure, value)}`;
   if (doubt !== null) return { text, result: "unknown", reason: `${found}, but ${doubt}` };
   return { text, result: isKept(threshold, value) ? "met" : "missed", reason: found };
 }

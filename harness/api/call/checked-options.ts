@@ -9,7 +9,7 @@ import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run-si
 import { isText, kindOf, wrongValue } from "./checked-arguments.ts";
 import type { Choices, Job } from "./messages.ts";
 
-interface Rule {
+export interface Rule {
   readonly expected: string;
   readonly accepts: (value: unknown) => boolean;
 }
@@ -62,9 +62,16 @@ const fuzz: Record<keyof FuzzOptions, Rule> = {
 const merge: Record<keyof MergeOptions, Rule> = { ...check, known: run.known, failOnLimits: run.failOnLimits };
 
 /** Returns the options that the process of the call needs. */
-export function checkedOptions(job: Job["name"], options: RunOptions): Choices {
+export function checkedOptions(job: Exclude<Job["name"], "load">, options: RunOptions): Choices {
+  return checkedBy({ run, explore, fuzz, check, merge }[job], job, options);
+}
+
+/** The rules that `load` shares with `run`. */
+export const RUN_RULES = run;
+
+export function checkedBy(named: Readonly<Record<string, Rule>>, job: string, options: RunOptions): Choices {
   if (kindOf(options) !== "Object") throw wrongValue("options", options, "an object");
-  const rules = new Map(Object.entries({ run, explore, fuzz, check, merge }[job]));
+  const rules = new Map(Object.entries(named));
   for (const [name, value] of Object.entries(options)) {
     const rule = rules.get(name);
     if (rule === undefined) throw unknownOption(job, name, [...rules.keys()]);
@@ -103,14 +110,14 @@ function unknownOption(job: string, name: string, names: readonly string[]): Ide
   return new IdemproofError("usage", `${job}: found the option ${JSON.stringify(name)}, ${expected}`);
 }
 
-function wholeNumber(least: number, most: number): Rule {
+export function wholeNumber(least: number, most: number): Rule {
   return {
     expected: `a whole number from ${least} to ${most}`,
     accepts: (value) => typeof value === "number" && Number.isInteger(value) && value >= least && value <= most,
   };
 }
 
-function arrayOf(items: string): Rule {
+export function arrayOf(items: string): Rule {
   return { expected: `an array of ${items}`, accepts: (value) => Array.isArray(value) && [...value].every(isText) };
 }
 

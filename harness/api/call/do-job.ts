@@ -11,8 +11,15 @@ export async function doJob(job: Job, observer: Observer): Promise<JobReport> {
   if (job.name === "merge") return merge(job.folders, job.choices, observer);
   const { partsAt, partsOfObject } = await import("../target-parts.ts");
   const parts = typeof job.target === "string" ? await partsAt(job.target) : partsOfObject(job.target);
-  const choices = { reportDir: newReportDir(parts[0].target.file.name), ...job.choices };
+  const reportDir = job.choices.reportDir ?? newReportDir(parts[0].target.file.name);
   observer.signal.throwIfAborted();
+  if (job.name === "load") {
+    const { loadTarget } = await import("../load/load-target.ts");
+    const words = [typeof job.target === "string" ? job.target : "<target file>"];
+    const report = await loadTarget(parts[0].target, words, { ...job.choices, reportDir }, observer);
+    return { ...report, passed: report.result === "pass", reportDir: resolve(reportDir), warnings: [] };
+  }
+  const choices = { ...job.choices, reportDir };
   if (job.name === "run") {
     const { runTarget } = await import("../run-target.ts");
     return returnedReport(await runTarget(parts, choices, observer));

@@ -1,17 +1,19 @@
 /** What the caller's process and the process of a call send each other. */
 import type { IdemproofError } from "../idemproof-error.ts";
-import type { Progress, Report } from "../public-types.ts";
+import type { LoadChoices } from "../load/load-choices.ts";
+import type { LoadReport, Progress, Report } from "../public-types.ts";
 import type { RunChoices } from "../run-target.ts";
 
 export type Choices = Partial<RunChoices>;
 
 export type Job =
   | { readonly name: "run" | "explore" | "fuzz"; readonly target: string | object; readonly choices: Choices }
+  | { readonly name: "load"; readonly target: string | object; readonly choices: Partial<LoadChoices> }
   | { readonly name: "merge"; readonly folders: readonly string[]; readonly choices: Choices }
   | { readonly name: "check"; readonly path: string; readonly choices: Choices };
 
 /** `check` may have no folder. */
-export type JobReport = Omit<Report, "reportDir">;
+export type JobReport = Omit<Report, "reportDir"> | LoadReport;
 
 export type ToCall = Job | "abort";
 

@@ -1,5 +1,6 @@
 /** One load on a target of the zoo that does harm only under overload, and what it violated. */
 import { join } from "node:path";
+import type { LoadChoices } from "../../api/load/load-choices.ts";
 import { loadTarget } from "../../api/load/load-target.ts";
 import { shownPath } from "../../api/shown-path.ts";
 import { storedRun } from "../../api/stored-run.ts";
@@ -7,12 +8,16 @@ import type { ZooLoad, ZooTarget } from "../../api/targets.ts";
 import type { ZooResult } from "../../report/kill-matrix.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { progressOn } from "../output/progress.ts";
-import type { ZooRunOptions } from "./zoo-run.ts";
+
+interface ZooLoadOptions extends Pick<LoadChoices, "seed" | "database"> {
+  readonly directory: string;
+  readonly signal: AbortSignal;
+}
 
 export async function judgedUnderLoad(
   { id, path, declared, possible, repair }: ZooTarget,
   { rate, seconds }: ZooLoad,
-  { directory, signal, seed, database }: ZooRunOptions,
+  { directory, signal, seed, database }: ZooLoadOptions,
 ): Promise<ZooResult> {
   const choices = {
     rate,

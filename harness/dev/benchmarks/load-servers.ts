@@ -14,6 +14,8 @@ export interface LoadServer extends AsyncDisposable {
   readonly url: URL;
   readonly pid: number;
   readonly target: Target;
+  /** The URL of its PostgreSQL, if it has one. */
+  readonly database?: string;
 }
 
 export async function startTrivialServer(): Promise<LoadServer> {
@@ -69,6 +71,7 @@ export async function startReference(logs: string): Promise<LoadServer> {
       name: "reference",
       url: replica.url,
       pid: replica.process.pid,
+      database: postgres.url,
       target: { file: { ...running, urls: [replica.url.href] }, contract, directory },
       [Symbol.asyncDispose]: () => reaper[Symbol.asyncDispose](),
     };

@@ -6,22 +6,26 @@ const RATE_MIN = 0.5;
 /** The search ends when a rate that failed is at most this much above one that held. */
 const PRECISION = 1.04;
 const TRIALS_MAX = 30;
-/** If the rate fails the longer trial, it is lowered by these factors, one after another. */
-const LOWER_BY = [0.96, 0.94, 0.9, 0.8, 0.7, 0.5];
+const CONFIRMED_PRECISION = 1.05;
+const CONFIRMATIONS_MAX = 8;
 
 /** `rough`: a short trial while the rate doubles. `unknown`: the load has ended. */
 export type Trial = (rate: number, kind: "rough" | "fine" | "confirm") => Promise<"held" | "failed" | "unknown">;
 
-/** Null: no rate held. */
+/** Null: no rate held. A service with a burst allowance holds more in short trials than in the long ones at the end. */
 export async function highestRate(trial: Trial): Promise<number | null> {
   let rate = await candidateOf(trial);
-  for (const factor of [1, ...LOWER_BY]) {
-    if (rate === null) return null;
-    rate = rounded(rate * factor);
+  let held: number | null = null;
+  let failed = Infinity;
+  for (let count = 0; rate !== null && count < CONFIRMATIONS_MAX; count += 1) {
     const result = await trial(rate, "confirm");
-    if (result !== "failed") return result === "held" ? rate : null;
+    if (result === "unknown") return null;
+    if (result === "held") held = rate;
+    else failed = rate;
+    if (held !== null && (failed === Infinity || failed <= held * CONFIRMED_PRECISION)) break;
+    rate = held === null ? Math.max(RATE_MIN, rounded(rate / PRECISION ** (2 ** count))) : nextRate(held, failed);
   }
-  return null;
+  return held;
 }
 
 /** A cold cache or a pause of the machine can fail one trial. So the rate that ends the search must fail twice. */

@@ -1,0 +1,48 @@
+/** Checks the options of `load()`. Whether they fit together is decided as for the command line. */
+import { z } from "zod";
+import { FAULT_IDS } from "../../load/fault-list.ts";
+import { CONNECTIONS_MAX, LOAD_MS_MAX, RATE_MAX } from "../../load/load-plan.ts";
+import { PACES } from "../../report/bench-report.ts";
+import type { LoadChoices } from "../load/load-choices.ts";
+import type { LoadOptions } from "../public-types.ts";
+import { isText } from "./checked-arguments.ts";
+import { arrayOf, checkedBy, RUN_RULES, type Rule, wholeNumber } from "./checked-options.ts";
+
+const { signal, onProgress, cwd, reportDir, database, toxiproxy, shard, runName, seed, allowHost, timeoutMs } =
+  RUN_RULES;
+const rate = z.number().min(0).max(RATE_MAX);
+const percent = z.number().min(0).max(100).exactOptional();
+
+const RULES: Record<keyof LoadOptions, Rule> = {
+  ...{ signal, onProgress, cwd, reportDir, database, toxiproxy, shard, runName, seed, allowHost, timeoutMs },
+  rate: ruleOf(`operations per second, above 0 and up to ${RATE_MAX}`, rate.positive()),
+  stages: ruleOf(
+    "an array such as [{ durationMs: 30000, rate: 100 }]",
+    z.array(z.strictObject({ durationMs: z.number().min(0), rate })),
+  ),
+  connections: wholeNumber(1, CONNECTIONS_MAX),
+  durationMs: wholeNumber(1_000, LOAD_MS_MAX),
+  thresholds: arrayOf('limits such as "p99 < 250ms"'),
+  faults: ruleOf(
+    `true, or an array out of ${FAULT_IDS.join(", ")}`,
+    z.union([z.boolean(), z.array(z.enum(FAULT_IDS))]),
+  ),
+  mix: ruleOf(
+    "percentages of duplicates, retries, and mismatches",
+    z.strictObject({ duplicates: percent, retries: percent, mismatches: percent }),
+  ),
+  pace: ruleOf(PACES.join(" or "), z.enum(PACES)),
+  operation: { expected: "the name of an operation", accepts: isText },
+  latenessMs: timeoutMs,
+  startAt: ruleOf("a Date, or milliseconds since 1970", z.union([z.date(), z.int().min(1e12).max(1e13)])),
+  keepHistory: ruleOf("true or false", z.boolean()),
+};
+
+export function checkedLoadOptions(options: LoadOptions): Partial<LoadChoices> {
+  const choices = checkedBy(RULES, "load", options) as Partial<LoadChoices>;
+  return { ...choices, ...(options.startAt !== undefined && { startAt: Number(options.startAt) }) };
+}
+
+function ruleOf(expected: string, schema: z.ZodType): Rule {
+  return { expected, accepts: (value) => schema.safeParse(value).success };
+}

@@ -1,0 +1,144 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { load } from "../../api/index.ts";
+import { idemproof } from "../../dev/testing/command.ts";
+import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
+import { loadSchema } from "../../report/load-report.ts";
+
+const SERVER = join(import.meta.dirname, "..", "..", "dev", "testing", "limited-server.js");
+const directory = await mkdtemp(join(tmpdir(), "idemproof-load-"));
+afterAll(() => rm(directory, { recursive: true, force: true }));
+let count = 0;
+
+/** A service that completes 40 orders a second. */
+function targetWith(env: Record<string, string> = {}, others = {}): Promise<string> {
+  const request = { method: "POST", path: "/orders", body: { amount: 1, reference: "${operation}" } };
+  return writeTargetFolder(join(directory, String(++count)), {
+    start: { command: `exec ${process.execPath} ${SERVER}`, env: { PORT: "${port}", SLOTS: "2", ...env } },
+    operations: { create: { request, success: [201], outcome: ["/amount"], baseline: { path: "/plain" } } },
+    contract: { extends: "neutral", leaseMs: 1_000, mismatch: [422], inFlight: { answers: [409] } },
+    ...others,
+  });
+}
+
+/** A busy machine may make the generator late, and these tests are not about that. */
+async function loaded(target: string, args: string) {
+  const reports = join(target, "reports");
+  const ran = await idemproof(["load", target, ...args.split(" "), "--lateness", "60s", "--report-dir", reports]);
+  const text = await readFile(join(reports, "load.json"), "utf8").catch(() => expect.fail(ran.stderr));
+  const report = loadSchema.parse(JSON.parse(text));
+  return { ...ran, reports, report, violated: report.violations.map(({ invariant }) => invariant) };
+}
+
+const OVERLOAD = "--rate 80 --duration 3 --timeout 500";
+
+describe.concurrent("a load", { timeout: 240_000 }, () => {
+  test("finds the capacity, goes beyond it, and sees the service recover", async () => {
+    const { code, report } = await loaded(
+      await targetWith({ SHEDS: "yes", SLOTS: "8", WORK_MS: "200" }),
+      "--duration 6",
+    );
+    expect(report).toMatchObject({ result: "pass", disruptions: [{ id: "overload", recovery: "recovered" }] });
+    expect(code).toBe(0);
+    // A pause of the machine can only lower the rate.
+    expect(report.figures.offeredRate).toBeLessThan(46);
+    expect(report.figures.offeredRate).toBeGreaterThan(20);
+  });
+
+  test.each([{ SHEDS: "yes" }, {}])("passes a correct service under overload (%o)", async (env) => {
+    const { code, report, stdout } = await loaded(await targetWith(env), OVERLOAD);
+    expect(report).toMatchObject({ result: "pass", held: null, total: { operations: 240 } });
+    expect(report.total.shed).toBeGreaterThan(50);
+    expect(report.total.requests).toBeGreaterThan(300);
+    expect(stdout).toMatch(/^Completed \d+ of 80 operations\/s .* No duplicate in 2\d\d operations\./);
+    expect(code).toBe(0);
+  });
+
+  test("exits with 4 if shed load misses a threshold", async () => {
+    expect((await loaded(await targetWith({ SHEDS: "yes" }), `${OVERLOAD} --threshold shed<5%`)).code).toBe(4);
+  });
+
+  test("fails a service that duplicates only under overload, with evidence that check judges alike", async () => {
+    expect((await loaded(await targetWith({ DEFECT: "lease-ends" }), "--rate 5 --duration 2")).code).toBe(0);
+    const { code, report, reports } = await loaded(await targetWith({ DEFECT: "lease-ends" }), OVERLOAD);
+    const { history, page, harm } = report.violations[0] ?? {};
+    expect([code, harm]).toEqual([1, "twice"]);
+    expect(report.headline[1]).toMatch(
+      /^\d+ of \d+ operations took effect more than once, first at 80 operations\/s\.$/,
+    );
+    expect(await readFile(join(reports, "load.html"), "utf8")).toContain(`href="${page}"`);
+    expect((await idemproof(["check", join(reports, history ?? "")])).code).toBe(1);
+  });
+
+  test.each([
+    ["loses-shed", "acknowledged-effect-exists"],
+    ["keeps-claim", "every-key-resolves"],
+    ["doubles-late", "at-most-one-effect"],
+  ])("fails the defect %s by %s", async (DEFECT, invariant) => {
+    const { code, violated } = await loaded(await targetWith({ SHEDS: "yes", DEFECT }), OVERLOAD);
+    expect([code, violated]).toEqual([1, [invariant]]);
+  });
+
+  test("does not take one page of the effects for lost operations", async () => {
+    const { code, report } = await loaded(await targetWith({ SLOTS: "50", DEFECT: "one-page" }), OVERLOAD);
+    expect([code, report.reasons]).toEqual([3, [expect.stringContaining("only a part of them")]]);
+  });
+
+  test("does not accuse a service whose queue is longer than its retention", async () => {
+    const contract = { extends: "neutral", retentionMs: 2_000, inFlight: { answers: [409] } };
+    const target = await targetWith({ DEFECT: "lease-ends", SLOTS: "1", WORK_MS: "700" }, { contract });
+    const { code, report } = await loaded(target, "--stages 1s:8 --timeout 100 --mix duplicates=0");
+    expect([code, report.reasons]).toEqual([3, [expect.stringContaining("longer than the retention")]]);
+  });
+
+  test.each([{}, { DEFECT: "closes" }])("compares keys with the baseline over autocannon (%o)", async (env) => {
+    const { code, report } = await loaded(await targetWith(env), "--connections 4 --duration 2");
+    expect([code, report.reasons]).toEqual([0, []]);
+    expect(report.peak?.withKeys).toBeLessThan(45);
+    expect(report.peak?.withoutKeys).toBeGreaterThan(45);
+  });
+
+  test("finds a kill that loses the keys, and measures the recovery", async () => {
+    const { code, report } = await loaded(await targetWith(), "--rate 20 --duration 12 --fault kill-replica");
+    expect(report.disruptions[0]).toMatchObject({ id: "kill-replica", recovery: "recovered" });
+    expect(code).not.toBe(0);
+  });
+
+  test("reports what ran after Ctrl-C", async () => {
+    const target = await targetWith();
+    const args = ["load", target, "--rate", "20", "--duration", "1h", "--verbose", "--report-dir", target];
+    const child = spawn(process.execPath, [join(import.meta.dirname, "..", "main.js"), ...args]);
+    child.stdout.resume();
+    child.stderr.on("data", (text) => /^[2-9] s .* p99 .* errors/m.test(text) && !child.killed && child.kill("SIGINT"));
+    expect(await once(child, "close")).toEqual([130, null]);
+    const report = JSON.parse(await readFile(join(target, "load.json"), "utf8"));
+    expect(report).toMatchObject({ result: "inconclusive", ending: "interrupted", judged: { gaps: [] } });
+    expect(report.judged.operations).toBeGreaterThan(20);
+  });
+
+  test("runs through the API", async () => {
+    const target = await targetWith();
+    const stages = [
+      { durationMs: 1_000, rate: 10 },
+      { durationMs: 1_000, rate: 30 },
+    ];
+    const report = await load(target, { stages, latenessMs: 60_000, cwd: target });
+    expect(report).toMatchObject({ passed: true, total: { operations: 30 } });
+    await expect(load(target, { faults: ["kill"] })).rejects.toThrow("kill-replica");
+  });
+});
+
+test("the reference passes a load with every fault", { timeout: 240_000, tags: ["toxiproxy"] }, async () => {
+  const reports = join(directory, "reference");
+  const args = "load --rate 30 --duration 40 --timeout 1s --faults --seed 1 --lateness 60s --json --report-dir".split(
+    " ",
+  );
+  const report = JSON.parse((await idemproof([...args, reports])).stdout);
+  expect(report).toMatchObject({ result: "pass", reasons: [] });
+  expect(report.disruptions.length).toBeGreaterThan(2);
+  expect(report.total.errors).toBeGreaterThan(0);
+});

@@ -1,0 +1,49 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { highestRate } from "./rate-search.ts";
+import { stepsOf } from "./stages.ts";
+
+describe("the search", () => {
+  test("ends at most 5 % below the capacity, also if any one trial fails by chance", () =>
+    fc.assert(
+      fc.asyncProperty(
+        fc.integer({ min: 2, max: 50_000 }),
+        fc.integer({ min: 1, max: 20 }),
+        async (capacity, unlucky) => {
+          let count = 0;
+          const found = await highestRate(async (rate, kind) => {
+            count += 1;
+            return rate <= capacity && (count !== unlucky || kind === "confirm") ? "held" : "failed";
+          });
+          expect(found).toBeLessThanOrEqual(capacity);
+          expect(found).toBeGreaterThan(capacity * 0.95);
+        },
+      ),
+      { seed: 1, numRuns: 300 },
+    ));
+
+  test("lowers a rate that only short trials hold, as with a token bucket", async () => {
+    const found = await highestRate(async (rate, kind) =>
+      rate <= (kind === "confirm" ? 100 : 125) ? "held" : "failed",
+    );
+    expect(found).toBeGreaterThan(95);
+    expect(found).toBeLessThanOrEqual(100);
+  });
+
+  test("finds nothing if no rate holds", async () => expect(await highestRate(async () => "failed")).toBeNull());
+});
+
+test("the first stage is flat, a later one ramps, and one without time jumps", () => {
+  const stages = [
+    { durationMs: 2_000, rate: 100 },
+    { durationMs: 6_000, rate: 300 },
+    { durationMs: 0, rate: 50 },
+    { durationMs: 1_000, rate: 50 },
+  ];
+  expect(stepsOf(stages, 0).map(({ from, rates }) => [from / 1_000_000, ...rates])).toEqual([
+    [0, 100, 100],
+    [2, 100, 200],
+    [5, 200, 300],
+    [8, 50, 50],
+  ]);
+});
