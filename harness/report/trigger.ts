@@ -1,7 +1,16 @@
 /** The conditions that trigger a defect. */
 
 /** The most common one first. */
-export const TRIGGERS = ["plain", "concurrent", "error", "other-request", "crash", "stall", "store-loss"] as const;
+export const TRIGGERS = [
+  "plain",
+  "concurrent",
+  "error",
+  "other-request",
+  "crash",
+  "stall",
+  "store-loss",
+  "load",
+] as const;
 
 export type Trigger = (typeof TRIGGERS)[number];
 
@@ -13,4 +22,5 @@ export const TRIGGER_WORDS: Readonly<Record<Trigger, string>> = {
   crash: "a process that crashes or restarts",
   stall: "a request that stalls",
   "store-loss": "a store that evicts, restarts, or fails over",
+  load: "many requests at once, no injected fault",
 };

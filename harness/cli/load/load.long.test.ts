@@ -70,7 +70,7 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     expect(report.headline[1]).toMatch(
       /^\d+ of \d+ operations took effect more than once, first at 80 operations\/s\.$/,
     );
-    expect(await readFile(join(reports, "load.html"), "utf8")).toContain(`href="${page}"`);
+    expect(await readFile(join(reports, "load.html"), "utf8")).toContain(`href="./${page}"`);
     expect((await idemproof(["check", join(reports, history ?? "")])).code).toBe(1);
   });
 

@@ -3,6 +3,7 @@
  */
 import { isRejected } from "../../judge/evidence/responses.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
+import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
 import { hasOtherCredential, hasUnknownOutcome, isInvalid, isSameRequest, overlap } from "./attempts.ts";
 import { executions, freshSuccesses } from "./executions.ts";
@@ -37,6 +38,7 @@ export function possibleExecutions(incident: Incident): readonly Recorded[] {
 export function triggerOf(incident: Incident, shown: readonly Recorded[], faults: readonly FaultWindow[]): Trigger {
   const ofFault = TRIGGERS.findLast((trigger) => faults.some((fault) => triggerOfFault(fault) === trigger));
   if (ofFault !== undefined) return ofFault;
+  if (isUnderLoad(incident.history.scenario)) return "load";
   const [first = incident.first] = shown;
   const { attempt, outcome } = incident.first;
   if (attempt.condition === "fails" || (outcome.kind === "indeterminate" && outcome.reason === "aborted"))

@@ -39,6 +39,7 @@ import {
   refusalLeavesNothing,
   repeatSafeWrite,
 } from "./interruptions.ts";
+import { keepKeysUnderOverload } from "./overload.ts";
 import { countOnce, markReplays, parkPoisonMessages, requireAKey, sendRetryAfter, validateKeys } from "./promises.ts";
 import { askTheProvider, confirmOnlyCharges, stableProviderKey, storeTheDecline } from "./provider.ts";
 import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
@@ -52,6 +53,7 @@ import {
 import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
 
 const DUPLICATED = [
+  keepKeysUnderOverload,
   refusalLeavesNothing,
   repeatSafeWrite,
   stripInternalHeaders,
