@@ -1,9 +1,8 @@
 /** What the judge may conclude from a load, in which the service may be slow, fail, and keep long queues. */
-import type { History, Recorded } from "../model/run/history.ts";
+import type { History } from "../model/run/history.ts";
 import { type Invariant, type InvariantId, type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { isSuccess } from "./evidence/responses.ts";
 
 /** No amount of traffic excuses these. `every-key-resolves` looks only at the retries after the load. */
 const AT_ANY_LOAD: readonly string[] = [
@@ -36,8 +35,9 @@ export function withoutLateExecutions(history: History, verdict: Verdict): Verdi
   const byKey = new Map(history.groups.map(({ key, attempts }) => [key, attempts]));
   const mayBeLate = ({ harm, key }: Violation): boolean => {
     const attempts = harm === "twice" ? (byKey.get(key ?? "") ?? []) : [];
-    const forgottenAt = (attempts[0]?.invokedAt ?? 0) + retentionMs * 1000;
-    return attempts.some((one) => one.outcome.kind === "indeterminate" && !isDoneBy(history, one, forgottenAt));
+    const [first] = attempts;
+    if (first === undefined || attempts.every(({ outcome }) => outcome.kind !== "indeterminate")) return false;
+    return seenTwiceAt(history, first.attempt.reference) >= first.invokedAt + retentionMs * 1000;
   };
   const certain = verdict.violations.filter((one) => !mayBeLate(one));
   if (certain.length > 0) return verdictOf(verdict.checked, certain, "");
@@ -47,15 +47,8 @@ export function withoutLateExecutions(history: History, verdict: Verdict): Verdi
   };
 }
 
-/** The replica has served a new operation that joined its queue later. */
-function isDoneBy(history: History, abandoned: Recorded, time: Micros): boolean {
-  if ((history.lastReadAt ?? Infinity) < time) return true;
-  return history.operations.some(
-    ({ attempts: [first] }) =>
-      first !== undefined &&
-      first.attempt.replica === abandoned.attempt.replica &&
-      first.invokedAt > abandoned.invokedAt &&
-      first.completedAt < time &&
-      isSuccess(history, first),
-  );
+/** Later successes do not show when a request ran: a connection can wait to be accepted while older ones are served. */
+function seenTwiceAt({ observations, lastReadAt }: History, marker: string): Micros {
+  const earlier = observations.find(({ effects }) => (effects?.get(marker)?.length ?? 0) > 1);
+  return earlier?.at ?? lastReadAt ?? Infinity;
 }

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import type { Event, GroundTruthReader, StageName } from "../../model/run/event.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
+import { effectsByReference } from "../../recording/ground-truth.ts";
 import { historyOfWindow } from "../traffic/windows.ts";
 import type { Findings } from "./findings.ts";
 import { verdictOfWindow } from "./window-verdict.ts";
@@ -25,6 +26,8 @@ export class JudgedWindow {
   rows = 0;
   readonly #path: string;
   #digest = "";
+  /** The first reading with duplicates, cut down to them. Its time shows that they came within the retention. */
+  #duplicates: readonly Event[] = [];
 
   private constructor(number: number, path: string, bytes: number, closedAt: Micros) {
     this.number = number;
@@ -47,6 +50,7 @@ export class JudgedWindow {
     const digest = digestOf(reading);
     if (digest === this.#digest) return false;
     const end: readonly Event[] = [
+      ...this.#duplicates,
       { type: "scenario", at, id: LOAD_SCENARIO, state: "finished" },
       { type: "observed", at, scenario: null, stage, books: reading },
       { type: "ended", at, ending: "done", message: null, clockSetMs },
@@ -54,6 +58,11 @@ export class JudgedWindow {
     await truncate(this.#path, this.bytes);
     await appendFile(this.#path, end.map((event) => `${JSON.stringify(event)}\n`).join(""));
     this.verdict = await verdictOfWindow(this.#path, historyOfWindow(this.number));
+    if (this.verdict.duplicated > 0 && this.#duplicates.length === 0) {
+      const effects = [...effectsByReference(reading.effects ?? []).values()].filter(({ length }) => length > 1).flat();
+      const books = { effects, records: null, quiet: false, failure: null };
+      this.#duplicates = [{ type: "observed", at, scenario: LOAD_SCENARIO, books }];
+    }
     this.#digest = digest;
     this.rows = rowsIn(reading);
     return true;
