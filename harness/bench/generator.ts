@@ -2,8 +2,9 @@
  * Sends the requests of a schedule, each at its time, and records them like any other attempt. A latency lasts from the
  * planned start of a request to the end of its response.
  */
+
+import { isShed } from "../model/run/shed-load.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
-import { SHED_STATUSES } from "../report/bench-shed.ts";
 import type { Start } from "./key-holders.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { type ClassMeasurement, measure, newHistogram } from "./measurements.ts";
@@ -170,9 +171,4 @@ function count(measurement: ClassMeasurement, block: number, result: Result): vo
     }
   }
   measure(measurement, block, intended, latency);
-}
-
-function isShed(outcome: Outcome): boolean {
-  if (outcome.kind === "responded") return SHED_STATUSES.includes(outcome.status);
-  return outcome.kind === "indeterminate" && outcome.reason === "timeout";
 }

@@ -4,9 +4,10 @@ import type { VNode } from "preact";
 import type { BenchClass } from "../../bench-class.ts";
 import type { BenchPoint, BenchTarget } from "../../bench-report.ts";
 import { measuredIn, millis, signed } from "../bench-words.ts";
+import { rateText } from "../load-words.ts";
 import { classIn, containsZero, microsText } from "./bench-headline.ts";
 import { Chart, type Line, valuesIn } from "./chart.tsx";
-import { type Axis, largest, latencyAxis, linearAxis, rateText, timeAxis } from "./chart-axis.ts";
+import { type Axis, largest, latencyAxis, linearAxis, timeAxis } from "./chart-axis.ts";
 import { endOf, Hover, pointsOf } from "./chart-slices.tsx";
 
 const LOOKS: Readonly<Record<BenchClass, Omit<Line, "points">>> = {

@@ -3,7 +3,8 @@ import type { BenchClass } from "../../bench-class.ts";
 import type { BenchReport, BenchTarget, ClassReport, Estimated } from "../../bench-report.ts";
 import { isDistortedByShed, percentText, shedIn, shedShareOf } from "../../bench-shed.ts";
 import { counted } from "../counted.ts";
-import { durationText, rateText } from "./chart-axis.ts";
+import { rateText } from "../load-words.ts";
+import { durationText } from "./chart-axis.ts";
 
 export function classIn({ classes }: BenchTarget, name: BenchClass): ClassReport | undefined {
   return classes.find((one) => one.class === name && one.left === null);

@@ -1,5 +1,6 @@
 /** The axes of a chart: their range, their ticks, and the text of each tick. */
 import { scaleLinear, scaleLog } from "d3-scale";
+import { rateText } from "../load-words.ts";
 
 export interface Axis {
   readonly min: number;
@@ -69,15 +70,8 @@ export function clockText(ms: number): string {
   return parts.flatMap(([count, unit]) => (count === 0 ? [] : [`${count} ${unit}`])).join(" ");
 }
 
-const RATE_FORMAT = new Intl.NumberFormat("en-US", { maximumFractionDigits: 1 });
-
-/** `0.5`, `12`, `1,250` */
-export function rateText(rate: number): string {
-  return RATE_FORMAT.format(rate < 10 ? rate : Math.round(rate));
-}
-
 function shortCount(count: number): string {
-  return count >= 10_000 ? `${count / 1000}k` : rateText(count);
+  return count >= 10_000 ? `${count / 1000}k` : count < 10 ? String(count) : rateText(count);
 }
 
 export function largest(values: readonly number[]): number {

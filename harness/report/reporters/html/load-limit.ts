@@ -7,7 +7,7 @@ export interface Limit {
   readonly held: LoadStep | null;
   /** The lowest rate above `held` that the service did not hold. */
   readonly broken: LoadStep | null;
-  /** Instead of `broken`: the generator fell behind at this rate, before the service broke. */
+  /** Instead of `broken`: the generator fell behind at this rate. */
   readonly late: LoadStep | null;
 }
 
@@ -21,17 +21,21 @@ export function rateSteps({ steps, disruptions }: LoadReport): LoadStep[] {
     .sort((one, other) => one.offeredRate - other.offeredRate);
 }
 
-export function isLate({ lateMicros }: LoadStep, { load }: LoadReport): boolean {
-  return lateMicros > load.lateMicrosMax;
+export function isLate({ lateMicros, notStarted }: LoadStep, { load }: LoadReport): boolean {
+  return lateMicros > load.lateMicrosMax || notStarted > 0;
 }
 
+/** It must agree with the headline on when the generator is the limit. */
 export function limitOf(report: LoadReport): Limit {
-  const held = report.held === null ? null : (report.steps[report.held] ?? null);
-  const beyond = rateSteps(report).filter((step) => !step.isHeld && step.offeredRate > (held?.offeredRate ?? 0));
-  // The last step of an interrupted load is too short to tell.
-  const cut = report.ending === "done" ? undefined : report.steps.at(-1);
-  const first = beyond.find((step) => step !== cut) ?? null;
-  if (first === null) return { held, broken: null, late: null };
-  const isGenerator = isLate(first, report) || report.generatorFailure !== null;
-  return { held, broken: isGenerator ? null : first, late: isGenerator ? first : null };
+  const { steps, load, ending, generatorFailure } = report;
+  const held = steps[report.held ?? -1] ?? null;
+  // The last step of a load that ended early is too short to tell.
+  const cut = ending === "done" ? undefined : steps.at(-1);
+  const nearest = rateSteps(report)
+    .filter((step) => !step.isHeld && step !== cut && step.offeredRate > (held?.offeredRate ?? 0))
+    .slice(0, 2);
+  const broken = nearest.find((step) => !isLate(step, report)) ?? null;
+  const lateInSearch = broken === null ? nearest[0] : undefined;
+  const late = (load.mode === "search" ? lateInSearch : steps.find((step) => isLate(step, report))) ?? null;
+  return { held, broken: late === null && generatorFailure === null ? broken : null, late };
 }

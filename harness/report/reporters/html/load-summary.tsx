@@ -1,10 +1,10 @@
 /** The text of the first screen: at which rate the service breaks, and whether it does harm. */
 import type { VNode } from "preact";
-import { percentText } from "../../bench-shed.ts";
 import type { LoadReport, LoadStep } from "../../load-report.ts";
 import { countOf } from "../bench-words.ts";
 import { counted } from "../counted.ts";
-import { clockText, largest, rateText } from "./chart-axis.ts";
+import { percentText, rateText } from "../load-words.ts";
+import { clockText, largest } from "./chart-axis.ts";
 import { limitOf } from "./load-limit.ts";
 import { latencyText, perSecond, recoveryText, shareText } from "./load-texts.ts";
 import { Facts } from "./page-parts.tsx";
@@ -39,12 +39,9 @@ function Break({ report }: { report: LoadReport }): VNode | null {
       </>
     );
   }
-  if (late !== null) {
-    return (
-      <>{`The load generator fell behind at ${perSecond(late.offeredRate)}, so the limit of the service is unknown.`}</>
-    );
-  }
-  if (held === null) return null;
+  if (late !== null)
+    return <>{`The load generator fell behind at ${perSecond(late.offeredRate)}. The figures are not reliable.`}</>;
+  if (held === null || report.generatorFailure !== null) return null;
   if (report.load.mode === "search") return <>No higher rate was measured, so the limit may be higher.</>;
   return (
     <>
@@ -68,7 +65,7 @@ function Peak({ report: { peak, load } }: { report: LoadReport }): VNode {
   if (peak === null || peak.withoutKeys === 0) {
     return <>{`A closed loop over ${connections} waits for each response, so it does not overload the service.`}</>;
   }
-  const share = percentText(Number((peak.withKeys / peak.withoutKeys).toFixed(2)));
+  const share = percentText(peak.withKeys / peak.withoutKeys);
   return (
     <>
       With keys, the service reached <strong>{share}</strong>
@@ -97,10 +94,12 @@ function FirstViolation({ report: { violations, timeline, disruptions, load } }:
 
 function KeyFigures({ report }: { report: LoadReport }): VNode {
   const { judged, total, thresholds } = report;
-  const { held, broken } = limitOf(report);
+  const { held, broken, late } = limitOf(report);
   const met = thresholds.filter(({ result }) => result === "met").length;
   const tone = judged.duplicated > 0 ? "harm" : judged.gaps.length === 0 && judged.operations > 0 ? "held" : "";
-  const unknown = held !== null && report.load.mode !== "connections" && "not reached";
+  const unknown =
+    report.load.mode !== "connections" &&
+    (held !== null && late === null && report.generatorFailure === null ? "not reached" : "unknown");
   return (
     <dl class="count plain">
       <Facts

@@ -1,8 +1,8 @@
 /** Figures of a load as the page shows them. */
-import { percentText } from "../../bench-shed.ts";
 import type { Disruption, LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
 import { NOTHING } from "../bench-words.ts";
-import { clockText, durationText, rateText } from "./chart-axis.ts";
+import { percentText, rateText, timeText } from "../load-words.ts";
+import { clockText } from "./chart-axis.ts";
 
 export const STEP_NAMES: Readonly<Record<LoadStep["kind"], string>> = {
   rate: "rate",
@@ -24,7 +24,7 @@ export function latencyMs({ latencyMicros }: LoadFigures, percentile: Percentile
 
 export function latencyText(figures: LoadFigures, percentile: Percentile): string {
   const ms = latencyMs(figures, percentile);
-  return ms === null ? NOTHING : durationText(ms);
+  return ms === null ? NOTHING : timeText(ms * 1000);
 }
 
 export function shareText(figures: LoadFigures, count: "shed" | "errors"): string {

@@ -1,8 +1,9 @@
 /** Latency against throughput, which shows where a service breaks, and the peaks of a closed loop. */
 import type { VNode } from "preact";
 import type { LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
+import { rateText } from "../load-words.ts";
 import { Chart, type Frame, inside } from "./chart.tsx";
-import { clockText, latencyAxis, linearAxis, rateText } from "./chart-axis.ts";
+import { clockText, latencyAxis, linearAxis } from "./chart-axis.ts";
 import { limitOf, rateSteps } from "./load-limit.ts";
 import { HarmMark } from "./load-marks.tsx";
 import { latencyMs, latencyText, perSecond } from "./load-texts.ts";
@@ -100,19 +101,22 @@ const BAR_WIDTH = 398;
 
 export function PeakChart({ report: { peak, steps } }: { report: LoadReport }): VNode | null {
   if (peak === null) return null;
+  // The baseline runs twice, before and after the keys.
+  const p99In = (kind: LoadStep["kind"]): string =>
+    steps.flatMap((step) => (step.kind === kind ? [latencyText(step, "p99")] : [])).join(", ");
   const rows = [
-    { name: "with keys", rate: peak.withKeys, step: steps.find(({ kind }) => kind === "with-keys") },
-    { name: "without keys", rate: peak.withoutKeys, step: steps.find(({ kind }) => kind === "without-keys") },
+    { name: "with keys", rate: peak.withKeys, p99: p99In("with-keys") },
+    { name: "without keys", rate: peak.withoutKeys, p99: p99In("without-keys") },
   ];
   const most = Math.max(1, peak.withKeys, peak.withoutKeys);
   return (
     <svg class="pic small peak" viewBox="0 0 400 104" role="img">
       <title>{rows.map(({ name, rate }) => `${perSecond(rate)} ${name}`).join(", ")}</title>
-      {rows.map(({ name, rate, step }, index) => (
+      {rows.map(({ name, rate, p99 }, index) => (
         <g key={name} transform={`translate(1 ${index * 52})`}>
           <text y={15} class="b">{`${perSecond(rate)} ${name}`}</text>
           <text x={BAR_WIDTH} y={15} class="s" text-anchor="end">
-            {step && `p99 ${latencyText(step, "p99")}`}
+            {`p99 ${p99}`}
           </text>
           <rect class={index === 0 ? "dot" : "part"} y={23} width={Math.round((rate / most) * BAR_WIDTH)} height={18} />
         </g>

@@ -2,8 +2,9 @@
 import type { VNode } from "preact";
 import type { LoadPoint, LoadReport } from "../../load-report.ts";
 import { counted } from "../counted.ts";
+import { rateText } from "../load-words.ts";
 import { Chart, type ChartProps, type Frame, type Line, valuesIn } from "./chart.tsx";
-import { latencyAxis, linearAxis, rateText, timeAxis } from "./chart-axis.ts";
+import { latencyAxis, linearAxis, timeAxis } from "./chart-axis.ts";
 import { endOf, Hover, pointsOf } from "./chart-slices.tsx";
 import { limitOf } from "./load-limit.ts";
 import { Bands, headroomOf, TopMarks } from "./load-marks.tsx";

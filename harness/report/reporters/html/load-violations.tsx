@@ -28,7 +28,7 @@ export function LoadViolations({ report }: { report: LoadReport }): VNode | null
 
 function Violation({ violation, number }: { violation: LoadViolation; number: number }): VNode {
   const { invariant, statement, count, atMs, message, expected, actual, key, history, page } = violation;
-  const example = count === 1 ? "It came" : "This is the first. It came";
+  const example = count === 1 ? "It came" : "This example came";
   return (
     <article class="violation">
       <h3>{sentence(message)}</h3>
