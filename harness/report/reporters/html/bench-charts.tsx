@@ -94,7 +94,7 @@ export function OverheadChart({ target }: { target: BenchTarget }): VNode {
 export function BenchRateChart({ timeline }: { timeline: readonly BenchPoint[] }): VNode {
   const lines: Line[] = [
     { label: "achieved", look: "filled", points: pointsOf(timeline, ({ achieved }) => achieved) },
-    { label: "offered", look: "dashed", points: pointsOf(timeline, ({ offered }) => offered) },
+    { label: "offered", look: "offered", points: pointsOf(timeline, ({ offered }) => offered) },
   ];
   if (timeline.some(({ shed }) => shed > 0)) {
     lines.push({ label: "shed", look: "shed", points: pointsOf(timeline, ({ shed }) => shed) });

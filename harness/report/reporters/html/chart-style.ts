@@ -17,16 +17,20 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .curve.light { stroke-width: 1.25; }
 .curve.dotted { stroke-width: 1.5; stroke-dasharray: 0.5 4; }
 .curve.plain { stroke: var(--soft); stroke-width: 1.25; }
-.curve.dashed { stroke: var(--soft); stroke-width: 1.5; stroke-dasharray: 5 4; stroke-linecap: butt; }
+.curve.dashed, .curve.offered { stroke: var(--soft); stroke-width: 1.5; stroke-dasharray: 5 4; stroke-linecap: butt; }
 .curve.shed { stroke: var(--fault); stroke-width: 1.5; }
-.area { fill: var(--work-tint); }
+.curve.offered { stroke-dasharray: 4 2; }
+.area { fill: color-mix(in srgb, var(--work) 24%, var(--bg)); }
+.shortfall { fill: var(--soft); fill-opacity: 0.13; }
 .band.fault { fill: var(--fault); fill-opacity: 0.13; }
 .band.harmed { fill: var(--harm); fill-opacity: 0.11; }
 .fault-ticks { stroke: var(--fault); }
 .level { fill: none; stroke: var(--held); stroke-width: 1.25; }
 .held-dot { fill: var(--held); stroke: var(--bg); }
 .speck { fill: var(--work); fill-opacity: 0.55; }
+h1.result { font-size: 27px; line-height: 33px; text-wrap: pretty; }
 h1.result span { display: block; }
+h1.result + p { max-width: none; }
 .count.totals { gap: 2px 24px; justify-content: start; }
 .whisker { fill: none; stroke: var(--work); stroke-width: 2; }
 .dot { fill: var(--work); stroke: var(--work); }
@@ -43,6 +47,7 @@ h1.result span { display: block; }
 .naive { stroke: var(--ink); stroke-width: 2; }
 .stack { max-width: 780px; margin-top: 16px; }
 .notes { margin-top: 12px; color: var(--soft); overflow-wrap: anywhere; }
+.notes li + li { margin-top: 4px; }
 .warn { color: var(--fault); }
 td.n { white-space: nowrap; }
 td strong { font-weight: 620; }
@@ -57,9 +62,12 @@ h1 { -webkit-line-clamp: 6; }
 .next.charts, .next.half { grid-template-columns: minmax(0, 1fr); }
 .pic.small { max-width: 460px; }
 }
+@media (max-width: 760px) {
+h1.result { font-size: 23px; line-height: 28px; }
+}
 @media (forced-colors: active) {
 .curve, .whisker, .zero, .open, .naive, .level { stroke: CanvasText !important; }
 .dot, .speck, .held-dot { fill: CanvasText; }
-.area { fill: none; }
+.area, .shortfall { fill: none; }
 }
 `;

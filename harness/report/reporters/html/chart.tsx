@@ -9,7 +9,7 @@ export type Point = readonly [x: number, y: number | null];
 
 export interface Line {
   readonly label: string;
-  readonly look: "strong" | "filled" | "light" | "dotted" | "plain" | "dashed" | "shed";
+  readonly look: "strong" | "filled" | "light" | "dotted" | "plain" | "dashed" | "offered" | "shed";
   readonly points: readonly Point[];
 }
 
@@ -51,6 +51,7 @@ const LABEL_CLASSES = {
   dotted: "s w",
   plain: "s",
   dashed: "s",
+  offered: "s",
   shed: "s f",
 };
 
@@ -76,8 +77,9 @@ function Drawing(props: ChartProps & { readonly isNarrow: boolean }): VNode {
   return (
     <svg class={isNarrow ? "pic narrow" : "pic wide-pic"} viewBox={`0 0 ${width} ${height}`} role="img">
       <title>{props.label}</title>
-      {lines.map(({ look, points }) => look === "filled" && <path class="area" d={filling(points) ?? ""} />)}
       {props.behind?.(frame)}
+      {lines.map(({ look, points }) => look === "offered" && <path class="shortfall" d={filling(points) ?? ""} />)}
+      {lines.map(({ look, points }) => look === "filled" && <path class="area" d={filling(points) ?? ""} />)}
       <Grid x={props.x} y={props.y} frame={frame} width={width} />
       {lines.map(({ label, look, points }) => (
         <path key={label} class={`curve ${look}`} d={curve(points) ?? ""} />

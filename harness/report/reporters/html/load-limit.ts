@@ -1,7 +1,8 @@
 /** Finds the rate at which the service broke. Faults and a late generator say nothing about that rate. */
 import type { LoadReport, LoadStep } from "../../load-report.ts";
 
-const RATE_KINDS: readonly LoadStep["kind"][] = ["rate", "search", "confirm", "overload"];
+/** The steps that test whether the service holds a rate. */
+export const RATE_KINDS: readonly LoadStep["kind"][] = ["rate", "search", "confirm", "overload"];
 
 export interface Limit {
   readonly held: LoadStep | null;

@@ -50,8 +50,8 @@ test("without ground truth, the page does not count zero duplicates", () => {
   expect(textOf({ ...search, judged: { ...search.judged, hasGroundTruth: false } })).toContain("Duplicatesnot checked");
 });
 
-test("a failure has its time, its rate, its requests, and its commands", () => {
-  for (const words of ["came after 42.3 s, with 1,700/s offered", "load#2", "idemproof check", failed.command]) {
+test("a failure has its time, its requests, and its commands", () => {
+  for (const words of ["came after 42.3 s, during the overload", "load#2", "idemproof check", failed.command]) {
     expect(textOf(failed)).toContain(words);
   }
 });

@@ -1,13 +1,13 @@
 /** The tables of load.html: thresholds, recoveries, steps, shards, and totals. */
 import type { VNode } from "preact";
 import type { LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
-import { countOf } from "../bench-words.ts";
+import { countOf, NOTHING } from "../bench-words.ts";
 import { counted } from "../counted.ts";
 import { rateText } from "../load-words.ts";
 import { clockText, durationText } from "./chart-axis.ts";
-import { isLate } from "./load-limit.ts";
+import { isLate, RATE_KINDS } from "./load-limit.ts";
+import { hasViolation } from "./load-slices.ts";
 import { latencyText, recoveryText, STEP_NAMES, shareText } from "./load-texts.ts";
-import { hasViolation } from "./load-throughput.tsx";
 import { RequestChart } from "./load-time-charts.tsx";
 import { Facts, Figures, ROWS_OPEN_MAX, sentence, ThresholdMark } from "./page-parts.tsx";
 
@@ -96,9 +96,15 @@ export function Steps({ report }: Props): VNode | null {
 
 function StepResult({ step, report }: Props & { step: LoadStep }): VNode {
   const harm = hasViolation(step, report) && <strong class="harm"> · violations</strong>;
-  if (step.kind === "warm-up") return <span class="soft">not counted{harm}</span>;
+  if (!RATE_KINDS.includes(step.kind))
+    return (
+      <span class="soft nowrap">
+        {NOTHING}
+        {harm}
+      </span>
+    );
   const isBest = report.held !== null && step === report.steps[report.held];
-  const failure = step.keepsUp ? "slow or failing" : "did not keep up";
+  const failure = step.keepsUp ? "too slow or too many errors" : "did not keep up";
   const late = `generator ${durationText(step.lateMicros / 1000)} late`;
   const text = step.isHeld ? `held${isLate(step, report) ? `, ${late}` : ""}` : isLate(step, report) ? late : failure;
   const Tag = isBest ? "strong" : "span";

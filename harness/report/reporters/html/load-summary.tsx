@@ -31,11 +31,15 @@ export function Summary({ report }: { report: LoadReport }): VNode {
 function Break({ report }: { report: LoadReport }): VNode | null {
   const { held, broken, late } = limitOf(report);
   if (broken !== null) {
+    const briefly = largest(
+      report.steps.filter(({ kind, isHeld }) => kind === "search" && isHeld).map((step) => step.offeredRate),
+    );
     return (
       <>
         {held === null ? "It did not hold " : "It broke at "}
         <strong>{`${rateText(broken.offeredRate)} operations/s`}</strong>
         {`: ${symptomsOf(broken)}.`}
+        {briefly > broken.offeredRate && ` Short trials held up to ${perSecond(briefly)}.`}
       </>
     );
   }
@@ -74,20 +78,18 @@ function Peak({ report: { peak, load } }: { report: LoadReport }): VNode {
   );
 }
 
-function FirstViolation({ report: { violations, timeline, disruptions, load } }: { report: LoadReport }): VNode | null {
+function FirstViolation({ report: { violations, disruptions } }: { report: LoadReport }): VNode | null {
   const [worst] = violations;
   if (worst === undefined) return null;
   const { atMs, harm } = worst;
-  const point = timeline.findLast((one) => one.atMs <= atMs);
-  const fault = disruptions.find((one) => one.id !== "overload" && one.atMs <= atMs && atMs <= one.untilMs);
-  const rate = point && load.mode !== "connections" ? `, with ${perSecond(point.offeredRate)} offered` : "";
+  const fault = disruptions.find((one) => one.atMs <= atMs && atMs <= one.untilMs);
+  const during =
+    fault === undefined ? "" : `, during ${fault.id === "overload" ? "the overload" : `a fault (${fault.label})`}`;
   return (
     <>
       {" "}
       <a href="#violations">{harm === "twice" ? "The first duplicate" : "The first violation"}</a>
-      {atMs < 0
-        ? " came before the load."
-        : ` came after ${clockText(atMs)}${rate}${fault ? `, during a fault (${fault.label})` : ""}.`}
+      {atMs < 0 ? " came before the load." : ` came after ${clockText(atMs)}${during}.`}
     </>
   );
 }

@@ -2,12 +2,12 @@
 import type { VNode } from "preact";
 import type { LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
 import { rateText } from "../load-words.ts";
-import { Chart, type Frame, inside } from "./chart.tsx";
+import { Chart, type Frame, inside, type Point } from "./chart.tsx";
 import { clockText, latencyAxis, linearAxis } from "./chart-axis.ts";
 import { limitOf, rateSteps } from "./load-limit.ts";
 import { HarmMark } from "./load-marks.tsx";
+import { hasViolation, wholePoints } from "./load-slices.ts";
 import { latencyMs, latencyText, perSecond } from "./load-texts.ts";
-import { wholePoints } from "./load-time-charts.tsx";
 
 /** With fewer steps there is no curve. Then each point of the timeline is a dot. */
 const STEPS_MIN = 3;
@@ -41,7 +41,7 @@ export function ThroughputChart({ report, height }: { report: LoadReport; height
         labelsWidth={0}
         x={linearAxis(values.map(([rate]) => rate))}
         y={latencyAxis(values.map(([, ms]) => ms))}
-        lines={hasCurve ? [{ label: "p99", look: "light", points: values }] : []}
+        lines={hasCurve ? [{ label: "p99", look: "light", points: curveOf(steps, report) }] : []}
         inFront={dots}
       />
       <p>
@@ -54,15 +54,16 @@ export function ThroughputChart({ report, height }: { report: LoadReport; height
   );
 }
 
-function p99Of(figures: LoadFigures): number {
-  return latencyMs(figures, "p99") ?? 0;
+/** Connects the rates up to the one that was held, and the one that broke. Beyond that, the dots are in no order. */
+function curveOf(steps: readonly LoadStep[], report: LoadReport): Point[] {
+  const { held, broken } = limitOf(report);
+  return steps
+    .filter((step) => step === broken || (step.isHeld && step.offeredRate <= (held?.offeredRate ?? 0)))
+    .map((step) => [step.achievedRate, p99Of(step)]);
 }
 
-export function hasViolation({ atMs, durationMs }: LoadFigures, { timeline }: LoadReport): boolean {
-  return timeline.some((point) => {
-    const middle = point.atMs + point.durationMs / 2;
-    return point.violations > 0 && middle >= atMs && middle < atMs + durationMs;
-  });
+function p99Of(figures: LoadFigures): number {
+  return latencyMs(figures, "p99") ?? 0;
 }
 
 function StepDot({ step, frame: { x, y } }: { step: LoadStep; frame: Frame }): VNode {

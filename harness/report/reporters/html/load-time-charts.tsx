@@ -1,19 +1,20 @@
 /** The charts of a load over time. They have the same time axis, so that a fault or harm lines up in all of them. */
+import { area } from "d3-shape";
 import type { VNode } from "preact";
-import type { LoadPoint, LoadReport } from "../../load-report.ts";
-import { counted } from "../counted.ts";
+import type { LoadFigures, LoadReport } from "../../load-report.ts";
 import { rateText } from "../load-words.ts";
-import { Chart, type ChartProps, type Frame, type Line, valuesIn } from "./chart.tsx";
+import { Chart, type ChartProps, type Frame, type Line, type Point, valuesIn } from "./chart.tsx";
 import { latencyAxis, linearAxis, timeAxis } from "./chart-axis.ts";
-import { endOf, Hover, pointsOf } from "./chart-slices.tsx";
+import { endOf, Hover } from "./chart-slices.tsx";
 import { limitOf } from "./load-limit.ts";
 import { Bands, headroomOf, TopMarks } from "./load-marks.tsx";
+import { linePoints, slicesOf } from "./load-slices.ts";
 import { latencyMs, latencyText, perSecond, shareText } from "./load-texts.ts";
 
 export function RateChart({ report }: { report: LoadReport }): VNode {
   const lines = [lineOf(report, "achieved", "filled", ({ achievedRate }) => achievedRate)];
   if (report.load.mode !== "connections") {
-    lines.push(lineOf(report, "offered", "dashed", ({ offeredRate }) => offeredRate));
+    lines.push(lineOf(report, "offered", "offered", ({ offeredRate }) => offeredRate));
   }
   const headroom = headroomOf(report);
   return (
@@ -28,7 +29,7 @@ export function RateChart({ report }: { report: LoadReport }): VNode {
         <>
           <HeldLine report={report} frame={frame} />
           <TopMarks report={report} frame={frame} />
-          <Hover slices={report.timeline} frame={frame} text={pointText} />
+          <Figures report={report} frame={frame} />
         </>
       )}
     />
@@ -57,12 +58,30 @@ export function LatencyChart({ report }: { report: LoadReport }): VNode {
     lineOf(report, "p50", "plain", (point) => latencyMs(point, "p50")),
   ];
   const label = "Latency at p50, p90, and p99, over time";
-  return <Chart {...shared(report)} label={label} height={160} y={latencyAxis(valuesIn(lines))} lines={lines} />;
+  const behind = (frame: Frame): VNode => (
+    <>
+      <Bands report={report} frame={frame} />
+      <Spread report={report} frame={frame} />
+    </>
+  );
+  const y = latencyAxis(valuesIn(lines));
+  return <Chart {...shared(report)} label={label} height={160} y={y} lines={lines} behind={behind} />;
+}
+
+/** Fills the space between p50 and p99. */
+function Spread({ report, frame: { x, y } }: { report: LoadReport; frame: Frame }): VNode {
+  const lows = linePoints(report, (figures) => latencyMs(figures, "p50"));
+  const shape = area<Point>(
+    ([at]) => x(at),
+    (_, index) => y(lows[index]?.[1] ?? 0),
+    ([, ms]) => y(ms ?? 0),
+  ).defined(([, ms]) => ms !== null);
+  return <path class="area" d={shape(linePoints(report, (figures) => latencyMs(figures, "p99"))) ?? ""} />;
 }
 
 export function RequestChart({ report }: { report: LoadReport }): VNode {
   const { shed, errors } = report.total;
-  const rate = (count: number, { durationMs }: LoadPoint): number => (count * 1000) / Math.max(1, durationMs);
+  const rate = (count: number, { durationMs }: LoadFigures): number => (count * 1000) / Math.max(1, durationMs);
   const lines = [lineOf(report, "requests", "strong", ({ requestRate }) => requestRate)];
   if (shed > 0) lines.push(lineOf(report, "shed", "shed", (point) => rate(point.shed, point)));
   if (errors > shed) {
@@ -77,7 +96,7 @@ function shared(report: LoadReport): Pick<ChartProps, "width" | "x" | "behind" |
     width: 760,
     x: timeAxis(endOf(report.timeline)),
     behind: (frame) => <Bands report={report} frame={frame} />,
-    inFront: (frame) => <Hover slices={report.timeline} frame={frame} text={pointText} />,
+    inFront: (frame) => <Figures report={report} frame={frame} />,
   };
 }
 
@@ -85,19 +104,16 @@ function lineOf(
   report: LoadReport,
   label: string,
   look: Line["look"],
-  read: (point: LoadPoint) => number | null,
+  read: (figures: LoadFigures) => number | null,
 ): Line {
-  return { label, look, points: pointsOf(wholePoints(report), read) };
+  return { label, look, points: linePoints(report, read) };
 }
 
-/** Leaves out a last point that is much shorter than the others, because its rates are noise. */
-export function wholePoints({ timeline }: LoadReport): readonly LoadPoint[] {
-  const fullMs = timeline[0]?.durationMs ?? 0;
-  return timeline.filter(({ durationMs }) => durationMs >= fullMs / 2);
-}
-
-function pointText(point: LoadPoint): string {
-  const rates = `${rateText(point.offeredRate)} offered, ${rateText(point.achievedRate)} achieved`;
-  const harm = point.violations > 0 ? `, ${counted(point.violations, "violation")}` : "";
-  return `${rates}, p99 ${latencyText(point, "p99")}, ${shareText(point, "errors")} errors${harm}`;
+function Figures({ report, frame }: { report: LoadReport; frame: Frame }): VNode {
+  const { trials, points } = slicesOf(report);
+  const text = (figures: LoadFigures): string => {
+    const rates = `${rateText(figures.offeredRate)} offered, ${rateText(figures.achievedRate)} achieved`;
+    return `${rates}, p99 ${latencyText(figures, "p99")}, errors ${shareText(figures, "errors")}`;
+  };
+  return <Hover slices={[...trials, ...points]} frame={frame} text={text} />;
 }

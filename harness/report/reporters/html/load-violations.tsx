@@ -11,9 +11,20 @@ import { Command, Facts, Figures, Notes, sentence } from "./page-parts.tsx";
 const ATTEMPTS_SHOWN_MAX = 12;
 const BAR_WIDTH = 360;
 
+const HARM_TITLES: Readonly<Record<NonNullable<LoadViolation["harm"]>, string>> = {
+  twice: "An operation took effect more than once",
+  lost: "A confirmed operation had no effect",
+  "wrong-answer": "A client got a wrong response",
+  stuck: "A retrying client got no final response in time",
+  "fails-for-good": "Every retry of a valid request failed",
+};
+
 export function LoadViolations({ report }: { report: LoadReport }): VNode | null {
   const { violations, command, reasons } = report;
   if (violations.length === 0) return null;
+  const others = reasons.filter(
+    (reason) => !violations.some(({ invariant }) => reason.startsWith(`${invariant} is violated`)),
+  );
   return (
     <section id="violations">
       <h2>Violations</h2>
@@ -21,17 +32,18 @@ export function LoadViolations({ report }: { report: LoadReport }): VNode | null
         <Violation key={index} violation={violation} number={index + 1} />
       ))}
       <Command id="again" title="Run the same load again" command={command} />
-      <Notes notes={reasons.map(sentence)} />
+      {others.length > 0 && <h3 class="after">Other findings</h3>}
+      <Notes notes={others} />
     </section>
   );
 }
 
 function Violation({ violation, number }: { violation: LoadViolation; number: number }): VNode {
-  const { invariant, statement, count, atMs, message, expected, actual, key, history, page } = violation;
+  const { harm, invariant, statement, count, atMs, message, expected, actual, key, history, page } = violation;
   const example = count === 1 ? "It came" : "This example came";
   return (
     <article class="violation">
-      <h3>{sentence(message)}</h3>
+      <h3>{harm === undefined ? "A promise was broken" : HARM_TITLES[harm]}</h3>
       <p class="soft">
         {`${counted(count, "violation")} of `}
         <code>{invariant}</code>
@@ -42,8 +54,9 @@ function Violation({ violation, number }: { violation: LoadViolation; number: nu
           facts={{
             Expected: expected,
             Found: <span class="harm">{actual}</span>,
+            Details: message,
             Key: key !== null && <code>{key}</code>,
-            Diagnosis: page !== null && <a href={hrefOf(page)}>{page}</a>,
+            Report: page !== null && <a href={hrefOf(page)}>Open the full report of these requests</a>,
             History: history === null ? "already removed when the effect appeared" : <code>{history}</code>,
           }}
         />
@@ -75,7 +88,7 @@ function Attempts({ attempts, label }: Pick<LoadViolation, "attempts"> & { label
     outcome,
     <svg key="bar" width={BAR_WIDTH} height={12} aria-hidden="true">
       <rect
-        class={endedAtMs === null ? "work unanswered" : "work"}
+        class={/^\d/.test(outcome) ? "work" : "work unanswered"}
         x={x(sentAtMs)}
         y={1}
         width={Math.max(3, x(endedAtMs ?? began + spanMs) - x(sentAtMs))}
