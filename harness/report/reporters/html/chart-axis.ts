@@ -20,7 +20,7 @@ export function scaleOf({ min, max, isLog }: Axis, from: number, to: number): Sc
 
 /** From zero to a round number that is at least the largest value. */
 export function linearAxis(values: readonly number[], text: Axis["text"] = shortCount): Axis {
-  const scale = scaleLinear([0, largest(values) || 1], [0, 1]).nice(4);
+  const scale = scaleLinear([0, largest(values) * 1.02 || 1], [0, 1]).nice(4);
   return { min: 0, max: scale.domain()[1] ?? 1, ticks: (count) => scale.ticks(count), text };
 }
 

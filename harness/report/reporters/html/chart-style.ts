@@ -32,6 +32,9 @@ h1.result { font-size: 27px; line-height: 33px; text-wrap: pretty; }
 h1.result span { display: block; }
 h1.result + p { max-width: none; }
 .count.totals { gap: 2px 24px; justify-content: start; }
+.faults { margin-block: 4px 12px; }
+.faults li { display: flex; justify-content: space-between; gap: 12px; font-size: 13px; line-height: 21px; border-bottom: 1px solid var(--line); overflow-wrap: anywhere; }
+.faults strong { font-weight: 620; white-space: nowrap; }
 .whisker { fill: none; stroke: var(--work); stroke-width: 2; }
 .dot { fill: var(--work); stroke: var(--work); }
 .open { fill: var(--bg); stroke: var(--work); stroke-width: 2; }

@@ -32,10 +32,12 @@ function markedFaults({ disruptions }: LoadReport): LoadReport["disruptions"] {
 }
 
 function spansOf(report: LoadReport): Span[] {
-  const { disruptions, steps } = report;
-  const parts = steps
-    .filter(({ kind }) => kind === "with-keys" || kind === "without-keys")
-    .map(({ kind, atMs }) => ({ label: STEP_NAMES[kind], atMs, number: null }));
+  const { disruptions, steps, load } = report;
+  const parts = (load.mode === "connections" ? steps : []).map(({ kind, atMs }) => ({
+    label: STEP_NAMES[kind],
+    atMs,
+    number: null,
+  }));
   const faults = markedFaults(report).map((fault) => ({
     label: `${fault.id === "overload" ? "overload" : fault.label}${fault.recovery === "not-recovered" ? ", no recovery" : ""}`,
     atMs: fault.atMs,
@@ -94,7 +96,7 @@ export function TopMarks({ report, frame }: MarksProps): VNode {
   );
 }
 
-/** A fault gets its words if they fit, or else its number in the table of recoveries. */
+/** A fault gets its number in the table of recoveries, and its words if they fit. */
 function SpanMarks({ spans, frame: { x, right, bottom, isNarrow }, y }: { spans: Span[]; frame: Frame; y: number }) {
   const shown = apart(spans, ({ atMs }) => x(atMs));
   return (
@@ -103,7 +105,8 @@ function SpanMarks({ spans, frame: { x, right, bottom, isNarrow }, y }: { spans:
         const next = shown[index + 1];
         const start = x(atMs) + (number === null ? 5 : 10);
         const room = (next === undefined ? right + (isNarrow ? 8 : 100) : x(next.atMs) - 8) - start;
-        const texts = [shortened(label, 56), ...(number === null ? [] : [`#${number}`])];
+        const texts = number === null ? [label] : [`#${number} ${shortened(label, 56)}`, `#${number}`];
+        if (label === "overload") texts.unshift(label);
         return (
           <g key={index}>
             <title>{label}</title>

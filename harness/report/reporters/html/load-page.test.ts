@@ -3,6 +3,7 @@ import { failedLoad, loadSketch, loadSketches } from "../../../dev/testing/load-
 import type { LoadReport, LoadStep } from "../../load-report.ts";
 import { clockText, durationText } from "./chart-axis.ts";
 import { loadPage } from "./load-page.tsx";
+import { linePoints } from "./load-slices.ts";
 
 const { search, failed, short, soak, closed } = loadSketches;
 
@@ -63,7 +64,14 @@ test("an interrupted load says so, but a failure stays a failure", () => {
 
 test("among 200 faults, the one without a recovery is marked and is not folded", () => {
   expect(mainOf(soak).split("<details>")[0]).toContain("<td>#8</td>");
-  expect(textOf(soak)).toContain("replica 1 is killed, no recovery");
+  expect(textOf(soak)).toContain("#8 replica 1 is killed, no recovery");
+});
+
+test("the pauses between the trials of a search are not drawn as drops", () => {
+  const paused = search.timeline.map((point) => (point.atMs === 4_000 ? { ...point, achievedRate: 0 } : point));
+  const rates = linePoints({ ...search, timeline: paused }, ({ achievedRate }) => achievedRate).map(([, rate]) => rate);
+  expect(rates).toContain(100);
+  expect(rates).not.toContain(0);
 });
 
 test("a closed loop compares the peaks with and without keys", () => {

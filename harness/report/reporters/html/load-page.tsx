@@ -7,13 +7,14 @@ import { clockText } from "./chart-axis.ts";
 import { CHART_STYLE } from "./chart-style.ts";
 import { documentOf } from "./document.tsx";
 import { headroomOf } from "./load-marks.tsx";
-import { LoadThresholds, Recoveries, Requests, Shards, Steps } from "./load-sections.tsx";
+import { FaultList, listedFaults, Recoveries } from "./load-recoveries.tsx";
+import { LoadThresholds, Requests, Shards, Steps } from "./load-sections.tsx";
 import { Summary } from "./load-summary.tsx";
 import { modeText } from "./load-texts.ts";
 import { PeakChart, ThroughputChart } from "./load-throughput.tsx";
 import { LatencyChart, RateChart } from "./load-time-charts.tsx";
 import { LoadViolations } from "./load-violations.tsx";
-import { dateText, Facts, Notes, Reasons, ResultTop } from "./page-parts.tsx";
+import { dateText, Facts, Notes, Reasons, ResultTop, sentence } from "./page-parts.tsx";
 import { readable } from "./readable.ts";
 
 const TEXT_CHARACTERS_MAX = 4_000;
@@ -34,15 +35,19 @@ export function loadPage(given: LoadReport): string {
       <ResultTop
         result={ending === "interrupted" && result !== "fail" ? "interrupted" : result}
         name={target}
-        kind="load"
+        kind={report.shard ? `load, shard ${report.shard.index} of ${report.shard.count}` : "load"}
         links={links}
       />
       <main>
         <section class="first">
           <Summary report={report} />
-          {violations.length === 0 && <Reasons reasons={report.reasons} />}
+          {violations.length === 0 && (
+            <Reasons
+              reasons={report.reasons.filter((reason) => reason !== "the load was interrupted").map(asSentence)}
+            />
+          )}
           <Charts report={report} />
-          <Notes notes={report.notes} />
+          <Notes notes={report.notes.map(asSentence)} />
         </section>
         <LoadViolations report={report} />
         <LoadThresholds report={report} />
@@ -70,9 +75,17 @@ export function loadPage(given: LoadReport): string {
   return documentOf(`${report.headline.join(" ")} · ${target}`, content, CHART_STYLE);
 }
 
+/** Text that begins with a threshold or an id keeps its spelling. */
+function asSentence(text: string): string {
+  return /^[a-z]+ [a-z`]/.test(text) ? sentence(text) : text;
+}
+
 function Charts({ report }: { report: LoadReport }): VNode {
   if (report.timeline.length === 0) return <p class="rest">The load ended before anything was measured.</p>;
   const hasPeak = report.peak !== null;
+  const faults = listedFaults(report).length;
+  // Both columns end at the same height.
+  const room = 318 + headroomOf(report) - (hasPeak ? 138 : 0) - (faults > 0 ? 36 + 22 * faults : 0);
   return (
     <div class="next charts">
       <div>
@@ -84,8 +97,9 @@ function Charts({ report }: { report: LoadReport }): VNode {
       <div>
         {hasPeak && <h2>Peak throughput</h2>}
         <PeakChart report={report} />
+        <FaultList report={report} />
         <h2>Latency (p99) against throughput</h2>
-        <ThroughputChart report={report} height={(hasPeak ? 180 : 318) + headroomOf(report)} />
+        <ThroughputChart report={report} height={Math.max(150, room)} />
       </div>
     </div>
   );

@@ -1,4 +1,4 @@
-/** The tables of load.html: thresholds, recoveries, steps, shards, and totals. */
+/** The tables of load.html: thresholds, steps, shards, and totals. */
 import type { VNode } from "preact";
 import type { LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
 import { countOf, NOTHING } from "../bench-words.ts";
@@ -7,9 +7,9 @@ import { rateText } from "../load-words.ts";
 import { clockText, durationText } from "./chart-axis.ts";
 import { isLate, RATE_KINDS } from "./load-limit.ts";
 import { hasViolation } from "./load-slices.ts";
-import { latencyText, recoveryText, STEP_NAMES, shareText } from "./load-texts.ts";
+import { latencyText, STEP_NAMES, shareText } from "./load-texts.ts";
 import { RequestChart } from "./load-time-charts.tsx";
-import { Facts, Figures, ROWS_OPEN_MAX, sentence, ThresholdMark } from "./page-parts.tsx";
+import { Facts, Figures, sentence, ThresholdMark } from "./page-parts.tsx";
 
 type Props = { readonly report: LoadReport };
 
@@ -27,34 +27,6 @@ export function LoadThresholds({ report: { thresholds, load } }: Props): VNode |
       <h2>Thresholds</h2>
       <p>{`Limits for rate, latency, and errors apply to ${scope}.`}</p>
       <Figures label="Thresholds" head={["result", "threshold", "found"]} rows={rows} textColumns={3} />
-    </section>
-  );
-}
-
-export function Recoveries({ report: { disruptions, stillDown } }: Props): VNode | null {
-  if (disruptions.length === 0) return null;
-  const rows = disruptions.map((one, index) => [
-    `#${index + 1}`,
-    one.label,
-    clockText(one.atMs),
-    clockText(one.untilMs - one.atMs),
-    <strong key="recovery" class={one.recovery === "recovered" ? "" : "warn"}>
-      {recoveryText(one)}
-    </strong>,
-  ]);
-  const failed = rows.filter((_, index) => disruptions[index]?.recovery === "not-recovered");
-  const head = ["no.", "event", "began", "lasted", "recovery"];
-  const hasUnknown = disruptions.some(({ recovery }) => recovery === "unknown");
-  return (
-    <section id="recovery">
-      <h2>Time to recover</h2>
-      <p>
-        From the end of a fault or overload until requests succeed in time again.
-        {hasUnknown && " It is unknown if the service was unhealthy before, or if the load ended too soon."}
-        {stillDown !== null && ` After the load, the service was still down: ${stillDown}`}
-      </p>
-      {rows.length > ROWS_OPEN_MAX && <Figures label="No recovery" head={head} rows={failed} textColumns={2} />}
-      <Figures label="Recoveries" head={head} rows={rows} textColumns={2} />
     </section>
   );
 }

@@ -28,7 +28,7 @@ export function Summary({ report }: { report: LoadReport }): VNode {
   );
 }
 
-function Break({ report }: { report: LoadReport }): VNode | null {
+function Break({ report }: { report: LoadReport }): VNode | string | null {
   const { held, broken, late } = limitOf(report);
   if (broken !== null) {
     const briefly = largest(
@@ -39,14 +39,19 @@ function Break({ report }: { report: LoadReport }): VNode | null {
         {held === null ? "It did not hold " : "It broke at "}
         <strong>{`${rateText(broken.offeredRate)} operations/s`}</strong>
         {`: ${symptomsOf(broken)}.`}
-        {briefly > broken.offeredRate && ` Short trials held up to ${perSecond(briefly)}.`}
+        {briefly > broken.offeredRate * 1.05 && ` Short trials held up to ${perSecond(briefly)}.`}
       </>
     );
   }
   if (late !== null)
     return <>{`The load generator fell behind at ${perSecond(late.offeredRate)}. The figures are not reliable.`}</>;
-  if (held === null || report.generatorFailure !== null) return null;
-  if (report.load.mode === "search") return <>No higher rate was measured, so the limit may be higher.</>;
+  if (report.generatorFailure !== null) return null;
+  const faults = report.disruptions.filter(({ id }) => id !== "overload").length;
+  if (held === null && faults === 0) return null;
+  if (held === null)
+    return `These figures include ${counted(faults, "injected fault")}, so they do not show the limit of the service.`;
+  if (report.load.mode === "search" || report.ending !== "done")
+    return <>No higher rate was measured, so the limit may be higher.</>;
   return (
     <>
       No higher rate was measured. To find the limit, run without <code>{`--${report.load.mode}`}</code>.
@@ -73,7 +78,7 @@ function Peak({ report: { peak, load } }: { report: LoadReport }): VNode {
   return (
     <>
       With keys, the service reached <strong>{share}</strong>
-      {` of its ${rateText(peak.withoutKeys)} operations/s without keys, over ${connections}.`}
+      {` of its ${rateText(peak.withoutKeys)} operations/s without keys.`}
     </>
   );
 }

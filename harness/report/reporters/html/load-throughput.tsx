@@ -6,7 +6,7 @@ import { Chart, type Frame, inside, type Point } from "./chart.tsx";
 import { clockText, latencyAxis, linearAxis } from "./chart-axis.ts";
 import { limitOf, rateSteps } from "./load-limit.ts";
 import { HarmMark } from "./load-marks.tsx";
-import { hasViolation, wholePoints } from "./load-slices.ts";
+import { hasViolation, pointsIn, wholePoints } from "./load-slices.ts";
 import { latencyMs, latencyText, perSecond } from "./load-texts.ts";
 
 /** With fewer steps there is no curve. Then each point of the timeline is a dot. */
@@ -15,14 +15,17 @@ const STEPS_MIN = 3;
 export function ThroughputChart({ report, height }: { report: LoadReport; height: number }): VNode {
   const steps = rateSteps(report).filter(({ latencyMicros }) => latencyMicros !== null);
   const hasCurve = steps.length >= STEPS_MIN;
-  const points = wholePoints(report).filter(({ latencyMicros }) => latencyMicros !== null);
+  const withKeys = report.steps.find(({ kind }) => kind === "with-keys");
+  const all = withKeys === undefined ? wholePoints(report) : pointsIn(withKeys, report);
+  const points = all.filter(({ latencyMicros }) => latencyMicros !== null);
+  if (!hasCurve && points.length === 0) return <p>The load was too short for this chart.</p>;
   const drawn: readonly LoadFigures[] = hasCurve ? steps : points;
   const values = drawn.map((one) => [one.achievedRate, p99Of(one)] as const);
   const harmed = drawn.filter((one) => hasViolation(one, report));
   const dots = (frame: Frame): VNode => (
     <>
       {hasCurve
-        ? steps.map((step) => <StepDot key={step.atMs} step={step} frame={frame} />)
+        ? steps.map((step) => !harmed.includes(step) && <StepDot key={step.atMs} step={step} frame={frame} />)
         : values.map(([rate, ms], index) => (
             <circle key={index} class="speck" cx={frame.x(rate)} cy={frame.y(ms)} r={3} />
           ))}
@@ -47,7 +50,7 @@ export function ThroughputChart({ report, height }: { report: LoadReport; height
       <p>
         {hasCurve
           ? "Achieved operations/s. Each dot is one offered rate: filled if the service held it, hollow if not."
-          : `Achieved operations/s. Each dot is ${clockText(points[0]?.durationMs ?? 0)} of the run.`}
+          : `Achieved operations/s. Each dot is ${clockText(points[0]?.durationMs ?? 0)} of the run${report.peak === null ? "" : " with keys"}.`}
         {harmed.length > 0 && " Red marks had violations."}
       </p>
     </>
@@ -91,7 +94,7 @@ function LimitLabels({ report, frame: { x, y, left, right } }: { report: LoadRep
   return (
     <>
       {held && <circle class="held-dot" cx={x(held.achievedRate)} cy={heldY} r={6} />}
-      {held && label(held, `held ${perSecond(held.offeredRate)}`, "g", heldY - 6)}
+      {held && label(held, `held ${perSecond(held.offeredRate)}`, "g", heldY - 10)}
       {broken &&
         label(broken, `broke at ${perSecond(broken.offeredRate)}`, "f", Math.min(y(p99Of(broken)) + 2, heldY - 24))}
     </>

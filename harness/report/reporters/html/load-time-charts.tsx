@@ -8,7 +8,7 @@ import { latencyAxis, linearAxis, timeAxis } from "./chart-axis.ts";
 import { endOf, Hover } from "./chart-slices.tsx";
 import { limitOf } from "./load-limit.ts";
 import { Bands, headroomOf, TopMarks } from "./load-marks.tsx";
-import { linePoints, slicesOf } from "./load-slices.ts";
+import { linePoints, segmentsOf } from "./load-slices.ts";
 import { latencyMs, latencyText, perSecond, shareText } from "./load-texts.ts";
 
 export function RateChart({ report }: { report: LoadReport }): VNode {
@@ -94,7 +94,7 @@ export function RequestChart({ report }: { report: LoadReport }): VNode {
 function shared(report: LoadReport): Pick<ChartProps, "width" | "x" | "behind" | "inFront"> {
   return {
     width: 760,
-    x: timeAxis(endOf(report.timeline)),
+    x: timeAxis(Math.max(endOf(report.timeline), endOf(report.steps))),
     behind: (frame) => <Bands report={report} frame={frame} />,
     inFront: (frame) => <Figures report={report} frame={frame} />,
   };
@@ -110,10 +110,9 @@ function lineOf(
 }
 
 function Figures({ report, frame }: { report: LoadReport; frame: Frame }): VNode {
-  const { trials, points } = slicesOf(report);
   const text = (figures: LoadFigures): string => {
     const rates = `${rateText(figures.offeredRate)} offered, ${rateText(figures.achievedRate)} achieved`;
     return `${rates}, p99 ${latencyText(figures, "p99")}, errors ${shareText(figures, "errors")}`;
   };
-  return <Hover slices={[...trials, ...points]} frame={frame} text={text} />;
+  return <Hover slices={segmentsOf(report).flat()} frame={frame} text={text} />;
 }
