@@ -101,6 +101,18 @@ test("refused first uses count with the time that they waited, and make the benc
   expect(report.reasons.join()).toContain("got an answer that the class is not about (400)");
 });
 
+test.each([429, 503])("load that is shed with %d is a figure, and no violation or warning", async (status) => {
+  const report = await benchWith({ slowMs: 3_000, refuses: { every: 5, afterMs: 0, status } });
+  const { shed = 0, strayed } = classIn(report, "first-use");
+  expect(shed).toBeGreaterThan(0);
+  expect(shed).toBe(strayed);
+  const [target] = report.targets;
+  expect(target?.verdict).toBe("pass");
+  expect(target?.timeline?.some((point) => point.shed > 0)).toBe(true);
+  expect(report.reasons.join()).not.toContain("first-use");
+  expect(benchTerminal(report, false)).toContain(`shed (${shed} got ${status})`);
+});
+
 test("a conflict that waits until its key is free counts with the time that it waited", async () => {
   const conflict = classIn(await benchWith({ delaysConflictEvery: 10 }), "conflict");
   expect(conflict).toMatchObject({ strayed: expect.toSatisfy((count) => count > 0), unmeasured: 0 });

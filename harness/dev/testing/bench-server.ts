@@ -20,7 +20,7 @@ export interface BenchServerOptions {
   /** It cuts the connection of every n-th request instead of responding. */
   readonly cutsEvery?: number;
   /** It refuses every n-th first use, after this time. */
-  readonly refuses?: { readonly every: number; readonly afterMs: number };
+  readonly refuses?: { readonly every: number; readonly afterMs: number; readonly status?: number };
   /** It sends every n-th conflict only when the key holder has its response. */
   readonly delaysConflictEvery?: number;
   /** It writes the effect of every n-th order a second time, this long after the response. */
@@ -113,7 +113,7 @@ export class BenchServer implements AsyncDisposable {
     const { refuses } = this.#options;
     if (refuses !== undefined && this.#firstUses % refuses.every === 0) {
       await sleep(refuses.afterMs);
-      return send(response, 400, "{}");
+      return send(response, refuses.status ?? 400, "{}");
     }
     const record: { text: string; answer: string | null } = { text, answer: null };
     this.#responses.set(key, record);
