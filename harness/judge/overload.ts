@@ -2,6 +2,7 @@
 import type { History } from "../model/run/history.ts";
 import { type Invariant, type InvariantId, type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
+import { isUnderLoad } from "../model/run/shed-load.ts";
 import type { Micros } from "../model/target/operation.ts";
 
 /** No amount of traffic excuses these. `every-key-resolves` looks only at the retries after the load. */
@@ -29,7 +30,7 @@ export function invariantsFor({ scenario }: History, invariants: readonly Invari
  */
 export function withoutLateExecutions(history: History, verdict: Verdict): Verdict {
   const { retentionMs } = history.contract;
-  if (verdict.result !== "fail" || history.scenario.id !== LOAD_SCENARIO || retentionMs === "undocumented") {
+  if (verdict.result !== "fail" || !isUnderLoad(history.scenario) || retentionMs === "undocumented") {
     return verdict;
   }
   const byKey = new Map(history.groups.map(({ key, attempts }) => [key, attempts]));
@@ -41,9 +42,13 @@ export function withoutLateExecutions(history: History, verdict: Verdict): Verdi
   };
   const certain = verdict.violations.filter((one) => !mayBeLate(one));
   if (certain.length > 0) return verdictOf(verdict.checked, certain, "");
+  const advice =
+    history.scenario.id === LOAD_SCENARIO
+      ? "Start the target with a longer retention (`load.env`), and name it in `load.retentionMs`"
+      : "Lower --rate, or start the target with a longer retention";
   return {
     result: "inconclusive",
-    reason: `${verdict.violations[0].message}. A request may have waited in the service for longer than the retention of ${retentionMs} ms, and then a second effect is right. Start the target with a longer retention (\`load.env\`), and name it in \`load.retentionMs\``,
+    reason: `${verdict.violations[0].message}. A request may have waited in the service for longer than the retention of ${retentionMs} ms, and then a second effect is right. ${advice}`,
   };
 }
 
