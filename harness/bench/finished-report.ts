@@ -56,9 +56,12 @@ export function finishedReport(
     targets.map((target) => judgeThreshold(threshold, target, loadWarnings.length === 0)),
   );
   const { p50 = 0, p99 = 0, max = 0 } = generated?.lateness ?? {};
+  const { result, reasons } = resultOf(targets, thresholds, loadWarnings, options);
   return {
     format: 1,
-    ...resultOf(targets, thresholds, loadWarnings, options),
+    result,
+    // A violation decides the result, but the reader must still learn that the figures are not reliable.
+    reasons: [...new Set([...reasons, ...loadWarnings])],
     version,
     command,
     startedAt: startedAt.toISOString(),

@@ -14,10 +14,10 @@ export function Violations({ targets }: Pick<BenchReport, "targets">): VNode | n
         <>
           {violations.map(({ invariant, statement, count, message, expected, actual }) => (
             <article key={invariant} class="violation">
-              <h3>{sentence(message)}</h3>
-              <p class="soft">{`${target}: ${counted(count, "violation")} of ${invariant}. ${sentence(statement)}`}</p>
+              <h3>{`${counted(count, "violation")} of ${invariant} in ${target}`}</h3>
+              <p class="soft">{sentence(statement)}</p>
               <dl class="count plain">
-                <Facts facts={{ Expected: expected, Found: <span class="harm">{actual}</span> }} />
+                <Facts facts={{ Expected: expected, Found: <span class="harm">{actual}</span>, Example: message }} />
               </dl>
             </article>
           ))}

@@ -28,7 +28,7 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .level { fill: none; stroke: var(--held); stroke-width: 1.25; }
 .held-dot { fill: var(--held); stroke: var(--bg); }
 .speck { fill: var(--work); fill-opacity: 0.55; }
-h1.result { font-size: 27px; line-height: 33px; text-wrap: pretty; }
+h1.result { display: block; font-size: 27px; line-height: 33px; text-wrap: pretty; }
 h1.result span { display: block; }
 h1.result + p { max-width: none; }
 .count.totals { gap: 2px 24px; justify-content: start; }
