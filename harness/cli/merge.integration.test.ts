@@ -7,6 +7,7 @@ import { merge, run } from "../api/index.ts";
 import { idemproof, PROJECT } from "../dev/testing/command.ts";
 import { SHORT_SCENARIOS, switchableApi } from "../dev/testing/switchable-api.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
+import { loadSchema } from "../report/load-report.ts";
 import { type Report, reportSchema } from "../report/report.ts";
 
 const RUN = ["run", "target.yaml", "--quick", "--seed", "7", "--only", SHORT_SCENARIOS.join(",")];
@@ -151,4 +152,44 @@ test("shards without a seed are refused, and a name gives them one, also in the 
   expect(report).toMatchObject({ verdict: "fail", passed: false, shards: { count: 2 } });
   expect(report.invariants.flatMap(({ violations }) => violations)[0]?.repeat).toContain("await run(target");
   await expect(merge([...folders, ...folders], { cwd: directory })).rejects.toMatchObject({ code: "usage" });
+});
+
+test("the shards of a load add up, and the harm in the histories of a killed one counts", async () => {
+  const { api, command, directory } = await project();
+  const startAt = new Date(Date.now() + 8_000).toISOString();
+  const load = ["load", "target.yaml", "--rate", "40", "--duration", "2s", "--start-at", startAt, "--lateness", "900"];
+  const options = ["--mix", "duplicates=0,retries=30,mismatches=0", "--threshold", "rate > 25"];
+  const shard = (index: number) => command(...load, ...options, "--shard", `${index}/2`, "--report-dir", `s/${index}`);
+  const merged = async (...folders: string[]) => {
+    const { code, stdout } = await command("merge", ...folders, "--json");
+    return { code, report: loadSchema.parse(JSON.parse(stdout)) };
+  };
+  await Promise.all([shard(1), shard(2)]);
+  const whole = await merged("s");
+  // A busy machine can start a shard late. Then its figures are inconclusive, and its operations still count.
+  expect([0, 3]).toContain(whole.code);
+  expect(whole.report.total.operations + whole.report.total.notStarted).toBe(80);
+  expect(await merged("s/1")).toMatchObject({
+    code: 3,
+    report: { reasons: expect.arrayContaining([expect.stringContaining("2/2 is missing")]) },
+  });
+  expect((await command("merge", "s", "s/2")).code).toBe(2);
+  await rm(join(directory, "s/2/load.json"));
+  expect((await merged("s")).code).toBe(3);
+
+  // Its first requests are correct, so that the load begins.
+  const alone = [...load.slice(0, 6), ...options, "--seed", "1", "--shard", "1/1", "--report-dir", "broken"];
+  const running = command(...alone);
+  await expect
+    .poll(() => readdir(join(directory, "broken/windows")), { timeout: 60_000, interval: 20 })
+    .not.toEqual([]);
+  api.isBroken = true;
+  expect((await running).code).toBe(1);
+  await rm(join(directory, "broken/load.json"));
+  expect(await merged("broken")).toMatchObject({ code: 1, report: { result: "fail" } });
+  api.isBroken = false;
+  await command(...alone);
+  const { code, report } = await merged("broken");
+  expect(code).toBe(1);
+  expect(report.violations[0]?.history).toMatch(/^\.\.\/\.\.\/broken\/earlier-starts\/.*\/history\.ndjson$/);
 });

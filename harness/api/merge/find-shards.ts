@@ -40,7 +40,7 @@ async function shardsIn(directory: string, depth: number): Promise<readonly Foun
   if (has(SHARD_FILE)) {
     return [{ directory, mark: await markIn(directory) }, ...(await shardsIn(join(directory, EARLIER_STARTS), 1))];
   }
-  if (has("history.ndjson")) throw notAShard(directory);
+  if (has("history.ndjson") || (has("load.json") && has("windows"))) throw notAShard(directory);
   const below = entries.filter((entry) => depth > 0 && !entry.isFile() && !/^\.|^node_modules$/.test(entry.name));
   return (await Promise.all(below.map(({ name }) => shardsIn(join(directory, name), depth - 1)))).flat();
 }

@@ -1,8 +1,7 @@
 /** What `idemproof merge` and `merge()` do with the shards of `run`, `explore`, and `fuzz`. */
-import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { emptyOf, ReportDirectory, RUN_FILES } from "../../recording/report-directory.ts";
+import { emptyOf, RUN_FILES } from "../../recording/report-directory.ts";
 import { SHARD_FILE } from "../../recording/shard-folder.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 import type { Observer } from "../finished-run.ts";
@@ -12,13 +11,7 @@ import { type ShardPlan, shardPlanSchema } from "../shards/shard-plan.ts";
 import { shownPath } from "../shown-path.ts";
 import type { FoundShards } from "./find-shards.ts";
 import { type MergedRun, mergePart } from "./merge-part.ts";
-
-export interface MergeChoices {
-  /** In addition to the files that the shards were given. */
-  readonly known?: readonly string[];
-  readonly failOnLimits?: boolean;
-  readonly reportDir: string;
-}
+import { claimOutput, type MergeChoices } from "./output.ts";
 
 interface MergeObserver extends Pick<Observer, "progress"> {
   readonly onJudged?: (merged: MergedRun) => void;
@@ -55,12 +48,4 @@ async function planOf([{ directory, mark }]: FoundShards, choices: MergeChoices)
   }
   const known = [...(plan.known ?? []), ...((await knownFiles(choices.known)) ?? [])];
   return { ...plan, ...(known.length > 0 && { known }), failOnLimits: plan.failOnLimits || choices.failOnLimits };
-}
-
-/** The merged report must not replace the evidence of a shard. */
-export async function claimOutput(reportDir: string): Promise<ReportDirectory> {
-  const path = resolve(reportDir);
-  if (![path, join(path, "..")].some((folder) => existsSync(join(folder, SHARD_FILE))))
-    return ReportDirectory.claim(path);
-  throw new Failure("usage", `--report-dir: ${shownPath(path)} belongs to a shard. Give merge a folder of its own`);
 }

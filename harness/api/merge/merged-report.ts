@@ -1,11 +1,12 @@
 /** Completes the report of joined judgements with what only the shards know. */
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { combine } from "../../model/run/invariant.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { shardNote } from "../../report/shard-report.ts";
 import { ownCommand } from "../own-command.ts";
+import { shownPath } from "../shown-path.ts";
 import { headerArguments } from "../target-source.ts";
 import { type CountedScenario, idOf } from "./counted-starts.ts";
 import type { JudgedStart } from "./judged-start.ts";
@@ -38,7 +39,7 @@ export function withViolationsOfShards(
 }
 
 function replayCommand({ source }: NonNullable<Report["recipe"]>, directory: string): string {
-  const report = relative(process.cwd(), join(directory, "report.json"));
+  const report = shownPath(join(directory, "report.json"));
   const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
   return [ownCommand("replay"), ...words.map(shellWord)].join(" ");
 }

@@ -1,0 +1,52 @@
+/** Reads what one start of a shard of `load` has left: its report, or else the histories of its windows. */
+import { readdir, readFile } from "node:fs/promises";
+import { join, relative } from "node:path";
+import { verdictOfWindow } from "../../load/judging/window-verdict.ts";
+import { historyOfWindow, WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
+import { type LoadReport, type LoadViolation, loadSchema } from "../../report/load-report.ts";
+import { type FoundShard, notAShard } from "./find-shards.ts";
+
+export interface LoadStart extends FoundShard {
+  /** Null: it was killed, or its load.json is lost. */
+  readonly report: LoadReport | null;
+  /** Their paths are relative to the merged report. */
+  readonly violations: readonly LoadViolation[];
+  readonly duplicated: number;
+}
+
+/** `output`: the folder of the merged report. */
+export async function loadStart(found: FoundShard, output: string): Promise<LoadStart> {
+  const report = await reportIn(found.directory);
+  if (report !== null && report.shard?.id !== found.mark.shard.id) throw notAShard(found.directory);
+  const { violations, duplicated } = report ? { ...report, ...report.judged } : await harmIn(found.directory);
+  const moved = (path: string | null): string | null => path && relative(output, join(found.directory, path));
+  return {
+    ...found,
+    report,
+    duplicated,
+    violations: violations.map((one) => ({ ...one, history: moved(one.history), page: moved(one.page) })),
+  };
+}
+
+async function reportIn(directory: string): Promise<LoadReport | null> {
+  try {
+    return loadSchema.parse(JSON.parse(await readFile(join(directory, "load.json"), "utf8")));
+  } catch {
+    // The merged report says that this shard has no report.
+    return null;
+  }
+}
+
+/** The load did not wait for late effects and open keys, so only other violations are certain. */
+async function harmIn(directory: string): Promise<Pick<LoadStart, "violations" | "duplicated">> {
+  const names = await readdir(join(directory, WINDOWS_FOLDER)).catch((): string[] => []);
+  const violations: LoadViolation[] = [];
+  let duplicated = 0;
+  for (const history of names.filter((name) => /^\d+$/.test(name)).map((name) => historyOfWindow(Number(name)))) {
+    // The last window can be empty.
+    const findings = await verdictOfWindow(join(directory, history), history).catch(() => null);
+    violations.push(...(findings?.violations ?? []).filter(({ harm }) => harm !== "lost" && harm !== "stuck"));
+    duplicated += findings?.duplicated ?? 0;
+  }
+  return { violations, duplicated };
+}

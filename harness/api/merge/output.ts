@@ -1,0 +1,22 @@
+/** The choices of `merge`, and the folder of its reports. */
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { ReportDirectory } from "../../recording/report-directory.ts";
+import { SHARD_FILE } from "../../recording/shard-folder.ts";
+import { shownPath } from "../shown-path.ts";
+
+export interface MergeChoices {
+  /** In addition to the files that the shards were given. */
+  readonly known?: readonly string[];
+  readonly failOnLimits?: boolean;
+  readonly reportDir: string;
+}
+
+/** The merged report must not replace the evidence of a shard, or of its deliveries. */
+export function claimOutput(reportDir: string): Promise<ReportDirectory> {
+  const path = resolve(reportDir);
+  const isOfShard = [path, join(path, "..")].some((folder) => existsSync(join(folder, SHARD_FILE)));
+  if (!isOfShard) return ReportDirectory.claim(path);
+  throw new Failure("usage", `--report-dir: ${shownPath(path)} belongs to a shard. Give merge a folder of its own`);
+}
