@@ -31,6 +31,10 @@ function meaningIn(history: History, recorded: Answered): Meaning {
 
 /** Did the target acknowledge the operation? */
 export function isSuccess(history: History, recorded: Recorded): recorded is Answered {
+  return recorded.succeededIn?.(history, meansSuccess) ?? meansSuccess(history, recorded);
+}
+
+function meansSuccess(history: History, recorded: Recorded): boolean {
   return hasResponse(recorded) && meaningIn(history, recorded).success;
 }
 

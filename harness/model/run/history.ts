@@ -22,6 +22,8 @@ export interface Recorded {
   /** Infinity if the history does not say how the attempt ended. */
   readonly completedAt: Micros;
   readonly outcome: Outcome;
+  /** Calls `work` once for each history, and keeps its result. Nearly every invariant asks whether an attempt succeeded. */
+  succeededIn?(history: History, work: (history: History, recorded: Recorded) => boolean): boolean;
 }
 
 /** Attempts that belong together. */

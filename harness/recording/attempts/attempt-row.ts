@@ -2,7 +2,7 @@
  * An attempt with its outcome, as invariants read them, made from a row of the table. It shares most values with other
  * attempts and leaves its times in their columns, and so needs a fifth of the memory of plain objects.
  */
-import type { Recorded } from "../../model/run/history.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import type { AttemptKind } from "./attempt-kind.ts";
 
@@ -19,6 +19,8 @@ export class AttemptRow implements Attempt, Recorded {
   readonly #id: number | string;
   readonly #times: Times;
   readonly #row: number;
+  #askedBy: History | null = null;
+  #hasSucceeded = false;
   readonly replica: number;
   readonly outcome: Outcome;
 
@@ -29,6 +31,14 @@ export class AttemptRow implements Attempt, Recorded {
     this.#row = row;
     this.replica = replica;
     this.outcome = outcome;
+  }
+
+  succeededIn(history: History, work: (history: History, recorded: Recorded) => boolean): boolean {
+    if (this.#askedBy !== history) {
+      this.#hasSucceeded = work(history, this);
+      this.#askedBy = history;
+    }
+    return this.#hasSucceeded;
   }
 
   get attempt(): Attempt {
