@@ -59,8 +59,14 @@ export async function check(history: string | URL, options: CheckOptions = {}): 
   return call({ name: "check", path, choices: checkedOptions("check", options) }, options);
 }
 
-/** Joins the report folders of the shards of one run. A missing or killed shard makes the verdict inconclusive. */
-export async function merge(folders: readonly (string | URL)[], options: MergeOptions = {}): Promise<Report> {
+/**
+ * Joins the report folders of the shards of one run. A missing or killed shard makes the verdict inconclusive. The shards
+ * of a load give a `LoadReport`: write `merge<LoadReport>(folders)`.
+ */
+export async function merge<Merged extends Report | LoadReport = Report>(
+  folders: readonly (string | URL)[],
+  options: MergeOptions = {},
+): Promise<Merged> {
   return call({ name: "merge", folders: checkedFolders(folders), choices: checkedOptions("merge", options) }, options);
 }
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { cp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { merge, run } from "../api/index.ts";
+import { type LoadReport, merge, run } from "../api/index.ts";
 import { idemproof, PROJECT } from "../dev/testing/command.ts";
 import { SHORT_SCENARIOS, switchableApi } from "../dev/testing/switchable-api.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
@@ -173,6 +173,7 @@ test("the shards of a load add up, and the harm in the histories of a killed one
     code: 3,
     report: { reasons: expect.arrayContaining([expect.stringContaining("2/2 is missing")]) },
   });
+  expect(await merge<LoadReport>(["s"], { cwd: directory })).toMatchObject({ total: whole.report.total });
   expect((await command("merge", "s", "s/2")).code).toBe(2);
   await rm(join(directory, "s/2/load.json"));
   expect((await merged("s")).code).toBe(3);

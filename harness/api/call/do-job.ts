@@ -40,12 +40,17 @@ async function check(path: string, { reportDir }: Choices, { progress }: Observe
   return { ...report, passed: report.verdict === "pass", warnings: [] };
 }
 
-async function merge(folders: readonly string[], choices: Choices, observer: Observer): Promise<JobReport> {
+async function merge(folders: readonly string[], given: Choices, observer: Observer): Promise<JobReport> {
   const { findShards } = await import("../merge/find-shards.ts");
+  const shards = await findShards(folders);
+  const choices = { reportDir: newReportDir("merged"), ...given };
+  if (shards[0].mark.command === "load") {
+    const { mergeLoads } = await import("../merge/merge-loads.ts");
+    const report = await mergeLoads(shards, choices);
+    return { ...report, passed: report.result === "pass", reportDir: resolve(choices.reportDir), warnings: [] };
+  }
   const { mergeRuns } = await import("../merge/merge-runs.ts");
-  return returnedReport(
-    await mergeRuns(await findShards(folders), { reportDir: newReportDir("merged"), ...choices }, observer),
-  );
+  return returnedReport(await mergeRuns(shards, choices, observer));
 }
 
 /** The names sort by time. */

@@ -46,7 +46,7 @@ export async function withPods<Value>(node: LocalNode, work: Promise<Value>): Pr
   let isOver = false;
   const failed = new Promise<never>((_, reject) => {
     const look = async (): Promise<void> => {
-      for (; !isOver; await sleep(500)) {
+      for (; !isOver; await sleep(1_000)) {
         const { items } = JSON.parse(await node.plane.kubectl("get", "pods", "-o", "json")) as { items: Pod[] };
         const waiting = items.filter(
           ({ status, metadata }) => status.phase === "Pending" && !started.has(metadata.name),
