@@ -6,7 +6,7 @@
 /** Each harm as the end of a sentence about an operation or a key, the worst first. */
 export const HARMS = {
   twice: "the operation took effect more than once",
-  lost: "the operation was acknowledged and is not in the books",
+  lost: "the operation was acknowledged but its effect is missing",
   "wrong-answer": "the response is untrue, or belongs to another caller, operation, or payload",
   stuck: "a retrying client gets no final response in time",
   "fails-for-good": "every retry fails, although nothing is wrong with the request",
