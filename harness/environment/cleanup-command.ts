@@ -13,14 +13,23 @@ export interface CleanupCommand {
   readonly log: string;
   /** What is left when the command fails, and how to remove it. */
   readonly otherwise: string;
+  /** For a cleanup that takes longer than most. */
+  readonly limitMs?: number;
 }
 
 /** A cleanup takes a second. On a busy machine it takes longer, and what it leaves then stays for good. */
 const CLEANUP_MS = 15_000;
 
 /** Never rejects. Null: nothing is left. */
-export async function cleanUp({ file, args, env, log, otherwise }: CleanupCommand): Promise<string | null> {
-  const reason = await failureOf(file, args, env);
+export async function cleanUp({
+  file,
+  args,
+  env,
+  log,
+  otherwise,
+  limitMs = CLEANUP_MS,
+}: CleanupCommand): Promise<string | null> {
+  const reason = await failureOf(file, args, env, limitMs);
   if (reason === null) return null;
   const left = `${otherwise} (${reason})`;
   await appendFile(log, `${left}\n`).catch(() => undefined);
@@ -31,11 +40,12 @@ function failureOf(
   file: string,
   args: readonly string[],
   env: Readonly<Record<string, string>>,
+  limitMs: number,
 ): Promise<string | null> {
   return new Promise((resolve) => {
-    execFile(file, args, { env, timeout: CLEANUP_MS, killSignal: "SIGKILL" }, (error, _, stderr) => {
+    execFile(file, args, { env, timeout: limitMs, killSignal: "SIGKILL" }, (error, _, stderr) => {
       if (error === null) resolve(null);
-      else if (error.killed) resolve(`it was not done within ${CLEANUP_MS} ms`);
+      else if (error.killed) resolve(`it was not done within ${limitMs} ms`);
       else resolve(stderr.trim().split("\n").at(-1) || error.message);
     });
   });

@@ -5,7 +5,7 @@ import type { Controls, Variables } from "../model/run/controls.ts";
 import { instructAll } from "./dependencies/instruct.ts";
 import type { Replica } from "./replica.ts";
 import type { Servers } from "./servers.ts";
-import { isSkewed, skewedClock } from "./skewed-clock.ts";
+import { isSkewed } from "./skewed-clock.ts";
 import { controlsOverStores } from "./store-controls.ts";
 
 /** Keeps the numbers of the paused replicas in `paused`. */
@@ -14,13 +14,13 @@ export function controlsOver(
   { processor, dependencies, databases }: Servers,
   redeployed: Variables | null,
   paused: Set<number>,
+  skewed: Variables | null,
 ): Controls {
   const at = (number: number): Replica => {
     const found = replicas[number];
     if (found === undefined) throw new Failure("usage", `there is no replica ${number}`);
     return found;
   };
-  const skewed = skewedClock();
   return {
     pause: (replica) => {
       paused.add(replica);

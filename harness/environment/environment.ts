@@ -25,6 +25,7 @@ import { startReplicas } from "./replicas.ts";
 import { replicaRoutes, withLinks } from "./routes.ts";
 import { alreadyRunning, type RunningTarget } from "./running-target.ts";
 import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
+import { skewedClock } from "./skewed-clock.ts";
 import { sqliteFileOf } from "./sqlite-file.ts";
 import { namedPorts, usedNames, withUrlParts } from "./start-names.ts";
 import { runStep } from "./start-step.ts";
@@ -85,7 +86,9 @@ interface Started {
 
 async function startAll(reaper: Reaper, target: Target, options: OpenOptions): Promise<Started> {
   const { file } = target;
-  const servers = await startServers(reaper, file, options);
+  const { preparation = new Preparation() } = options;
+  const stack = await preparation.openStack(reaper, target, options);
+  const servers = await startServers(reaper, file, stack, options);
   options.signal.throwIfAborted();
   const given = {
     ...alreadyRunning(file),
@@ -95,7 +98,9 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     environmentEnded: servers.ended,
   };
   const running =
-    file.start === undefined ? given : await startTarget(reaper, target, file.start, given, servers, options);
+    file.start === undefined
+      ? given
+      : await startTarget(reaper, target, file.start, given, servers, { ...options, preparation });
   return { running: await withLinks(running, servers), links: servers.network.links };
 }
 
@@ -105,8 +110,9 @@ async function startTarget(
   start: TargetStart,
   given: RunningTarget,
   servers: Servers,
-  options: OpenOptions,
+  options: OpenOptions & { readonly preparation: Preparation },
 ): Promise<RunningTarget> {
+  const { stack } = servers;
   const names = {
     ...namesOf(servers),
     ...(await namedPorts(start, "sharedPort")),
@@ -132,16 +138,19 @@ async function startTarget(
     signal: options.signal,
     onStep: options.onStep,
     takesAnyAnswer: options.takesAnyAnswer ?? false,
+    ...(stack && { containers: stack }),
   };
-  const { preparation = new Preparation() } = options;
-  await preparation.apply(reaper, { ...shared, start, file, databases: servers.databases });
+  await stack?.startBeforeReplicas(names);
+  await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases });
   options.onStep(`starting the replicas of ${file.name}`);
   const replicas = await startReplicas(reaper, { ...shared, start });
+  await stack?.startAfterReplicas();
   await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
   for (const gate of gates) gate.learnBackground();
   const paused = new Set<number>();
   const baseline = options.isBench ? await startBaseline(reaper, start, shared) : [];
-  const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused);
+  const skewed = stack === null ? skewedClock() : await stack.skewedClock();
+  const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed);
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
   const sqlite = sqliteFile === undefined ? undefined : options.sqliteControls?.(filledIn(sqliteFile, names));
   return {
@@ -158,8 +167,11 @@ async function startTarget(
     powers: { ...controls, ...(sqlite && { sqlite }) },
     supervision: new Supervision(replicas),
     baselineUrls: baseline.map(({ url }) => url),
-    counted: options.isBench ? await startCounted(reaper, start, shared, servers.databases, options.database) : null,
-    cpuMs: () => cpuMsOfGroup(replicas[0].process.pid),
+    counted:
+      options.isBench && stack === null
+        ? await startCounted(reaper, start, shared, servers.databases, options.database)
+        : null,
+    cpuMs: () => (stack === null ? cpuMsOfGroup(replicas[0].process.pid) : null),
     ended: () => endedReplica(replicas) ?? endedReplica(baseline),
   };
 }

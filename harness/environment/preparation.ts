@@ -1,8 +1,13 @@
 /** What runs before the replicas start: `install` and `migrate` once for a run, and `prepare` for each environment. */
 import { stat } from "node:fs/promises";
+import { resolve } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { namesIn } from "../core/placeholder.ts";
+import type { Target } from "../model/target/target.ts";
+import type { SharedStack } from "./compose/shared-stack.ts";
+import type { Stack } from "./compose/stack.ts";
 import { withConfigFiles } from "./config-files.ts";
+import type { EnvironmentOptions } from "./environment-options.ts";
 import { type MigrationOptions, SharedMigration } from "./migration/shared-migration.ts";
 import type { Reaper } from "./process/reaper.ts";
 import { runStep, type StepOptions } from "./start-step.ts";
@@ -11,6 +16,22 @@ import { runStep, type StepOptions } from "./start-step.ts";
 export class Preparation {
   readonly #migration = new SharedMigration();
   #installed: Promise<void> | null = null;
+  #stack: Promise<SharedStack> | null = null;
+
+  /** `install` runs first, because the build may need its result. Null: the target has no compose file. */
+  async openStack(
+    reaper: Reaper,
+    { file, directory: base }: Target,
+    options: EnvironmentOptions,
+  ): Promise<Stack | null> {
+    const { start } = file;
+    if (start?.compose === undefined) return null;
+    const directory = resolve(base, start.directory ?? ".");
+    this.#installed ??= install(reaper, { ...options, start, directory, names: {} });
+    await this.#installed;
+    this.#stack ??= import("./compose/shared-stack.ts").then(({ SharedStack }) => new SharedStack());
+    return (await this.#stack).open(reaper, { file, start, compose: start.compose }, directory, options);
+  }
 
   async apply(reaper: Reaper, given: MigrationOptions): Promise<void> {
     this.#installed ??= install(reaper, given);

@@ -9,7 +9,6 @@ import { redacted } from "../model/target/secrets.ts";
 import { withConfigFiles } from "./config-files.ts";
 import { accepts, freePort } from "./port.ts";
 import type { KeptProcess, Reaper } from "./process/reaper.ts";
-import type { StartCommand } from "./process/reaper-messages.ts";
 import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
 import { namedPorts } from "./start-names.ts";
 import { type Readiness, startOnFreePort, untilReady } from "./start-on-free-port.ts";
@@ -19,6 +18,7 @@ import { type CommandOptions, type Names, targetCommand } from "./target-command
 const READY_REQUEST_MS = 2_000;
 /** A replica that has not ended by then is killed, as a deployment does. */
 const STOP_MS = 5_000;
+const RESTART_MS = 500;
 
 export interface Replica {
   readonly url: URL;
@@ -47,7 +47,17 @@ export interface Replica {
   clock(): Promise<Date | null>;
 }
 
+/** Runs replicas as containers instead of processes. */
+export interface ReplicaContainers {
+  /** The restart policy starts a replica again that ends before it is ready. */
+  readonly restartsAtStart: boolean;
+  /** The replica becomes reachable at the loopback port `names.port`. */
+  startReplica(number: number, names: Names, env: Variables): Promise<KeptProcess>;
+  hasEnded(number: number): boolean;
+}
+
 export interface ReplicaOptions extends CommandOptions {
+  readonly containers?: ReplicaContainers;
   readonly logs: string;
   readonly hasHttp2: boolean;
   /** Any answer to the ready path will do. */
@@ -62,7 +72,20 @@ export interface ReplicaOptions extends CommandOptions {
   readonly onStep: (step: string) => void;
 }
 
-export function startReplica(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
+export async function startReplica(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
+  const { containers, start, signal } = options;
+  const end = performance.now() + start.readyMs;
+  for (;;) {
+    try {
+      return await startOnce(reaper, options, number);
+    } catch (error) {
+      if (!containers?.restartsAtStart || !containers.hasEnded(number) || performance.now() > end) throw error;
+      await sleep(RESTART_MS, undefined, { signal });
+    }
+  }
+}
+
+function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
   return startOnFreePort({
     ...readinessOf(options, number),
     onProblem: readinessNews(`replica ${number}`, options.onStep),
@@ -97,7 +120,6 @@ class StartedReplica implements Replica {
   readonly #reaper: Reaper;
   readonly #options: ReplicaOptions;
   readonly #number: number;
-  readonly #command: StartCommand;
   #process: KeptProcess | null = null;
   /** The variables of the last start, beside its own. */
   #added: Variables = {};
@@ -108,8 +130,6 @@ class StartedReplica implements Replica {
     this.#number = number;
     this.names = names;
     const { port, http2Port } = names;
-    const log = join(options.logs, `replica-${number}.log`);
-    this.#command = targetCommand(options, options.start.command, names, log);
     this.url = new URL(`http://127.0.0.1:${port}`);
     this.http2Url = http2Port === "" ? null : new URL(`http://127.0.0.1:${http2Port}`);
   }
@@ -120,10 +140,8 @@ class StartedReplica implements Replica {
   }
 
   async start(env: Variables = {}): Promise<void> {
-    const added = Object.entries(env).map(([name, text]) => [name, filledIn(text, this.names)]);
-    const all = { ...this.#command.env, ...Object.fromEntries(added) };
     this.#added = env;
-    const process = await this.#reaper.start({ ...this.#command, env: all });
+    const process = await (this.#options.containers?.startReplica(this.#number, this.names, env) ?? this.#spawn(env));
     this.#process = process;
     void process.exited.then(() => {
       if (process === this.#process && !this.isKilled && !this.isComingBack) this.onEnd?.();
@@ -196,6 +214,18 @@ class StartedReplica implements Replica {
     const outcome = await this.#askReady(ready);
     const date = outcome.kind === "responded" ? new Date(outcome.headers["date"] ?? "") : null;
     return date === null || Number.isNaN(date.getTime()) ? null : date;
+  }
+
+  #spawn(env: Variables): Promise<KeptProcess> {
+    const { start, logs } = this.#options;
+    const command = targetCommand(
+      this.#options,
+      start.command ?? "",
+      this.names,
+      join(logs, `replica-${this.#number}.log`),
+    );
+    const added = Object.entries(env).map(([name, text]) => [name, filledIn(text, this.names)]);
+    return this.#reaper.start({ ...command, env: { ...command.env, ...Object.fromEntries(added) } });
   }
 
   #askReady(ready: string): Promise<Outcome> {

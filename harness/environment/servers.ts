@@ -1,8 +1,10 @@
+import { Failure } from "../core/fail.ts";
 import { namesIn, withoutParts } from "../core/placeholder.ts";
 import { settleAll } from "../core/settle-all.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { Broker } from "./broker/broker.ts";
 import { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
+import type { Stack } from "./compose/stack.ts";
 import { type StartedDatabase, startDatabases, urlsOf } from "./databases.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
@@ -21,25 +23,37 @@ export interface Servers {
   readonly failpoints: Failpoints | null;
   readonly broker: Broker | null;
   readonly network: Network;
+  /** The containers of `start.compose`. */
+  readonly stack: Stack | null;
   /** Says which server has ended, or null while all run. */
   readonly ended: () => string | null;
 }
 
-export async function startServers(reaper: Reaper, file: TargetFile, options: EnvironmentOptions): Promise<Servers> {
+/** A store of the stack takes the place of the server with the same name. */
+export async function startServers(
+  reaper: Reaper,
+  file: TargetFile,
+  stack: Stack | null,
+  options: EnvironmentOptions,
+): Promise<Servers> {
   const names = namesInStart(file);
-  const [network, databases, processor, rabbitmq] = await settleAll([
+  const ofStack = stack === null ? [] : stackDatabases(stack, file, options.stores);
+  const missing = databasesOf(file, options.stores).filter((name) => !stack?.servers.has(name));
+  const usesBroker = names.has("amqp") || (stack !== null && hasQueues(file));
+  const [network, own, processor, rabbitmq] = await settleAll([
     options.usesLinks ? startNetwork(reaper, options) : NO_NETWORK,
-    startDatabases(databasesOf(file, options.stores), reaper, options),
+    startDatabases(missing, reaper, options),
     names.has("processor")
       ? Processor.start(reaper, options.logs, { ...options, honoursKeys: file.processor?.honoursKeys ?? true })
       : null,
-    names.has("amqp") ? startRabbitmq(reaper, options) : null,
+    usesBroker ? (stack?.servers.get("amqp") ?? startRabbitmq(reaper, options)) : null,
   ]);
   options.signal.throwIfAborted();
+  const databases = options.stores.flatMap((store) => [...ofStack, ...own].filter((one) => one.store === store));
   const started = [
     network,
     ...databases.map(({ server }) => server),
-    ...[processor, rabbitmq].flatMap((server) => server ?? []),
+    ...[processor, rabbitmq, stack].flatMap((server) => server ?? []),
   ];
   return {
     databases,
@@ -48,8 +62,29 @@ export async function startServers(reaper: Reaper, file: TargetFile, options: En
     failpoints: names.has("failpoints") ? await Failpoints.open() : null,
     broker: rabbitmq === null ? null : await Broker.open(rabbitmq.url, file.start?.replicas ?? 0),
     network,
-    ended: () => started.map(({ ended }) => ended()).find((end) => end !== null) ?? null,
+    stack,
+    ended: () => started.map((server) => server.ended()).find((end) => end !== null) ?? null,
   };
+}
+
+/** Throws if the target file reads from a store that the stack lacks. An empty server in its place would show no effects. */
+function stackDatabases(stack: Stack, file: TargetFile, stores: readonly StartedStore[]): readonly StartedDatabase[] {
+  const watched = [file.tables?.on ?? []].flat().filter((name) => storeNamed(stores, name) !== undefined);
+  const needed = [...databasesOf(file, stores), ...watched, ...(hasQueues(file) ? ["amqp"] : [])];
+  const lacking = needed.find((name) => !stack.servers.has(name) && !namesInStart(file).has(name));
+  if (lacking !== undefined) {
+    const found = stack.plan.stores.map(({ name, service }) => `${name} (${service})`).join(", ") || "no store";
+    const fix = "name its service in start.compose.stores";
+    throw new Failure("usage", `the target file needs ${lacking}, and the compose file has ${found}: ${fix}`);
+  }
+  return stack.plan.stores.flatMap(({ name }) => {
+    const [store, server] = [storeNamed(stores, name), stack.servers.get(name)];
+    return store && server ? [{ name, store, server, url: server.url }] : [];
+  });
+}
+
+function hasQueues({ deliveries = {} }: TargetFile): boolean {
+  return Object.values(deliveries).some(({ queue }) => queue !== undefined);
 }
 
 function startRabbitmq(reaper: Reaper, options: EnvironmentOptions): Promise<RunningServer> {

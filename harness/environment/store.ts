@@ -5,6 +5,7 @@ import type { LockWait } from "../model/run/lock-wait.ts";
 import type { Address } from "../probes/address.ts";
 import type { Catalogue } from "../store-proxy/catalogue.ts";
 import type { DialectClass } from "../store-proxy/dialect.ts";
+import type { ComposeStore } from "./compose/compose-store.ts";
 import type { Reaper } from "./process/reaper.ts";
 import type { RunningServer } from "./server.ts";
 import type { ServerOptions } from "./server-options.ts";
@@ -17,6 +18,8 @@ export interface StartedStore {
   readonly faults: StoreFaults;
   /** `logs` is the folder for the server's log. */
   start(reaper: Reaper, logs: string, options: ServerOptions): Promise<RunningServer>;
+  /** How to find and use this store in a compose file. */
+  readonly compose?: () => Promise<ComposeStore>;
   endpointOf(url: string): StoreEndpoint;
   /** The wire protocol, for the store proxy. */
   dialect(): Promise<DialectClass>;

@@ -1,10 +1,11 @@
 /**
  * The package testcontainers, where it is installed. It is an optional peer dependency: with its own dependencies it is
- * a sixth as large as everything else together, and only `container` uses it. This file declares the parts that the lab
+ * a sixth as large as everything else together, and only containers need it. This file declares the parts that the lab
  * uses, because the package may be missing when the project is built.
  */
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import type { Duplex, Readable, Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
 
 interface Container {
@@ -38,17 +39,68 @@ interface StartedContainer {
 
 /** The API of the Docker engine, as the package dockerode offers it. */
 export interface Engine {
-  getImage(name: string): { inspect(): Promise<unknown> };
-  listContainers(options: object): Promise<readonly { readonly Id: string }[]>;
-  getContainer(id: string): {
-    /** Resolves when the container has ended. */
-    wait(): Promise<unknown>;
-    remove(options: object): Promise<unknown>;
+  readonly modem: {
+    readonly socketPath?: string;
+    readonly host?: string;
+    readonly port?: string | number;
+    demuxStream(stream: Readable, output: Writable, errors: Writable): void;
   };
+  getImage(name: string): { inspect(): Promise<{ readonly Config?: ImageConfig }> };
+  createContainer(options: object): Promise<unknown>;
+  listContainers(options: object): Promise<readonly { readonly Id: string }[]>;
+  getContainer(id: string): EngineContainer;
+}
+
+export interface EngineContainer {
+  inspect(): Promise<ContainerFacts>;
+  attach(options: object): Promise<Duplex>;
+  start(): Promise<unknown>;
+  pause(): Promise<unknown>;
+  unpause(): Promise<unknown>;
+  kill(options: { readonly signal: string }): Promise<unknown>;
+  exec(options: object): Promise<{
+    start(options: object): Promise<Readable>;
+    inspect(): Promise<{ readonly ExitCode: number | null }>;
+  }>;
+  putArchive(archive: Readable, options: { readonly path: string }): Promise<unknown>;
+  /** Resolves when the container has ended. */
+  wait(): Promise<{ readonly StatusCode: number }>;
+  remove(options: object): Promise<unknown>;
+}
+
+export interface ImageConfig {
+  readonly Env?: readonly string[] | null;
+  readonly Cmd?: readonly string[] | null;
+  readonly Entrypoint?: readonly string[] | null;
+  readonly Volumes?: object | null;
+  readonly ExposedPorts?: object | null;
+  readonly StopSignal?: string;
+  /** Times in nanoseconds. */
+  readonly Healthcheck?: {
+    readonly Test?: readonly string[];
+    readonly Interval?: number;
+    readonly Timeout?: number;
+    readonly StartPeriod?: number;
+    readonly Retries?: number;
+  };
+}
+
+export interface ContainerFacts {
+  readonly Config: ImageConfig;
+  readonly HostConfig: { readonly NetworkMode: string };
+  readonly State: { readonly Running: boolean; readonly Paused: boolean };
+  readonly NetworkSettings: { readonly Networks: Readonly<Record<string, { readonly IPAddress: string }>> };
+}
+
+interface ComposeEnvironment {
+  withProjectName(name: string): this;
+  withClientOptions(options: { readonly commandOptions: readonly string[] }): this;
+  up(): Promise<unknown>;
 }
 
 interface Testcontainers {
   readonly GenericContainer: new (image: string) => Container;
+  readonly DockerComposeEnvironment: new (directory: string, file: string) => ComposeEnvironment;
   readonly Wait: { forHealthCheck(): WaitStrategy };
   getContainerRuntimeClient(): Promise<{ readonly container: { readonly dockerode: Engine } }>;
 }

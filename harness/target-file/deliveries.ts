@@ -1,6 +1,7 @@
 /** Turns the webhooks and messages of a target file into operations, whose key is the id of the message. */
 import { ACKNOWLEDGED } from "../model/target/delivery.ts";
 import type { Delivery, TargetFile, TargetOperation } from "../model/target/target.ts";
+import { usesCompose } from "./compose-rules.ts";
 import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";
@@ -96,7 +97,7 @@ function waysOf(file: Json, { webhook, queue, id, sign }: Json): readonly string
     ...(sign === undefined
       ? []
       : ["found `sign`, expected it only beside `webhook`: nothing signs the messages of a queue"]),
-    ...(namesGivenToReplicas(file).has("amqp")
+    ...(namesGivenToReplicas(file).has("amqp") || usesCompose(file)
       ? []
       : [
           "found `queue`, and no ${amqp} in start.env, expected it there: the target takes its messages from that broker",

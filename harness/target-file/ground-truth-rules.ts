@@ -1,6 +1,7 @@
 /** Rules for the books: effects and key records, read from a database or over HTTP. */
 import { kindOf } from "../core/placeholder.ts";
 import { SQL_STORES } from "../stores/list.ts";
+import { usesCompose } from "./compose-rules.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";
@@ -28,6 +29,7 @@ function columns(file: Json): readonly Mistake[] {
 
 /** The lab must read the database that the target writes to. */
 function environmentDatabase(file: Json): readonly Mistake[] {
+  if (usesCompose(file)) return [];
   const problemOf = (name: string): string =>
     isMap(file["start"])
       ? `found ${name}, the lab's database, expected \${${name}} in start.env or start.command too, so that the target uses it`

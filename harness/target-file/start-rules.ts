@@ -1,5 +1,6 @@
 /** Rules for how the lab reaches a target: it starts the target, or the target is already running. */
 import { withoutKeyLayer } from "./baseline-rule.ts";
+import { composeRules, usesCompose } from "./compose-rules.ts";
 import { takesOnlyMessages } from "./deliveries.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
@@ -10,6 +11,7 @@ import { namesGivenToReplicas } from "./start-texts.ts";
 export function startRules(file: Json): readonly Mistake[] {
   return [
     ...startOrUrls(file),
+    ...composeRules(file),
     ...startNameRules(file),
     ...port(file),
     ...ready(file),
@@ -51,7 +53,7 @@ function port(file: Json): readonly Mistake[] {
 
 function http2Port(file: Json): readonly Mistake[] {
   const { http2 } = file;
-  if (http2 === undefined) return [];
+  if (http2 === undefined || usesCompose(file)) return [];
   const isOurs = http2 === "${http2Port}";
   const problemIs = (problem: string): readonly Mistake[] => [{ path: ["http2"], problem }];
   if (!isMap(file["start"])) {

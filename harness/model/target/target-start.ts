@@ -1,6 +1,7 @@
 /** `start` in a target file: how the lab starts the target. */
 import { z } from "zod";
 import { route, text } from "./schema-text.ts";
+import { compose } from "./target-compose.ts";
 
 const environmentValue = z
   .union([z.string(), z.number(), z.boolean()])
@@ -59,7 +60,10 @@ export const start = z.strictObject({
     .describe(
       "Config files: a map from names to texts, or to `{ template: path }`. They can use the names of `env`, and are written to the folder ${files}",
     ),
-  command: command.describe("The command that runs one replica in the foreground"),
+  command: command
+    .optional()
+    .describe("The command that runs one replica in the foreground. Needed unless there is `compose`"),
+  compose: compose.optional().describe("Instead of `command`: start the target and its stores from a compose file"),
   env: variables
     .default({})
     .describe(

@@ -1,0 +1,95 @@
+/** Copies a folder of this machine into a volume of the stack. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { accessSync, constants, type Stats } from "node:fs";
+import { stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { ownEnvironment } from "../process/reaper.ts";
+import { entriesOf, holdsData } from "./mounts.ts";
+import type { StackContainer } from "./stack-container.ts";
+
+export interface FolderCopy {
+  readonly source: string;
+  /** Where the container mounts the volume. */
+  readonly target: string;
+  readonly omitted: readonly string[];
+}
+
+export async function copyFolder(container: StackContainer, copy: FolderCopy): Promise<void> {
+  const { source, target, omitted } = copy;
+  try {
+    await extract(container, source, [...pathsIn(source, ".", new Set(omitted))], target);
+  } catch (error) {
+    const problem = `cannot copy ${source} into the stack (${messageOf(error)}): mount it read-only to avoid the copy`;
+    throw new Failure("not-ready", `start.compose: ${problem}`, { cause: error });
+  }
+}
+
+/**
+ * A new volume belongs to root. This gives it the owner of the folder that it replaces, and lets every user write, as
+ * Docker Desktop does for a mounted folder.
+ */
+export async function openVolume(container: StackContainer, source: string, target: string): Promise<void> {
+  const facts = await stat(source).catch(() => null);
+  if (facts === null) return;
+  const archive = Readable.from([folderEntry(basename(target), facts), Buffer.alloc(1024)]);
+  // The engine refuses this for a container with a read-only root. The volume then keeps its owner.
+  await container.extract(archive, dirname(target)).catch(() => undefined);
+}
+
+/** The header of a folder in a tar archive (POSIX, "ustar Interchange Format"). `tar` cannot set an owner everywhere. */
+function folderEntry(name: string, { uid, gid }: Stats): Buffer {
+  const octal = (value: number): string => `${value.toString(8).padStart(7, "0").slice(-7)}\0`;
+  const header = Buffer.alloc(512);
+  header.write(`${name}/`, 0, 100);
+  header.write(`${octal(0o777)}${octal(uid)}${octal(gid)}${"00000000000\0".repeat(2)}${" ".repeat(8)}5`, 100);
+  header.write("ustar\x0000", 257);
+  header.write(octal(header.reduce((sum, byte) => sum + byte, 0)), 148);
+  return header;
+}
+
+/** Links stay links. Sockets, the history of Git, and the files of databases are left out. */
+function* pathsIn(root: string, folder: string, omitted: ReadonlySet<string>): Generator<string> {
+  for (const entry of entriesOf(join(root, folder))) {
+    const path = `${folder}/${entry.name}`;
+    const whole = join(root, path);
+    if (entry.isSymbolicLink()) yield path;
+    else if (entry.name === ".git" || omitted.has(whole) || !isReadable(whole)) continue;
+    else if (entry.isFile()) yield path;
+    else if (entry.isDirectory() && !holdsData(whole)) {
+      yield path;
+      yield* pathsIn(root, path, omitted);
+    }
+  }
+}
+
+function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function extract(
+  container: StackContainer,
+  cwd: string,
+  paths: readonly string[],
+  target: string,
+): Promise<void> {
+  // macOS would add a file with the attributes of each file.
+  const env = { ...ownEnvironment(), COPYFILE_DISABLE: "1" };
+  const tar = spawn("tar", ["-cf", "-", "--no-xattrs", "--no-recursion", "--null", "-T", "-"], { cwd, env });
+  tar.stdin.on("error", () => undefined).end(paths.map((path) => `${path}\0`).join(""));
+  const all = Promise.all([text(tar.stderr), once(tar, "close"), container.extract(tar.stdout, target)]);
+  const [errors] = await all.finally(() => tar.kill());
+  // A running copy of the stack may change or delete files meanwhile.
+  const problem = errors
+    .split("\n")
+    .find((line) => line !== "" && !/changed|shrank|removed|No such file|previous errors/i.test(line));
+  if (problem !== undefined) throw new Error(problem);
+}

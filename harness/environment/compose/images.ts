@@ -1,0 +1,80 @@
+/** Builds and pulls the images of a stack, once for a run. A build gets a tag of the run, never a tag of the developer. */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { LABEL } from "../container.ts";
+import type { ImageConfig } from "../testcontainers.ts";
+import { type DockerContext, runCommand } from "./docker.ts";
+import { composeText, type Project, type Service } from "./project.ts";
+
+export interface Image {
+  readonly tag: string;
+  readonly isBuilt: boolean;
+  readonly config: ImageConfig;
+}
+
+/** By the name of the service. */
+export type Images = Readonly<Record<string, Image>>;
+
+/** `run` is the prefix of the tags. `chosen` are the services that will start. */
+export async function provideImages(
+  context: DockerContext,
+  project: Project,
+  chosen: readonly string[],
+  run: string,
+): Promise<Images> {
+  const names = Object.keys(project.services);
+  const builtTag = (name: string): string => `${run}:${names.indexOf(name)}`;
+  const sources = chosen.map((name) => {
+    const builder = builderOf(project, name);
+    const tag = builder === undefined ? (project.services[name]?.image ?? "") : builtTag(builder);
+    return { name, builder, tag };
+  });
+  const services = Object.entries(project.services).map(([name, { build, image, platform }]) => {
+    if (build === undefined) return [name, { image, platform }];
+    const { tags: _tags, cache_to: _cache, pull: _pull, ...kept } = build;
+    return [name, { image: builtTag(name), platform, build: { ...kept, labels: { [LABEL]: run } } }];
+  });
+  const file = join(context.directory, "images.json");
+  await writeFile(file, composeText({ services: Object.fromEntries(services), secrets: project.secrets }));
+  const compose = ["docker", "compose", "--project-name", run, "--file", file, "--ansi", "never"];
+  const log = join(context.logs, "compose-build.log");
+
+  const missing: string[] = [];
+  for (const { name, builder, tag } of sources)
+    if (builder === undefined && !(await hasImage(context, tag))) missing.push(name);
+  if (missing.length > 0) {
+    context.onStep(`pulling the images of ${missing.join(", ")}`);
+    await runCommand(context, `pulling the image of ${missing.join(", ")}`, [...compose, "pull", ...missing], log);
+  }
+  const builders = [...new Set(sources.flatMap(({ builder }) => builder ?? []))];
+  if (builders.length > 0) {
+    context.onStep(`building ${builders.join(", ")}`);
+    await runCommand(context, `the build of ${builders.join(", ")}`, [...compose, "build", ...builders], log);
+  }
+  const images = sources.map(async ({ name, builder, tag }) => {
+    const { Config } = await context.engine.getImage(tag).inspect();
+    return [name, { tag, isBuilt: builder !== undefined, config: Config ?? {} }] as const;
+  });
+  return Object.fromEntries(await Promise.all(images));
+}
+
+/** The first service with the same build, or the service that builds the image that this one names. */
+export function builderOf({ name: project, services }: Project, name: string): string | undefined {
+  const recipeOf = ({ build, platform }: Service): string => JSON.stringify([build, platform]);
+  const all = Object.entries(services).filter(([, { build }]) => build !== undefined);
+  const own = services[name] ?? {};
+  const [, built] =
+    own.build === undefined
+      ? (all.find(([other, { image = `${project}-${other}` }]) => isSameImage(image, own.image ?? "")) ?? [])
+      : [name, own];
+  return built && all.find(([, other]) => recipeOf(other) === recipeOf(built))?.[0];
+}
+
+function isSameImage(one: string, other: string): boolean {
+  return one.replace(/:latest$/, "") === other.replace(/:latest$/, "");
+}
+
+export function hasImage({ engine }: Pick<DockerContext, "engine">, tag: string): Promise<boolean> {
+  const inspected = engine.getImage(tag).inspect();
+  return inspected.then(Boolean, () => false);
+}

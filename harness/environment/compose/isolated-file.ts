@@ -1,0 +1,133 @@
+/**
+ * The compose file of one environment. It is a whole file, because an override cannot remove keys in every version of
+ * Compose. It has a network and volumes of its own, and publishes no port.
+ */
+import { hash } from "node:crypto";
+import { chmod, copyFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { LABEL } from "../container.ts";
+import { skewedClock } from "../skewed-clock.ts";
+import type { DockerContext } from "./docker.ts";
+import type { PlannedMount } from "./mounts.ts";
+import type { Plan } from "./plan.ts";
+import { composeText, hostNamesOf, type Mount, type Project, variablesOf } from "./project.ts";
+import { directNameOf, type Unit } from "./units.ts";
+
+/** Where a container has the certificates and start-up files of our HTTPS proxy. */
+export const PROXY_FOLDER = "/idemproof-proxy";
+
+/** Idemproof sets these keys, or does their work itself. Labels would show our containers to a running Traefik. */
+const REMOVED = new Set(
+  `annotations attach build cgroup_parent container_name depends_on deploy develop env_file expose external_links
+  extra_hosts healthcheck ipc label_file labels links logging mac_address models network_mode networks pid ports
+  post_start pre_start pre_stop profiles pull_policy restart scale stdin_open tty use_api_socket uts volumes
+  volumes_from`.split(/\s+/),
+);
+/** These belong to the container that owns the network namespace. */
+const OF_NAMESPACE = ["hostname", "domainname", "dns", "dns_opt", "dns_search", "sysctls"];
+
+/** Without an address on the bridge, this machine and the stack cannot reach each other, whatever the packet filter does. */
+const ISOLATED = { internal: true, driver_opts: { "com.docker.network.bridge.inhibit_ipv4": "true" } };
+
+/** Resolves to the path of the file. */
+export async function writeIsolatedFile(context: DockerContext, plan: Plan, units: readonly Unit[]): Promise<string> {
+  const { directory, project } = context;
+  const planned = Object.values(plan.mounts).flat();
+  const files = new Set(planned.flatMap(({ action, mount }) => (action === "file" ? (mount.source ?? []) : [])));
+  for (const source of files) await copyFile(source, join(directory, idOf("file", source)));
+  const path = join(directory, "compose.json");
+  const labels = { [LABEL]: project };
+  const services = units.flatMap((unit) => servicesOf(context, plan, unit));
+  const volumes = services.flatMap(([, { volumes = [] }]) => volumes).filter(({ type }) => type === "volume");
+  const file = {
+    services: Object.fromEntries(services),
+    networks: { default: { labels, enable_ipv6: false, ...(!plan.compose.outbound && ISOLATED) } },
+    volumes: Object.fromEntries(volumes.map(({ source }) => [source, { labels }])),
+    secrets: await asFiles(plan.project.secrets, "secret", directory),
+    configs: await asFiles(plan.project.configs, "config", directory),
+  };
+  await writeFile(path, composeText(file));
+  return path;
+}
+
+type Definition = { readonly volumes?: readonly Mount[]; readonly [key: string]: unknown };
+
+function servicesOf({ project, directory }: DockerContext, plan: Plan, unit: Unit): readonly [string, Definition][] {
+  const given = plan.project.services[unit.service] ?? {};
+  const kept = Object.entries(given).filter(([key]) => !REMOVED.has(key));
+  const store = plan.stores.find(({ service }) => service === unit.service);
+  const adapted = store?.kind.adapt?.(store.facts);
+  const common = (name: string) => ({
+    container_name: `${project}-${name}`,
+    labels: { [LABEL]: project },
+    pull_policy: "never",
+    // Idemproof reads the output itself, and runs the health check only until it passes.
+    logging: { driver: "none" },
+    healthcheck: { disable: true },
+  });
+  const own = {
+    ...Object.fromEntries(kept.filter(([key]) => !OF_NAMESPACE.includes(key))),
+    ...common(unit.name),
+    ...adapted,
+    ...(given.deploy?.resources !== undefined && { deploy: { resources: given.deploy.resources } }),
+    image: plan.images[unit.service]?.tag,
+    environment: { ...variablesOf(given), ...adapted?.environment },
+    volumes: [
+      ...(plan.mounts[unit.service] ?? []).flatMap((one) => mountFor(one, directory)),
+      ...(unit.usesProxy ? [{ type: "volume", source: "proxy", target: PROXY_FOLDER }] : []),
+      ...(unit.replica === null ? [] : clockMounts(plan)),
+    ],
+  };
+  const aliases = [...hostNamesOf(plan.project, unit.service), directNameOf(plan, unit.service)];
+  const namespace = {
+    ...Object.fromEntries(kept.filter(([key]) => OF_NAMESPACE.includes(key))),
+    networks: { default: { aliases } },
+    extra_hosts: Object.entries(unit.local.hosts).map(([host, address]) => `${host}:${address}`),
+  };
+  if (unit.relay === null) return [[unit.name, { ...own, ...namespace }]];
+  return [
+    [unit.relay, { ...plan.relay.service, ...common(unit.relay), ...namespace, user: "0", stdin_open: true }],
+    [unit.name, { ...own, network_mode: `service:${unit.relay}` }],
+  ];
+}
+
+function mountFor({ action, mount }: PlannedMount, directory: string): readonly Mount[] {
+  const { type, source = "", target, read_only = false } = mount;
+  switch (action) {
+    case "keep":
+      return [mount];
+    case "drop":
+      return [];
+    case "file":
+      return [{ ...mount, source: join(directory, idOf(action, source)) }];
+    case "folder":
+      return [{ type: "volume", source: idOf(action, source), target, read_only, volume: { nocopy: true } }];
+    case "volume":
+      return [{ type: "volume", source: idOf(type, source), target, read_only }];
+  }
+}
+
+/** The library that skews the clock of a replica. Only that fault loads it. */
+function clockMounts({ relay }: Plan): readonly Mount[] {
+  const library = relay.sharesFiles ? skewedClock()?.["LD_PRELOAD"] : undefined;
+  return library === undefined ? [] : [{ type: "bind", source: library, target: CLOCK_LIBRARY, read_only: true }];
+}
+
+export const CLOCK_LIBRARY = "/idemproof-faketime.so";
+
+/** Compose adds inline contents to a container only when it starts that container itself. */
+async function asFiles(entries: Project["secrets"], kind: string, directory: string): Promise<object> {
+  const files: Record<string, object> = { ...entries };
+  for (const [name, { content }] of Object.entries(entries ?? {})) {
+    if (content === undefined) continue;
+    const file = join(directory, idOf(kind, name));
+    await writeFile(file, content);
+    await chmod(file, 0o444);
+    files[name] = { file };
+  }
+  return files;
+}
+
+function idOf(kind: string, source: string): string {
+  return `${kind}-${hash("sha256", source, "hex").slice(0, 12)}`;
+}

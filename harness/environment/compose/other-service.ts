@@ -1,0 +1,123 @@
+/** A service that is neither a store nor under test, such as a worker or a migration. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { unlessAborted } from "../abort.ts";
+import { exitInWords } from "../exit-in-words.ts";
+import { type KeptProcess, lastLines } from "../process/reaper.ts";
+import type { DockerContext } from "./docker.ts";
+import { isAwaited, type Project, portsOf, type Service } from "./project.ts";
+
+const PAUSE_MS = { first: 250, max: 2_000 };
+/** A service that ends so often in a row is broken, and does not only wait for another one. */
+const FAILURES_MAX = 3;
+/** A service that has run so long has started. */
+const STABLE_MS = 1_000;
+const ONE_OFF_NAME = /migrat|flyway|liquibase|alembic|dbmate|(^|[-_.])(seed(er)?|init|setup|schema)($|[-_.])/;
+
+export function restartsAfterFailure({ restart = "no", deploy }: Service): boolean {
+  return restart !== "no" || (deploy?.restart_policy !== undefined && deploy.restart_policy.condition !== "none");
+}
+
+/** Many files start a migration without a condition, and rely on luck. */
+export function looksOneOff(project: Project, name: string): boolean {
+  return ONE_OFF_NAME.test(name) && portsOf(project.services[name] ?? {}).length === 0;
+}
+
+export class OtherService {
+  readonly #context: DockerContext;
+  readonly #name: string;
+  readonly #definition: Service;
+  readonly #isOneOff: boolean;
+  readonly #start: () => Promise<KeptProcess>;
+  #process: KeptProcess;
+  #startedAt = performance.now();
+  #failures = 0;
+  #isUp = false;
+
+  constructor(
+    context: DockerContext,
+    project: Project,
+    name: string,
+    first: KeptProcess,
+    start: () => Promise<KeptProcess>,
+  ) {
+    this.#context = context;
+    this.#name = name;
+    this.#definition = project.services[name] ?? {};
+    this.#isOneOff = isAwaited(project, name) || looksOneOff(project, name);
+    this.#start = start;
+    this.#process = first;
+    // A start fails when the environment is removed meanwhile.
+    this.#supervise().catch(() => undefined);
+  }
+
+  get isDone(): boolean {
+    const restarts = /always|unless-stopped/.test(this.#definition.restart ?? "") && !this.#isOneOff;
+    return this.#process.exit?.code === 0 && !restarts;
+  }
+
+  /** Resolves when it has ended with exit code 0. If it `mayStay`, it also resolves when the time is over. */
+  async completed(limitMs: number, mayStay: boolean): Promise<void> {
+    const end = performance.now() + limitMs;
+    while (!this.isDone) {
+      await this.#throwIfBroken(0);
+      if (performance.now() > end) {
+        if (mayStay) return;
+        throw await this.#failure(`was not done within ${limitMs} ms (start.prepareMs)`);
+      }
+      await this.#tick();
+    }
+  }
+
+  /** Call it when all that the service may need is up. Throws if the service keeps ending. */
+  async settled(): Promise<void> {
+    const before = this.#failures;
+    const isStable = (): boolean =>
+      this.#process.exit === null && (this.#failures === 0 || performance.now() - this.#startedAt > STABLE_MS);
+    while (!this.isDone && !isStable() && this.#process.exit?.code !== 0) {
+      await this.#throwIfBroken(before);
+      await this.#tick();
+    }
+    this.#isUp = true;
+  }
+
+  /** Faults end workers too, so they start again whatever their restart policy is, as `start.beside` does. */
+  async #supervise(): Promise<void> {
+    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+      const { code } = await this.#process.exited;
+      if (this.isDone || this.#isFinal || this.#context.reaper.isEnding) return;
+      if (performance.now() - this.#startedAt > 10 * STABLE_MS) [this.#failures, pauseMs] = [0, PAUSE_MS.first];
+      if (code !== 0) this.#failures += 1;
+      if (this.#isUp && this.#failures === 2 * FAILURES_MAX)
+        warn(`the service ${this.#name} keeps ending (its output is in ${this.#process.log})`);
+      await sleep(pauseMs, undefined, { ref: false });
+      this.#process = await this.#start();
+      this.#startedAt = performance.now();
+    }
+  }
+
+  /** A migration that failed runs again only if its restart policy says so. */
+  get #isFinal(): boolean {
+    return this.#isOneOff && !restartsAfterFailure(this.#definition);
+  }
+
+  async #throwIfBroken(failuresBefore: number): Promise<void> {
+    const { exit } = this.#process;
+    if (
+      exit !== null &&
+      (this.#isFinal || this.#failures - failuresBefore >= FAILURES_MAX || this.#context.reaper.isEnding)
+    )
+      throw await this.#failure(`ended with ${exitInWords(exit)}`);
+  }
+
+  #tick(): Promise<unknown> {
+    return unlessAborted(this.#context.signal, sleep(20));
+  }
+
+  async #failure(problem: string): Promise<Failure> {
+    const lines = await lastLines(this.#process.log);
+    const fix = `If the test does not need it, add \`without: [${this.#name}]\` to start.compose`;
+    return new Failure("not-ready", `the service ${this.#name} ${problem}; its last lines:\n${lines}\n${fix}`);
+  }
+}

@@ -1,0 +1,131 @@
+/** What all environments of a run know about a stack: its services, images, stores, and mounts. It is made once. */
+import { Failure } from "../../core/fail.ts";
+import { namesIn } from "../../core/placeholder.ts";
+import { settleAll } from "../../core/settle-all.ts";
+import { warn } from "../../core/warning.ts";
+import type { Variables } from "../../model/run/controls.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import type { ComposeStart } from "../../model/target/target-compose.ts";
+import type { StartedStore } from "../store.ts";
+import type { TargetStart } from "../target-command.ts";
+import type { DockerContext } from "./docker.ts";
+import { type FoundStore, findStores, uses } from "./find-stores.ts";
+import { builderOf, type Images, provideImages } from "./images.ts";
+import { type MountOwner, type PlannedMount, planMounts } from "./mounts.ts";
+import { checkOutsideStores } from "./outside-stores.ts";
+import { type Project, portsOf, variablesOf } from "./project.ts";
+import { type RelayImage, relayImage } from "./relay-image.ts";
+
+export interface ComposeTarget {
+  readonly file: TargetFile;
+  readonly start: TargetStart;
+  readonly compose: ComposeStart;
+}
+
+export interface Plan extends ComposeTarget {
+  /** Only the services that start. */
+  readonly project: Project;
+  readonly images: Images;
+  readonly relay: RelayImage;
+  /** The stores of the application. */
+  readonly stores: readonly FoundStore[];
+  readonly mounts: Readonly<Record<string, readonly PlannedMount[]>>;
+  /** Undefined: the service only takes messages from a queue. */
+  readonly port: number | undefined;
+}
+
+export async function makePlan(
+  context: DockerContext,
+  target: ComposeTarget,
+  whole: Project,
+  { run, stores: kinds }: { readonly run: string; readonly stores: readonly StartedStore[] },
+): Promise<Plan> {
+  const { start, compose } = target;
+  const project = startedPart(whole, compose);
+  checkOutsideStores(project, compose.outbound, (service) => variablesFor({ ...target, project }, service));
+  const names = Object.keys(project.services);
+  const [images, relay] = await settleAll([provideImages(context, whole, names, run), relayImage(context, run)]);
+  const configs = Object.fromEntries(Object.entries(images).map(([name, { config }]) => [name, config]));
+  const found = await findStores({
+    project,
+    service: compose.service,
+    configs,
+    declared: compose.stores,
+    stores: kinds,
+  });
+  const isOwn = (name: string): boolean => isApplication({ project, compose }, name) || images[name]?.isBuilt === true;
+  // The database of another product, such as a login server, holds no effects and gets no faults.
+  const stores = found.filter(({ service, name, id }) => {
+    const clients = names.filter((client) => client !== service && uses(project, client, service));
+    return name === id || service in compose.stores || clients.some(isOwn);
+  });
+  const mounts = planMounts(project, (name): MountOwner => {
+    const store = found.find(({ service }) => service === name);
+    const dataPaths = [...Object.keys(configs[name]?.Volumes ?? {}), ...[store?.facts.env["PGDATA"] ?? []].flat()];
+    return { role: store ? "store" : isOwn(name) ? "application" : "other", dataPaths };
+  });
+  warnAboutLimits(project, mounts);
+  const exposed = Object.keys(configs[compose.service]?.ExposedPorts ?? {});
+  const port = start.ready === undefined ? undefined : (compose.port ?? onlyPort(project, compose.service, exposed));
+  return { ...target, project, images, relay, stores, mounts, port };
+}
+
+function startedPart(project: Project, { service, without, stores }: ComposeStart): Project {
+  for (const [key, names] of Object.entries({ without, stores: Object.keys(stores) })) {
+    const others = Object.keys(project.services).filter((name) => name !== service);
+    const unknown = names.find((name) => !others.includes(name));
+    if (unknown !== undefined)
+      throw new Failure("usage", `start.compose.${key}: found ${unknown}, expected one of ${others.join(", ")}`);
+  }
+  const started = Object.entries(project.services).filter(
+    ([name, { scale, deploy }]) => name === service || (!without.includes(name) && (deploy?.replicas ?? scale) !== 0),
+  );
+  for (const [name, { network_mode = "", provider }] of started) {
+    const key = network_mode.startsWith("container:") ? "network_mode" : provider ? "provider" : null;
+    if (key === null) continue;
+    const fix = "replace it in a second compose file, or list the service in start.compose.without";
+    throw new Failure("usage", `start.compose: \`${key}\` of ${name} uses something outside the stack: ${fix}`);
+  }
+  return { ...project, services: Object.fromEntries(started) };
+}
+
+function onlyPort({ services }: Project, name: string, exposed: readonly string[]): number {
+  const inFile = portsOf(services[name] ?? {});
+  const ports = inFile.length > 0 ? inFile : portsOf({ expose: exposed });
+  const [port, other] = ports;
+  if (port !== undefined && other === undefined) return port;
+  const found = port === undefined ? "no port" : `the ports ${ports.join(", ")}`;
+  throw new Failure("usage", `start.compose.port: ${name} declares ${found}, expected the port of its API here`);
+}
+
+function warnAboutLimits({ services }: Project, mounts: Plan["mounts"]): void {
+  for (const [name, { image = "", networks = {} }] of Object.entries(services)) {
+    const dropped = (mounts[name] ?? []).filter(({ action }) => action === "drop").map(({ mount }) => mount.source);
+    if (dropped.length > 0)
+      warn(`${name} starts without ${dropped.join(", ")}: the stack must not reach this machine's data`);
+    if (Object.values(networks).some((network) => network !== null && "ipv4_address" in network))
+      warn(`${name} starts without its fixed IP address, which a running copy may use. Its host names still work`);
+    if (/pgbouncer|pgpool|pgcat|proxysql/.test(image))
+      warn(
+        `statements that go through ${name} bypass the store proxy. For interleavings, name the database in start.env`,
+      );
+  }
+}
+
+type Services = Pick<Plan, "project" | "compose">;
+
+/** The service under test, or a service with the same image or build context, such as its worker. */
+export function isApplication({ project, compose }: Services, name: string): boolean {
+  const originOf = (one: string): string | undefined =>
+    project.services[builderOf(project, one) ?? ""]?.build?.context ?? project.services[one]?.image;
+  return originOf(name) === originOf(compose.service);
+}
+
+/** The part of `start.env` for a service. Any service gets the stand-in of a dependency, if it has that variable. */
+export function variablesFor(plan: Services & Pick<Plan, "start">, name: string): Variables {
+  if (isApplication(plan, name)) return plan.start.env;
+  const own = variablesOf(plan.project.services[name] ?? {});
+  const isShared = ([variable, text]: readonly [string, string]): boolean =>
+    variable in own && namesIn(text).some((one) => /^(dependency|processor)\b/.test(one));
+  return Object.fromEntries(Object.entries(plan.start.env).filter(isShared));
+}

@@ -1,0 +1,72 @@
+/**
+ * Idemproof's end of a relay container. The relay owns the network namespace of one service. So it can listen on that
+ * service's loopback addresses, and it keeps its address when the service is killed.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { type KeptProcess, lastLines } from "../process/reaper.ts";
+import type { StackContainer } from "./stack-container.ts";
+import { type Endpoint, type RelayRequest, Tunnel } from "./tunnel.ts";
+
+const BETWEEN_PROBES_MS = 25;
+
+export class Relay {
+  readonly process: KeptProcess;
+  /** The address of the namespace in the stack's network. */
+  readonly address: string;
+  readonly #tunnel: Tunnel;
+  /** The only places on this machine that the stack can reach. */
+  readonly #routes: Map<string, Endpoint>;
+
+  private constructor(process: KeptProcess, address: string, tunnel: Tunnel, routes: Map<string, Endpoint>) {
+    this.process = process;
+    this.address = address;
+    this.#tunnel = tunnel;
+    this.#routes = routes;
+  }
+
+  static async start(container: StackContainer): Promise<Relay> {
+    const { process, input, output } = await container.startPiped();
+    const routes = new Map<string, Endpoint>();
+    const tunnel = new Tunnel(output, input, false, (route) => routes.get(route));
+    return new Relay(process, await container.address(), tunnel, routes);
+  }
+
+  /** Leads connections to `at` in the namespace to `to` on this machine. */
+  async leadOut(at: Endpoint, to: Endpoint): Promise<void> {
+    const route = `${at.host}:${at.port}`;
+    const isNew = !this.#routes.has(route);
+    this.#routes.set(route, to);
+    if (isNew) await this.#demand({ do: "listen", at, route }, route);
+  }
+
+  /** Leads connections to `at` in the namespace to another service. */
+  forward(at: Endpoint, to: Endpoint): Promise<void> {
+    return this.#demand({ do: "forward", at, to }, `${at.host}:${at.port}`);
+  }
+
+  /**
+   * Leads a loopback port of this machine to the first of `candidates` that accepts connections. The port is open only
+   * from then until `process` ends, so that a client is refused as it would be by a process.
+   */
+  async leadIn(port: number, candidates: readonly Endpoint[], process: KeptProcess): Promise<void> {
+    while (process.exit === null && this.process.exit === null) {
+      for (const to of candidates) {
+        if (!(await this.#tunnel.request({ do: "probe", to }))) continue;
+        const server = await this.#tunnel.listen({ host: "127.0.0.1", port }, JSON.stringify(to));
+        void process.exited.then(() => server.close());
+        return;
+      }
+      await sleep(BETWEEN_PROBES_MS);
+    }
+  }
+
+  async #demand(request: RelayRequest, place: string): Promise<void> {
+    if (await this.#tunnel.request(request)) return;
+    const lines = await lastLines(this.process.log);
+    throw new Failure(
+      "not-ready",
+      `start.compose: a relay container cannot listen at ${place}; its last lines:\n${lines}`,
+    );
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * The reaper starts this process at the end of a run, also after SIGKILL. It removes all that has the label of one
+ * environment. If it fails, its last line is the reason.
+ */
+import { spawnSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const ROUNDS_MAX = 20;
+/** The engine may still be creating something for a command that was killed. */
+const BETWEEN_ROUNDS_MS = 300;
+
+const [, , label = "", project = "", run = ""] = process.argv;
+const ofProject = `--filter=label=${label}=${project}`;
+const PARTS = [
+  { list: ["ps", "--all", ofProject], remove: ["rm", "--force", "--volumes"] },
+  { list: ["network", "ls", ofProject], remove: ["network", "rm"] },
+  { list: ["volume", "ls", ofProject], remove: ["volume", "rm"] },
+];
+
+let problem = "";
+for (let round = 0; round < ROUNDS_MAX; round += 1) {
+  problem = "";
+  const found = PARTS.map(({ list, remove }) => removeAll([...list, "--quiet"], remove));
+  if (round > 0 && problem === "" && !found.includes(true)) {
+    // The environments of a run share the images. The engine refuses this until the last environment is removed.
+    removeAll(["images", `--filter=reference=${run}`, "--format={{.Repository}}:{{.Tag}}"], ["rmi"]);
+    process.exit(0);
+  }
+  await sleep(BETWEEN_ROUNDS_MS);
+}
+console.error(problem);
+process.exit(1);
+
+/** Returns whether it found anything. */
+function removeAll(list: readonly string[], remove: readonly string[]): boolean {
+  const ids = docker(list).split("\n").filter(Boolean);
+  if (ids.length > 0) docker([...remove, ...ids]);
+  return ids.length > 0;
+}
+
+function docker(args: readonly string[]): string {
+  const { status, stdout, stderr, error } = spawnSync("docker", args, { encoding: "utf8" });
+  if (status !== 0) problem = error?.message ?? stderr.trim();
+  return stdout ?? "";
+}

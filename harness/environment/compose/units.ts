@@ -1,0 +1,52 @@
+/** The containers of one environment: one for each replica of each service. */
+import { namesIn } from "../../core/placeholder.ts";
+import { type LocalRoutes, localRoutesOf } from "./local-routes.ts";
+import { isApplication, type Plan, variablesFor } from "./plan.ts";
+import { portsOf } from "./project.ts";
+
+export interface Unit {
+  /** Its name in our compose file, such as `api.0`. */
+  readonly name: string;
+  readonly service: string;
+  /** Null: it is not a replica of the service under test. */
+  readonly replica: number | null;
+  /** Its calls to a dependency with a fixed `host` go to our HTTPS proxy. */
+  readonly usesProxy: boolean;
+  readonly local: LocalRoutes;
+  /** The name of its relay container. Null: it needs only the stack's network. */
+  readonly relay: string | null;
+}
+
+export function unitsOf(plan: Plan): readonly Unit[] {
+  const { project, compose, start, stores, file, images } = plan;
+  const hasProxy = Object.values(file.dependencies ?? {}).some(({ host }) => host !== undefined);
+  return Object.entries(project.services).flatMap(([service, definition]) => {
+    const isTested = service === compose.service;
+    const isStore = stores.some((one) => one.service === service);
+    const ownPorts = isTested && plan.port !== undefined ? [plan.port] : [];
+    const local = localRoutesOf(project, service, stores, isTested ? stores : [], [
+      ...ownPorts,
+      ...portsOf(definition),
+    ]);
+    const usesProxy = hasProxy && !isStore && (isApplication(plan, service) || images[service]?.isBuilt === true);
+    const usesNames = Object.values(variablesFor(plan, service)).some((text) => namesIn(text).length > 0);
+    const hasRelay = isTested || (!isStore && (usesProxy || usesNames || local.routes.length > 0));
+    const length = isTested ? start.replicas : isStore ? 1 : (definition.deploy?.replicas ?? definition.scale ?? 1);
+    return Array.from({ length }, (_, index) => {
+      const name = `${service}.${index}`;
+      return {
+        name,
+        service,
+        replica: isTested ? index : null,
+        usesProxy,
+        local,
+        relay: hasRelay ? `${name}.relay` : null,
+      };
+    });
+  });
+}
+
+/** Leads to the service itself, also where its usual names lead to a relay. */
+export function directNameOf({ project }: Plan, service: string): string {
+  return `idemproof-service-${Object.keys(project.services).indexOf(service)}`;
+}

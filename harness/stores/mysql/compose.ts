@@ -1,0 +1,38 @@
+/** MySQL or MariaDB as a service of a compose file. */
+import { type ComposeStore, databaseOf, loginIn, optionIn } from "../../environment/compose/compose-store.ts";
+import { MysqlSession } from "./session.ts";
+
+/** In place of a random password. Only Idemproof can reach the server. */
+const ROOT_PASSWORD = "idemproof";
+
+export const mysqlService: ComposeStore = {
+  images: /^(mysql(-server)?|mariadb|percona(-server)?)$/,
+  program: /(^|[ /])(mysqld|mariadbd)(_safe)?( |$)|(mysql|mariadb)\/run\.sh/,
+  schemes: /^(mysql2?|mariadb)$/,
+  defaultPort: 3306,
+  portOf: (service) => optionIn(service, "--port|-P") ?? service.env["MYSQL_TCP_PORT"],
+
+  // Only root sees which session waits for a lock.
+  adapt({ env }) {
+    const random = Object.keys(env).filter((name) => name.endsWith("_RANDOM_ROOT_PASSWORD") && env[name]);
+    const known = random.flatMap((name) => [
+      [name, ""],
+      [name.replace("_RANDOM", ""), ROOT_PASSWORD],
+    ]);
+    return { environment: { MYSQL_ROOT_HOST: "%", ...Object.fromEntries(known) } };
+  },
+
+  async logins(service) {
+    const value = (name: string) => service.env[`MARIADB_${name}`] || service.env[`MYSQL_${name}`];
+    const path = databaseOf(service, value("DATABASE")) ?? "";
+    return [
+      { user: "root", password: value("RANDOM_ROOT_PASSWORD") ? ROOT_PASSWORD : (value("ROOT_PASSWORD") ?? "") },
+      { user: value("USER") ?? "root", password: value("PASSWORD") ?? "" },
+      ...service.clientUrls.map(loginIn),
+    ].map((login) => ({ ...login, path }));
+  },
+
+  // The application's database may not exist before its migration.
+  check: async (url) => (await MysqlSession.open(new URL("/", url).href))[Symbol.asyncDispose](),
+  controls: async (_, container) => ({ store: { restart: () => container.restart("SIGKILL") } }),
+};
