@@ -1,6 +1,6 @@
 #!/bin/sh
 # Does what the tests need of the official image, with the same variables: creates the data, a user with a password, and a
-# database, and accepts connections from everywhere.
+# database, runs the init scripts, and accepts connections from everywhere.
 set -eu
 method=${POSTGRES_HOST_AUTH_METHOD:-scram-sha-256}
 user=${POSTGRES_USER:-postgres}
@@ -11,5 +11,8 @@ if [ ! -s "$PGDATA/PG_VERSION" ]; then
   echo "host all all all $method" >>"$PGDATA/pg_hba.conf"
   printf "listen_addresses = '*'\nunix_socket_directories = '/tmp'\n" >>"$PGDATA/postgresql.conf"
   [ "${POSTGRES_DB:-$user}" = postgres ] || echo "create database \"${POSTGRES_DB:-$user}\"" | postgres --single -D "$PGDATA" postgres
+  for script in /docker-entrypoint-initdb.d/*.sql; do
+    [ ! -f "$script" ] || postgres --single -j -D "$PGDATA" "${POSTGRES_DB:-$user}" <"$script"
+  done
 fi
 exec "$@"

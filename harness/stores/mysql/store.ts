@@ -10,6 +10,7 @@ export const mysql: Store = {
   schemes: ["mysql"],
   faults: { hasLink: true, store: ["restart"] },
   start: async (...args) => (await import("./mysql.ts")).startMysql(...args),
+  compose: async () => (await import("./compose.ts")).mysqlService,
   endpointOf: (url) => tcpEndpoint(url, PORT),
   clientCommand({ hostname, port, username, pathname }) {
     return ["mysql", "--host", hostname, "--port", port || String(PORT), "--user", username, pathname.slice(1)];

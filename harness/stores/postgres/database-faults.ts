@@ -9,13 +9,19 @@ import { lockTables } from "./table-locks.ts";
 const RECOVERY_MS = 10_000;
 const BETWEEN_LOOKS_MS = 20;
 
-export function databaseControls({ url, mayBeKilled }: Pick<PostgresServer, "url" | "mayBeKilled">): DatabaseControls {
+/** Kills a process by the id that the server reports. */
+type Kill = (pid: number) => unknown;
+
+export function databaseControls(
+  { url, mayBeKilled }: Pick<PostgresServer, "url" | "mayBeKilled">,
+  kill: Kill = (pid) => process.kill(pid, "SIGKILL"),
+): DatabaseControls {
   return {
     endSessions: () => endSessions(url),
     readyToFail: (error, own) => readyToFail(url, error, own),
     failOnce: (moment, own) => failOnce(url, moment, own),
     lockTables: () => lockTables(url),
-    ...(mayBeKilled ? { crash: () => crash(url) } : {}),
+    ...(mayBeKilled ? { crash: () => crash(url, kill) } : {}),
   };
 }
 
@@ -39,12 +45,12 @@ async function endSessions(url: string): Promise<void> {
  * shared memory is damaged, ends every session, and recovers from its log. What is not in the log, such as an unlogged
  * table, is lost. The returned cure resolves when the server has recovered.
  */
-async function crash(url: string): Promise<() => Promise<void>> {
+async function crash(url: string, kill: Kill): Promise<() => Promise<void>> {
   await using session = await PostgresSession.open(url);
   const { rows } = await session.query<{ pid: number }>("select pg_backend_pid() as pid");
   const [row] = rows;
   if (row === undefined) throw new Error("PostgreSQL did not report the id of its process");
-  process.kill(row.pid, "SIGKILL");
+  await kill(row.pid);
   return () => recovered(url);
 }
 

@@ -8,6 +8,7 @@ export const postgres: Store = {
   schemes: ["postgres", "postgresql"],
   faults: { hasLink: true, database: ["endSessions", "readyToFail", "failOnce", "lockTables", "crash"] },
   start: async (...args) => (await import("./postgres.ts")).startPostgres(...args),
+  compose: async () => (await import("./compose.ts")).postgresService,
   endpointOf: (url) => ({
     address: addressOf(url),
     isReadable: !asksForTls(url),

@@ -31,9 +31,10 @@ async function evictedKeys(url: string): Promise<number> {
 }
 
 /** Sends the commands together, and returns the text of all responses. */
-export function ask(url: string, commands: readonly string[]): Promise<string> {
+export function ask(url: string, commands: readonly (string | readonly string[])[]): Promise<string> {
   return new Promise((resolve, reject) => {
-    const { hostname, port } = new URL(url);
+    const { hostname, port, username, password } = new URL(url);
+    const login = password === "" ? [] : [["AUTH", ...[username, password].filter(Boolean).map(decodeURIComponent)]];
     const socket = createConnection({ host: hostname, port: Number(port), timeout: RESPONSE_MS });
     let text = "";
     socket.setEncoding("utf8").on("data", (part: string) => {
@@ -42,6 +43,12 @@ export function ask(url: string, commands: readonly string[]): Promise<string> {
     socket.once("timeout", () => socket.destroy(new Error("Redis did not respond in time")));
     socket.once("error", reject);
     socket.once("end", () => resolve(text));
-    socket.write([...commands, "QUIT", ""].join("\r\n"));
+    socket.write([...login, ...commands, "QUIT"].map(encoded).join(""));
   });
+}
+
+/** A text is an inline command. The words of a list can hold any text. */
+function encoded(command: string | readonly string[]): string {
+  if (typeof command === "string") return `${command}\r\n`;
+  return `*${command.length}\r\n${command.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`;
 }

@@ -9,6 +9,7 @@ export const redis: Store = {
   schemes: ["redis", "rediss"],
   faults: { hasLink: false, store: ["restart", "evict", "fallBehind"] },
   start: async (...args) => (await import("./redis.ts")).startRedis(...args),
+  compose: async () => (await import("./compose.ts")).redisService,
   endpointOf: (url) => tcpEndpoint(url, PORT, url.startsWith("rediss:")),
   clientCommand: ({ href }) => ["redis-cli", "-u", href],
   dialect: async () => (await import("./dialect.ts")).RedisDialect,
