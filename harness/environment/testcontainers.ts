@@ -94,6 +94,8 @@ export interface ContainerFacts {
 
 interface ComposeEnvironment {
   withProjectName(name: string): this;
+  withEnvironment(environment: Readonly<Record<string, string>>): this;
+  withAutoCleanup(isOn: boolean): this;
   withClientOptions(options: { readonly commandOptions: readonly string[] }): this;
   up(): Promise<unknown>;
 }

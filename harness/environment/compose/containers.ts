@@ -1,6 +1,5 @@
 /** Creates the containers of one environment, and starts each with its relay, routes, and variables. */
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
 import { filledIn, namesIn } from "../../core/placeholder.ts";
 import { settleAll } from "../../core/settle-all.ts";
@@ -12,9 +11,9 @@ import type { KeptProcess } from "../process/reaper.ts";
 import { withUrlParts } from "../start-names.ts";
 import type { Names } from "../target-command.ts";
 import { copyFolder, openVolume } from "./copy-folder.ts";
-import { type DockerContext, runCommand } from "./docker.ts";
+import { createStack, type DockerContext } from "./docker.ts";
 import { imageVariables } from "./find-stores.ts";
-import { PROXY_FOLDER, writeIsolatedFile } from "./isolated-file.ts";
+import { PROXY_FOLDER, socketFolderOf, writeIsolatedFile } from "./isolated-file.ts";
 import { omittedFrom } from "./mounts.ts";
 import { type Plan, variablesFor } from "./plan.ts";
 import { hostNamesOf, variablesOf } from "./project.ts";
@@ -43,9 +42,7 @@ export class Containers {
     const context = this.#context;
     context.onStep("creating the containers");
     const file = await writeIsolatedFile(context, this.#plan, this.units);
-    const program = fileURLToPath(new URL("./create-process.js", import.meta.url));
-    const log = join(context.logs, "compose.log");
-    await runCommand(context, "creating the containers", [process.execPath, program, file, context.project], log);
+    await createStack(context, file);
     // The failure of a relay reaches the first service that needs it.
     for (const unit of this.units) if (unit.relay !== null) this.relayOf(unit).catch(() => undefined);
     await unlessAborted(context.signal, this.#copyFolders());
@@ -62,7 +59,10 @@ export class Containers {
   relayOf(unit: Unit): Promise<Relay> {
     const start = async (): Promise<Relay> => {
       const log = join(this.#context.logs, "compose-relay.log");
-      const relay = await Relay.start(new StackContainer(this.#context, unit.relay ?? "", log));
+      const relay = await Relay.start(
+        new StackContainer(this.#context, unit.relay ?? "", log),
+        socketFolderOf(this.#context, unit),
+      );
       this.#running.push(relay);
       return relay;
     };

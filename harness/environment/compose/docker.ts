@@ -1,10 +1,12 @@
 /** The Docker engine of a stack. testcontainers finds it, and every `docker` command is sent to the same engine. */
+import { basename, dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
 import type { Variables } from "../../model/run/controls.ts";
+import { redacted } from "../../model/target/secrets.ts";
 import { unlessAborted } from "../abort.ts";
 import { lastLines, ownEnvironment, type Reaper } from "../process/reaper.ts";
-import { type Engine, engine } from "../testcontainers.ts";
+import { type Engine, engine, testcontainers } from "../testcontainers.ts";
 
 export interface Docker {
   readonly engine: Engine;
@@ -40,6 +42,24 @@ export async function findDocker(): Promise<Docker> {
   );
   const address = host ? (process.env["DOCKER_HOST"] ?? `tcp://${host}:${port}`) : `unix://${socketPath}`;
   return { engine: found, env: { ...Object.fromEntries(own), DOCKER_HOST: address } };
+}
+
+/** Creates the network, the volumes, and the containers of a compose file, and starts no container. */
+export async function createStack({ env, project, secrets, signal }: DockerContext, file: string): Promise<void> {
+  const { DockerComposeEnvironment } = await testcontainers();
+  signal.throwIfAborted();
+  const created = new DockerComposeEnvironment(dirname(file), basename(file))
+    .withProjectName(project)
+    .withEnvironment({ ...env, DOCKER_CONTEXT: "" })
+    // The reaper removes the stack. Ryuk would need an image of its own.
+    .withAutoCleanup(false)
+    .withClientOptions({ commandOptions: ["--no-start"] })
+    .up()
+    .catch((error: unknown) => {
+      const reason = redacted(messageOf(error), secrets).trim().split("\n").at(-1);
+      throw new Failure("not-ready", `start.compose: cannot create the containers: ${reason}`);
+    });
+  await unlessAborted(signal, created);
 }
 
 /** Runs a command to its end. `what` is the subject of the error message, such as "the build". */

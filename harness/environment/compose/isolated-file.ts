@@ -3,14 +3,15 @@
  * Compose. It has a network and volumes of its own, and publishes no port.
  */
 import { hash } from "node:crypto";
-import { chmod, copyFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { chmod, copyFile, mkdir, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { LABEL } from "../container.ts";
 import { skewedClock } from "../skewed-clock.ts";
 import type { DockerContext } from "./docker.ts";
 import type { PlannedMount } from "./mounts.ts";
 import type { Plan } from "./plan.ts";
 import { composeText, hostNamesOf, type Mount, type Project, variablesOf } from "./project.ts";
+import { SOCKET_IN_RELAY } from "./tunnel.ts";
 import { directNameOf, type Unit } from "./units.ts";
 
 /** Where a container has the certificates and start-up files of our HTTPS proxy. */
@@ -35,7 +36,8 @@ export async function writeIsolatedFile(context: DockerContext, plan: Plan, unit
   const planned = Object.values(plan.mounts).flat();
   const files = new Set(planned.flatMap(({ action, mount }) => (action === "file" ? (mount.source ?? []) : [])));
   for (const source of files) await copyFile(source, join(directory, idOf("file", source)));
-  const path = join(directory, "compose.json");
+  for (const unit of units) if (unit.relay !== null) await mkdir(socketFolderOf(context, unit));
+  const path = join(directory, `${project}.json`);
   const labels = { [LABEL]: project };
   const services = units.flatMap((unit) => servicesOf(context, plan, unit));
   const volumes = services.flatMap(([, { volumes = [] }]) => volumes).filter(({ type }) => type === "volume");
@@ -52,7 +54,8 @@ export async function writeIsolatedFile(context: DockerContext, plan: Plan, unit
 
 type Definition = { readonly volumes?: readonly Mount[]; readonly [key: string]: unknown };
 
-function servicesOf({ project, directory }: DockerContext, plan: Plan, unit: Unit): readonly [string, Definition][] {
+function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [string, Definition][] {
+  const { project, directory } = context;
   const given = plan.project.services[unit.service] ?? {};
   const kept = Object.entries(given).filter(([key]) => !REMOVED.has(key));
   const store = plan.stores.find(({ service }) => service === unit.service);
@@ -85,10 +88,16 @@ function servicesOf({ project, directory }: DockerContext, plan: Plan, unit: Uni
     extra_hosts: Object.entries(unit.local.hosts).map(([host, address]) => `${host}:${address}`),
   };
   if (unit.relay === null) return [[unit.name, { ...own, ...namespace }]];
+  const socket = { type: "bind", source: socketFolderOf(context, unit), target: dirname(SOCKET_IN_RELAY) };
+  const volumes = plan.relay.sharesFiles ? [...(plan.relay.service.volumes ?? []), socket] : [];
   return [
-    [unit.relay, { ...plan.relay.service, ...common(unit.relay), ...namespace, user: "0", stdin_open: true }],
+    [unit.relay, { ...plan.relay.service, ...common(unit.relay), ...namespace, volumes, user: "0", stdin_open: true }],
     [unit.name, { ...own, network_mode: `service:${unit.relay}` }],
   ];
+}
+
+export function socketFolderOf({ directory }: DockerContext, unit: Unit): string {
+  return join(directory, idOf("relay", unit.name));
 }
 
 function mountFor({ action, mount }: PlannedMount, directory: string): readonly Mount[] {

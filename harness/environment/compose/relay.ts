@@ -2,13 +2,18 @@
  * Idemproof's end of a relay container. The relay owns the network namespace of one service. So it can listen on that
  * service's loopback addresses, and it keeps its address when the service is killed.
  */
+import { once } from "node:events";
+import { createServer, type Socket } from "node:net";
+import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { type KeptProcess, lastLines } from "../process/reaper.ts";
 import type { StackContainer } from "./stack-container.ts";
-import { type Endpoint, type RelayRequest, Tunnel } from "./tunnel.ts";
+import { type Endpoint, type RelayRequest, SOCKET_IN_RELAY, Tunnel } from "./tunnel.ts";
 
-const BETWEEN_PROBES_MS = 25;
+const BETWEEN_PROBES_MS = 50;
+/** The system cuts a longer path. */
+const SOCKET_PATH_MAX = 100;
 
 export class Relay {
   readonly process: KeptProcess;
@@ -25,11 +30,23 @@ export class Relay {
     this.#routes = routes;
   }
 
-  static async start(container: StackContainer): Promise<Relay> {
-    const { process, input, output } = await container.startPiped();
-    const routes = new Map<string, Endpoint>();
-    const tunnel = new Tunnel(output, input, false, (route) => routes.get(route));
-    return new Relay(process, await container.address(), tunnel, routes);
+  /** The container has `folder` mounted if the engine shares files with this machine. */
+  static async start(container: StackContainer, folder: string): Promise<Relay> {
+    // If the path is too long or the engine is in a virtual machine, the relay uses its standard streams.
+    const server = createServer().on("error", () => undefined);
+    const path = join(folder, basename(SOCKET_IN_RELAY));
+    if (path.length < SOCKET_PATH_MAX) server.listen(path).unref();
+    const connected = new Promise<Socket>((resolve) => server.once("connection", resolve));
+    try {
+      const { process, input, output } = await container.startPiped();
+      const socket = await Promise.race([connected, once(output, "readable").then(() => null)]);
+      socket?.on("error", () => undefined);
+      const routes = new Map<string, Endpoint>();
+      const tunnel = new Tunnel(socket ?? output, socket ?? input, false, (route) => routes.get(route));
+      return new Relay(process, await container.address(), tunnel, routes);
+    } finally {
+      server.close();
+    }
   }
 
   /** Leads connections to `at` in the namespace to `to` on this machine. */

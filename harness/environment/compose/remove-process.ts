@@ -5,7 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const ROUNDS_MAX = 20;
+const ROUNDS_MAX = 50;
 /** The engine may still be creating something for a command that was killed. */
 const BETWEEN_ROUNDS_MS = 300;
 
@@ -20,16 +20,24 @@ const PARTS = [
 let problem = "";
 for (let round = 0; round < ROUNDS_MAX; round += 1) {
   problem = "";
+  const wasCreating = isCreating();
   const found = PARTS.map(({ list, remove }) => removeAll([...list, "--quiet"], remove));
-  if (round > 0 && problem === "" && !found.includes(true)) {
+  if (round > 0 && !wasCreating && problem === "" && !found.includes(true)) {
     // The environments of a run share the images. The engine refuses this until the last environment is removed.
     removeAll(["images", `--filter=reference=${run}`, "--format={{.Repository}}:{{.Tag}}"], ["rmi"]);
     process.exit(0);
   }
   await sleep(BETWEEN_ROUNDS_MS);
 }
-console.error(problem);
+console.error(problem || "Compose was still creating containers");
 process.exit(1);
+
+/** Whether Compose still works on our file. On Linux the reaper has ended it. */
+function isCreating(): boolean {
+  if (process.platform === "linux") return false;
+  const { stdout } = spawnSync("ps", ["-A", "-ww", "-o", "args="], { encoding: "utf8" });
+  return stdout?.includes(`${project}.json`) ?? false;
+}
 
 /** Returns whether it found anything. */
 function removeAll(list: readonly string[], remove: readonly string[]): boolean {

@@ -19,6 +19,8 @@ export type RelayRequest =
   | { readonly do: "listen"; readonly at: Endpoint; readonly route: string }
   | { readonly do: "forward"; readonly at: Endpoint; readonly to: Endpoint };
 
+export const SOCKET_IN_RELAY = "/idemproof/s";
+
 const KINDS = ["open", "data", "end", "reset", "pause", "resume", "request", "response"] as const;
 type Kind = (typeof KINDS)[number];
 
@@ -165,8 +167,13 @@ function forwarder(to: Endpoint): Server {
   });
 }
 
-/** The relay's end. Its routes are endpoints as JSON. */
-export function serve(): void {
-  new Tunnel(process.stdin, process.stdout, true, (route) => JSON.parse(route) as Endpoint);
-  process.stdin.once("close", () => process.exit(0));
+/** The relay's end. It prefers the socket file, which spares each frame the way through the engine. */
+export async function serve(): Promise<void> {
+  const socket = connect(SOCKET_IN_RELAY).on("error", () => undefined);
+  const [input, output] = await once(socket, "connect").then(
+    () => [socket, socket] as const,
+    () => [process.stdin, process.stdout] as const,
+  );
+  new Tunnel(input, output, true, (route) => JSON.parse(route) as Endpoint);
+  input.once("close", () => process.exit(0));
 }
