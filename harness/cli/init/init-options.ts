@@ -14,6 +14,8 @@ export interface InitOptions {
   readonly keyHeader?: string;
   readonly keyField?: string;
   readonly start?: string;
+  readonly compose?: readonly string[];
+  readonly service?: string;
   readonly prepare?: string;
   readonly ready?: string;
   readonly env?: readonly string[];
@@ -35,6 +37,8 @@ export function addInitOptions(command: Command): Command {
     .option("--key-header <name>", "the header that carries the key (default: Idempotency-Key)")
     .option("--key-field <pointer>", "the field of the body that carries the key, such as /request_id")
     .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set")
+    .option("--compose <file>", "start the service and its stores from this compose file (repeatable)", collect)
+    .option("--service <name>", "with --compose: the service to test (default: the one that looks like an API)")
     .option("--prepare <command>", "what to run once before, such as a migration")
     .option("--ready <line>", "a request that gets a 2xx when the service is ready (default: usual ones are tried)")
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
@@ -53,6 +57,11 @@ export function addInitOptions(command: Command): Command {
 export function checkInitOptions(options: InitOptions): void {
   if (options.start !== undefined && options.url !== undefined)
     throw new Failure("usage", "found both --start and --url, expected one of them");
+  const rival = (["start", "url", "database"] as const).find((name) => options[name] !== undefined);
+  if (options.compose !== undefined && rival !== undefined)
+    throw new Failure("usage", `found both --compose and --${rival}, expected one of them`);
+  if (options.compose === undefined && options.service !== undefined)
+    throw new Failure("usage", "found --service without --compose, expected --compose too");
   if (options.keyHeader !== undefined && options.keyField !== undefined)
     throw new Failure("usage", "found both --key-header and --key-field, expected one of them");
 }

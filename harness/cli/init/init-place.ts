@@ -11,12 +11,13 @@ import type { PartialFile } from "./init-partial.ts";
 /** Real applications on a busy machine need more than the default. A replica that ends is noticed at once. */
 const READY_MS = 120_000;
 
-/** Null: nothing names a service. `origin`: that of a curl command. `output`: the file to write. */
+/** Null: nothing names a service. `origin`: that of a curl command. `output`: the file to write. `composed`: from `--compose`. */
 export function placeOf(
   options: InitOptions,
   partial: PartialFile | null,
   origin: string | null,
   output: string,
+  composed: Written = {},
 ): Written | null {
   const { start, urls } = partial?.value ?? {};
   const isStarted = isStartedBy(options, partial);
@@ -27,17 +28,21 @@ export function placeOf(
   const idle = (["prepare", "ready", "env"] as const).find((name) => options[name] !== undefined);
   if (!isStarted && idle !== undefined)
     throw new Failure("usage", `found --${idle} without --start, expected --start too`);
-  if (isStarted) return { start: startOf(options, start === undefined ? null : partial, output) };
+  if (isStarted) return { start: startOf(options, start === undefined ? null : partial, output, composed) };
   const given = options.url ?? urls ?? (origin === null ? null : [origin]);
   return given === null ? null : { urls: given };
 }
 
 export function isStartedBy(options: InitOptions, partial: PartialFile | null): boolean {
-  return (options.start ?? partial?.value["start"]) !== undefined;
+  return (options.start ?? options.compose ?? partial?.value["start"]) !== undefined;
 }
 
 /** Did `init` add `DATABASE_URL` on its own? */
-export function isPostgresAssumed({ env = [], start, prepare, database }: InitOptions, own: Written = {}): boolean {
+export function isPostgresAssumed(
+  { env = [], start, prepare, database, compose }: InitOptions,
+  own: Written = {},
+): boolean {
+  if ((compose ?? mapIn(own, ["start"])["compose"]) !== undefined) return false;
   const named = namesIn(JSON.stringify([own["start"], env, start, prepare])).map(kindOf);
   const isSet = env.some((line) => line.startsWith("DATABASE_URL=")) || "DATABASE_URL" in mapIn(own, ["start", "env"]);
   const hasFile = JSON.stringify([database, own["effects"]]).includes("sqlite://");
@@ -47,7 +52,7 @@ export function isPostgresAssumed({ env = [], start, prepare, database }: InitOp
 }
 
 /** Options replace the lines of the file. */
-function startOf(options: InitOptions, partial: PartialFile | null, output: string): Written {
+function startOf(options: InitOptions, partial: PartialFile | null, output: string, composed: Written): Written {
   const { start: command, prepare, ready, env = [] } = options;
   const { directory: ownDirectory, ...own } = mapIn(partial?.value, ["start"]);
   const variables = env.map((line) => {
@@ -58,6 +63,19 @@ function startOf(options: InitOptions, partial: PartialFile | null, output: stri
   const folder = partial === null ? process.cwd() : resolve(dirname(partial.path), String(ownDirectory ?? "."));
   const isInPlace = partial !== null && dirname(resolve(output)) === dirname(resolve(partial.path));
   const directory = isInPlace ? ownDirectory : relative(dirname(resolve(output)), folder) || (ownDirectory && ".");
+  if ((composed["compose"] ?? own["compose"]) !== undefined) {
+    const all = { ...mapIn(own, ["env"]), ...Object.fromEntries(variables) };
+    return {
+      // The paths of a new proposal start at the target file.
+      ...(Boolean(directory) && composed["compose"] === undefined && { directory }),
+      ...composed,
+      ...own,
+      ...(prepare !== undefined && { prepare }),
+      ...(Object.keys(all).length > 0 && { env: all }),
+      ...(ready !== undefined && { ready }),
+      readyMs: own["readyMs"] ?? READY_MS,
+    };
+  }
   return {
     ...(Boolean(directory) && { directory }),
     ...own,

@@ -15,12 +15,20 @@ export interface Summary {
   readonly findings: readonly string[];
   readonly notes: readonly string[];
   readonly additions: readonly string[];
+  /** The file is a draft that has only `start`. */
+  readonly needsRequest?: true;
 }
 
 export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
   const { file, requests, operations, additions } = summary;
   const notes = summary.notes.map(oneLine);
   if (file === null) return [...notes, "wrote no file: there is no key to test"].join("\n");
+  if (summary.needsRequest) {
+    const next = `${ownCommand("init")} ${shellWord(file)} --request 'POST /orders' --body '{"amount": 100}'`;
+    return [...notes, `wrote a draft to ${file}`, `next, with your own request or an OpenAPI document: ${next}`].join(
+      "\n",
+    );
+  }
   if (operations.length === 0) return [...notes, `wrote only a draft to ${file}: there is no key to test`].join("\n");
   const environment =
     isStarted && options.database !== undefined ? environmentArguments({ database: databaseOf(options, true) }) : [];

@@ -8,6 +8,8 @@ import type { Given, ProposedOperation } from "../../detect/proposal/proposal.ts
 import { untriedProposal } from "../../detect/proposal/propose.ts";
 import { targetText } from "../../detect/proposal/target-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { InitSource } from "./init-choices.ts";
+import { proposeCompose } from "./init-compose.ts";
 import { Dialog } from "./init-dialog.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
 import { Output } from "./init-output.ts";
@@ -17,6 +19,7 @@ import { type Summary, summaryText } from "./init-summary.ts";
 import { askPermission, type Findings, type Trial, tryAtService } from "./init-trial.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
+const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
 
 export function initCommand(): Command {
   return addInitOptions(
@@ -36,8 +39,11 @@ async function init(all: readonly string[], options: InitOptions): Promise<Summa
   const { partial, words } = await partialIn(all);
   const output = await Output.at(options.output, partial);
   using dialog = new Dialog(options.yes ?? false);
-  const source = await initSource(words, options, partial, dialog);
-  const place = placeOf(options, partial, source.origin, output.path);
+  const composed = options.compose && (await proposeCompose(options.compose, options.service, output.path));
+  const isStackOnly = composed !== undefined && words.length === 0 && !options.request && !partial?.value["operations"];
+  const requested = isStackOnly ? NO_SOURCE : await initSource(words, options, partial, dialog);
+  const source = { ...requested, notes: [...(composed?.notes ?? []), ...requested.notes] };
+  const place = placeOf(options, partial, source.origin, output.path, composed?.start);
   if (place === null && options.database !== undefined)
     throw new Failure("usage", "found --database without --url or --start, expected one of them too");
   const given: Given = {
@@ -50,6 +56,10 @@ async function init(all: readonly string[], options: InitOptions): Promise<Summa
   const isStarted = "start" in given.place;
   const empty = { isStarted, requests: 0, operations: [], findings: [], notes: source.notes, additions: [] };
   if (source.problem !== undefined) throw await output.failure(new Failure("usage", source.problem), given, source);
+  if (isStackOnly) {
+    await output.leaveDraft(given, source, source.notes);
+    return { ...empty, file: output.path, needsRequest: true };
+  }
   const [first, ...others] = source.candidates;
   if (first === undefined) return { ...empty, file: null };
 
