@@ -68,10 +68,17 @@ export function measuredLoad(
       operations: findings.operations,
       duplicated: findings.duplicated,
       hasGroundTruth,
-      gaps: [...findings.gaps, ...faultGaps],
+      gaps: [...findings.gaps, ...blindSpots(findings), ...faultGaps],
     },
     violations: findings.violations.map((violation) => sinceStart(violation, beganMs)),
   };
+}
+
+function blindSpots({ operations, gaps, tellsReplays }: Findings): readonly string[] {
+  if (operations === 0 && gaps.length === 0) return ["nothing could be checked: add `effects` to the target file"];
+  return tellsReplays === false
+    ? ["all responses are alike, so a second execution would look like a replay: add `effects` to the target file"]
+    : [];
 }
 
 function sinceStart(violation: LoadViolation, beganMs: number): LoadViolation {

@@ -83,6 +83,15 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     expect([code, violated]).toEqual([1, [invariant]]);
   });
 
+  test("judges by the responses alone if the target file names no effects", async () => {
+    const correct = await loaded(await targetWith({ SHEDS: "yes" }, { effects: undefined }), OVERLOAD);
+    expect([correct.code, correct.report.headline[1]]).toEqual([0, expect.stringContaining("in the responses of")]);
+    const broken = await targetWith({ DEFECT: "lease-ends" }, { effects: undefined });
+    expect((await loaded(broken, "--rate 60 --duration 2 --mix duplicates=50")).violated).toContain(
+      "replay-is-identical",
+    );
+  });
+
   test("does not take one page of the effects for lost operations", async () => {
     const { code, report } = await loaded(await targetWith({ SLOTS: "50", DEFECT: "one-page" }), OVERLOAD);
     expect([code, report.reasons]).toEqual([3, [expect.stringContaining("only a part of them")]]);

@@ -19,6 +19,8 @@ export class Meter {
   readonly timeline = new Timeline();
   /** The start of the first step. */
   began: Micros = 0;
+  /** Requests without an outcome so far. */
+  inFlight = 0;
   recovery: RecoveryWatch | null = null;
   generatorFailure: string | null = null;
   #live = new Tally(2);

@@ -12,6 +12,8 @@ export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
   readonly violatedAtMs: readonly number[];
   /** Harm that the target file documents as a limit. */
   readonly limited: number;
+  /** Without a ground truth: do the responses tell a replay from a second execution? Null: nothing shows it. */
+  readonly tellsReplays: boolean | null;
 }
 
 export const NO_FINDINGS: Findings = {
@@ -21,6 +23,7 @@ export const NO_FINDINGS: Findings = {
   violations: [],
   violatedAtMs: [],
   limited: 0,
+  tellsReplays: null,
 };
 
 export function together(one: Findings, other: Findings): Findings {
@@ -31,6 +34,7 @@ export function together(one: Findings, other: Findings): Findings {
     violations: combinedViolations([...one.violations, ...other.violations]),
     violatedAtMs: one.violatedAtMs.concat(other.violatedAtMs),
     limited: one.limited + other.limited,
+    tellsReplays: one.tellsReplays || (other.tellsReplays ?? one.tellsReplays),
   };
 }
 

@@ -19,13 +19,17 @@ export async function verdictOfWindow(path: string, history: string): Promise<Fi
   const doubled = failed.flatMap(({ verdict }) =>
     verdict.result === "fail" ? verdict.violations.filter(({ harm }) => harm === "twice").map(({ key }) => key) : [],
   );
-  const gaps = judgement.result === "inconclusive" ? [...judgement.reasons, ...scenario.reasons].slice(0, 1) : [];
+  // One window may have nothing to compare, or no replay. Only the whole load must have both.
+  const isDoubtful = scenario.result === "fail" && judgement.result !== "fail";
+  const reasons = isDoubtful || judgement.history.damage.length > 0 ? judgement.reasons : [];
+  const gaps = [...reasons, ...(scenario.result === "inconclusive" ? scenario.reasons : [])].slice(0, 1);
   return {
-    operations: gaps.length === 0 ? scenario.history.operations.length : 0,
+    operations: gaps.length === 0 && scenario.result !== "skip" ? scenario.history.operations.length : 0,
     duplicated: new Set(doubled).size,
     violations: found.map(({ violation }) => violation),
     violatedAtMs: [...new Map(found.flatMap(({ times }) => times)).values()],
     gaps,
+    tellsReplays: scenario.tellsReplays,
     limited: scenario.findings.reduce((sum, { limited }) => sum + limited.length, 0),
   };
 }

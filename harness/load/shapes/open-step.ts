@@ -7,7 +7,7 @@ import type { StepTally } from "../figures/step-tally.ts";
 import type { RunningLoad } from "./running-load.ts";
 
 /** Each request in flight is a connection, and a process has a limited number of files and ports. */
-const ACTIVE_MAX = 20_000;
+const IN_FLIGHT_MAX = 15_000;
 /** An operation that is later than this is left out, so that an overloaded generator ends on time. */
 const LATE_MICROS_MAX = 1_000_000;
 /** Timers are only this exact. A longer delay counts as latency. */
@@ -48,7 +48,7 @@ export async function runOpenStep(load: RunningLoad, planned: OpenStep): Promise
     if (isPause) return true;
     const now = stage.now();
     step.countLateness(late);
-    if (late > LATE_MICROS_MAX || clients.active >= ACTIVE_MAX) meter.countNotStarted(step, now - late);
+    if (late > LATE_MICROS_MAX || meter.inFlight >= IN_FLIGHT_MAX) meter.countNotStarted(step, now - late);
     else clients.start(step, transport, late > TICK_MICROS ? now - late : now);
     return true;
   });

@@ -22,7 +22,7 @@ const RETRY_AFTER_MS_MAX = 5_000;
 export class Clients {
   readonly unresolved: UnresolvedKeys;
   /** Operations whose clients are still at work. */
-  active = 0;
+  #active = 0;
   readonly #parts: TrafficParts;
   readonly #plan: Pick<LoadPlan, "mix" | "timeoutMs">;
   readonly #kinds: Random;
@@ -42,12 +42,12 @@ export class Clients {
 
   /** Starts one operation. Its first request reaches the transport before this returns. */
   start(step: StepTally, transport: Transport, dueAt?: Micros): void {
-    this.active += 1;
+    this.#active += 1;
     this.#run(step, transport, dueAt)
       // For example, the history cannot be written any more.
       .catch((error: unknown) => this.#stop.abort(error))
       .finally(() => {
-        this.active -= 1;
+        this.#active -= 1;
       });
   }
 
@@ -61,7 +61,7 @@ export class Clients {
 
   /** Resolves when every client is done. */
   async settled(): Promise<void> {
-    while (this.active > 0) await sleep(20);
+    while (this.#active > 0) await sleep(20);
   }
 
   async #run(step: StepTally, transport: Transport, dueAt: Micros | undefined): Promise<void> {

@@ -56,6 +56,7 @@ export class Operation {
     let attemptId = "";
     let from = 0;
     this.#sent += 1;
+    meter.inFlight += 1;
     const outcome = await transport(this.#turn++, (replica) => {
       const { id, request, text } = requests.write(kind, replica, this.names);
       attemptId = id;
@@ -63,6 +64,7 @@ export class Operation {
       journal.recordText(`{"type":"invoked","at":${from},"attempt":${text}}`);
       return request;
     });
+    meter.inFlight -= 1;
     const at = stage.now();
     const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
     journal.record({ type: "completed", at, attemptId, outcome: recorded });
