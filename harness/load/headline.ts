@@ -42,8 +42,8 @@ function harmSentence({ judged, violations, steps }: Concluded): string {
   const [worst] = violations;
   if (worst === undefined) {
     if (judged.operations === 0) return "No operation could be checked.";
-    const seen = judged.hasGroundTruth ? `No duplicate in ${all}` : `No duplicate in the responses of ${all}`;
-    return judged.gaps.length === 0 ? `${seen}.` : `${seen}, but others could not be checked.`;
+    if (judged.gaps.length > 0) return `Found no duplicate in ${all}, but the check is incomplete.`;
+    return judged.hasGroundTruth ? `No duplicate in ${all}.` : `No duplicate in the responses of ${all}.`;
   }
   const step = steps.find(({ atMs, durationMs }) => atMs <= worst.atMs + 1 && worst.atMs < atMs + durationMs);
   const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} operations/s`;

@@ -68,17 +68,24 @@ export function measuredLoad(
       operations: findings.operations,
       duplicated: findings.duplicated,
       hasGroundTruth,
-      gaps: [...findings.gaps, ...blindSpots(findings), ...faultGaps],
+      gaps: [...findings.gaps, ...(hasGroundTruth ? [] : blindSpots(load, findings)), ...faultGaps],
     },
     violations: findings.violations.map((violation) => sinceStart(violation, beganMs)),
   };
 }
 
-function blindSpots({ operations, gaps, tellsReplays }: Findings): readonly string[] {
-  if (operations === 0 && gaps.length === 0) return ["nothing could be checked: add `effects` to the target file"];
-  return tellsReplays === false
-    ? ["all responses are alike, so a second execution would look like a replay: add `effects` to the target file"]
-    : [];
+/** Without a ground truth, a second execution shows only as a response that differs from the first. */
+function blindSpots({ measured, meter }: RunningLoad, { operations, gaps, tellsReplays }: Findings): readonly string[] {
+  const reasons = [
+    measured.target.contract.replay.body !== "verbatim" && "the contract lets a replay differ from the first response",
+    tellsReplays === false && "all responses are alike",
+    meter.unanswered > 0 && `${countText(meter.unanswered)} requests got no response`,
+    operations === 0 && gaps.length === 0 && "no responses could be compared",
+  ];
+  const reason = reasons.find((one) => one !== false);
+  return reason === undefined
+    ? []
+    : [`a duplicate may be hidden, because ${reason}. Add \`effects\` to the target file`];
 }
 
 function sinceStart(violation: LoadViolation, beganMs: number): LoadViolation {

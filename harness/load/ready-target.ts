@@ -18,6 +18,7 @@ import { runFactsOf } from "../runner/run-facts.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { STORES } from "../stores/list.ts";
 import { FAULT_IDS, type FaultId, usesToxiproxy, waysOf } from "./fault-list.ts";
+import { foundEffects } from "./found-effects.ts";
 import type { LoadPlan } from "./load-plan.ts";
 
 /** For requests before and after the load. */
@@ -111,10 +112,14 @@ async function checkedTarget(
   await opened.sessions.open();
   const operations = Object.fromEntries(Object.entries(file.operations).filter(([one]) => one === name));
   const alone = { ...opened, target: { ...given.target, file: { ...file, operations } } };
-  const { contract, notes } = await keyFormOf(alone);
+  const { contract, notes: keyNotes } = await keyFormOf(alone);
+  const notes = [...keyNotes];
   const found = await checkPlainRequests({ ...alone, target: { ...alone.target, contract } });
   const baseline = plan.shape.mode === "connections" ? given.baseline : null;
-  const measured = { ...given, baseline, target: { ...given.target, contract } };
+  const effects = await foundEffects(given, { ...opened, target: { ...given.target, contract } });
+  if (effects !== null) notes.push(`the target file names no \`effects\`, so the load checked only: ${effects.sql}`);
+  const target = { ...given.target, contract, file: { ...file, ...(effects && { effects }) } };
+  const measured = { ...given, baseline, target };
   const { urls, baselineUrls } = opened.running;
   const stage = {
     ...opened,

@@ -5,9 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { load } from "../../api/index.ts";
-import { idemproof } from "../../dev/testing/command.ts";
+import { idemproof, PROJECT } from "../../dev/testing/command.ts";
 import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { loadSchema } from "../../report/load-report.ts";
+import { readTarget } from "../../target-file/target-file.ts";
 
 const SERVER = join(import.meta.dirname, "..", "..", "dev", "testing", "limited-server.js");
 const directory = await mkdtemp(join(tmpdir(), "idemproof-load-"));
@@ -83,13 +84,13 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     expect([code, violated]).toEqual([1, [invariant]]);
   });
 
-  test("judges by the responses alone if the target file names no effects", async () => {
-    const correct = await loaded(await targetWith({ SHEDS: "yes" }, { effects: undefined }), OVERLOAD);
-    expect([correct.code, correct.report.headline[1]]).toEqual([0, expect.stringContaining("in the responses of")]);
-    const broken = await targetWith({ DEFECT: "lease-ends" }, { effects: undefined });
-    expect((await loaded(broken, "--rate 60 --duration 2 --mix duplicates=50")).violated).toContain(
-      "replay-is-identical",
-    );
+  test.each([
+    ["verbatim", { SHEDS: "yes" }, 0],
+    ["verbatim", { DEFECT: "lease-ends" }, 1],
+    ["current-state", { DEFECT: "lease-ends" }, 3],
+  ])("without effects, passes only if the responses would show a duplicate (%s, %o)", async (body, env, exitCode) => {
+    const target = await targetWith(env, { effects: undefined, contract: { extends: "neutral", replay: { body } } });
+    expect((await loaded(target, "--rate 60 --duration 2 --timeout 20s --mix duplicates=50")).code).toBe(exitCode);
   });
 
   test("does not take one page of the effects for lost operations", async () => {
@@ -150,4 +151,21 @@ test("the reference passes a load with every fault", { timeout: 240_000, tags: [
   expect(report).toMatchObject({ result: "pass", reasons: [] });
   expect(report.disruptions.length).toBeGreaterThan(2);
   expect(report.total.errors).toBeGreaterThan(0);
+});
+
+test("a load finds the table of effects if the target file names none", async () => {
+  const { file, directory: cwd } = await readTarget(join(PROJECT, "targets", "zoo", "check-then-act"));
+  const { name, start, callers, operations } = file;
+  const { request, success } = operations["create-order"] ?? {};
+  const target = await writeTargetFolder(join(directory, "no-effects"), {
+    name,
+    start: { command: start?.command, env: start?.env, directory: cwd },
+    callers,
+    operations: { create: { request, success, outcome: ["/amount"] } },
+    contract: "neutral",
+    effects: undefined,
+  });
+  const { code, report } = await loaded(target, "--rate 20 --duration 2 --mix duplicates=50");
+  expect(report.notes).toContainEqual(expect.stringContaining("select reference as operation from ledger"));
+  expect([code, report.violations[0]?.harm]).toEqual([1, "twice"]);
 });

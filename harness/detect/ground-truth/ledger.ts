@@ -24,6 +24,8 @@ export interface Ledger {
   readonly counter?: string;
 }
 
+type Sent = Pick<Exchange, "key" | "reference" | "path" | "answer">;
+
 /** Rows of these tables are removed again, or are written for each attempt. */
 const PASSING = /idempot|dedup|(^|-)(outbox|inbox|audits?|logs?|jobs?|queues?|cache|keys)(-|$)/;
 const NUMBER = /int$|integer|numeric|decimal|double|real/;
@@ -36,7 +38,7 @@ export function isPassing(table: string): boolean {
 /** The likeliest first. `body`: the request as JSON. */
 export function ledgersIn(
   rows: readonly WrittenRow[],
-  sent: Exchange,
+  sent: Sent,
   body: string,
   dialect: SqlSyntax,
 ): readonly Ledger[] {
@@ -69,7 +71,7 @@ export function ledgersIn(
   });
 }
 
-function referenceIn(row: WrittenRow, { reference, key }: Exchange, dialect: SqlSyntax): string | null {
+function referenceIn(row: WrittenRow, { reference, key }: Sent, dialect: SqlSyntax): string | null {
   const whole = row.cells.find(({ text }) => text === reference);
   if (whole !== undefined) return whole.column;
   // JSON beside the key is the stored request or response. It exists once, no matter how often the operation took
@@ -85,7 +87,7 @@ function referenceIn(row: WrittenRow, { reference, key }: Exchange, dialect: Sql
 /** Only the id and fields of the request: other columns, such as a state, may change after the response. */
 function responseColumns(
   { cells }: WrittenRow,
-  { answer, reference }: Exchange,
+  { answer, reference }: Sent,
   fields: readonly string[],
 ): readonly string[] {
   const shown = leavesIn(answer.body.text);

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { packageRoot } from "../../api/package.ts";
 import { clientSchema } from "../../model/client/client.ts";
 import { benchSchema } from "../../report/bench-report.ts";
+import { loadSchema } from "../../report/load-report.ts";
 import { reportSchema } from "../../report/report.ts";
 import { targetFileSchema } from "../../target-file/target-file-schema.ts";
 
@@ -21,6 +22,7 @@ export function publishedSchemas(): readonly PublishedSchema[] {
     published("client", clientSchema, "input", "A client of Idemproof: a program that calls an API"),
     published("report", reportSchema, "output", "A report of Idemproof"),
     published("bench", benchSchema, "output", "A bench of Idemproof"),
+    published("load", loadSchema, "output", "A load of Idemproof"),
   ];
 }
 

@@ -1,0 +1,52 @@
+/**
+ * Finds the table of effects for a target file that names none, as `init` does. A run watches all tables for that, which
+ * would cost a load too much memory and slow its database down.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { MeasuredOperation } from "../bench/measured-operation.ts";
+import { effectsQuery, ledgersIn } from "../detect/ground-truth/ledger.ts";
+import { WatchedDatabase } from "../detect/ground-truth/watched-database.ts";
+import { senseOfTable } from "../judge/footprints/usual-names.ts";
+import { isListed } from "../model/run/writes.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import { EFFECT_WITHIN_MS } from "../probes/ground-truth.ts";
+import { AttemptBuilder } from "../runner/attempt-builder.ts";
+import { sendAttempt } from "../runner/send-attempt.ts";
+import type { Stage } from "../runner/stage.ts";
+import { mainDatabases } from "../stores/list.ts";
+
+const LOOK_EVERY_MS = 250;
+
+export type FoundEffects = Extract<TargetFile["effects"], { sql: string }>;
+
+/** Null: the file names its own, or no table gets a row with the marker. */
+export async function foundEffects({ name, caller }: MeasuredOperation, stage: Stage): Promise<FoundEffects | null> {
+  const { effects, totals, tables } = stage.target.file;
+  const databases = mainDatabases(stage.running.databases).filter(({ store }) => store.sql !== undefined);
+  const [main] = databases;
+  // With several databases, the effects of other keys may be elsewhere, and would look lost.
+  if ((effects ?? totals) !== undefined || tables?.watch === false || main === undefined || databases.length > 1)
+    return null;
+  const built = new AttemptBuilder(stage, "find-effects").build({ operation: "plain", endpoint: name, caller });
+  const { reference, key, request } = built.attempt;
+  const answer = await sendAttempt(stage, built);
+  if (answer.kind !== "responded") return null;
+  // A table that gets a row for each request shows itself by this retry.
+  await sendAttempt(stage, built);
+  await using database = await WatchedDatabase.open(main.url, stage.signal);
+  const mayBeEffect = (table: string): boolean => {
+    const named = { table: table.replaceAll(/["`]/g, "").replace(/^public\./, "") };
+    if (isListed(tables?.count ?? [], named)) return true;
+    return !isListed(tables?.ignore ?? [], named) && ["effect", "none"].includes(senseOfTable(named.table));
+  };
+  for (const end = performance.now() + EFFECT_WITHIN_MS; performance.now() < end; await sleep(LOOK_EVERY_MS)) {
+    const rows = (await database.rowsWith([reference])).filter(({ table }) => mayBeEffect(table));
+    const sent = { key: key ?? "", reference, path: request.path, answer };
+    const [ledger] = ledgersIn(rows, sent, request.body, database.dialect).filter(
+      ({ condition }) => condition === null,
+    );
+    if (ledger !== undefined)
+      return { sql: effectsQuery([{ ...ledger, columns: [] }], database.dialect), on: main.name };
+  }
+  return null;
+}
