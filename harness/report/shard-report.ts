@@ -12,7 +12,7 @@ export const mergedShards = z.strictObject({
       ...shardStartSchema.pick({ index: true, id: true }).shape,
       /** The folder with its history. */
       folder: z.string(),
-      verdict: z.enum(["pass", "fail", "inconclusive", "skip", "missed"]),
+      verdict: z.enum(["pass", "fail", "inconclusive", "skip"]),
       isComplete: z.boolean(),
       durationMs: z.number(),
     }),

@@ -25,18 +25,24 @@ function rankOf({ isComplete, judgement }: JudgedStart): number {
   return judgement?.result === "inconclusive" ? 2 : 3;
 }
 
-export function countedScenarios(starts: readonly JudgedStart[]): readonly CountedScenario[] {
+export function countedScenarios(starts: readonly JudgedStart[], failOnLimits = false): readonly CountedScenario[] {
   const best = bestStarts(starts);
-  const failures = starts
-    .filter((start) => !best.includes(start) && start.judgement?.result === "fail")
-    .flatMap(scenariosOf)
-    .filter(({ verdict }) => verdict.result === "fail");
+  const hasLimit = ({ verdict }: CountedScenario): boolean =>
+    verdict.findings.some(({ limited }) => limited.length > 0);
+  const others = starts.filter((start) => !best.includes(start)).flatMap(scenariosOf);
+  const failures = others.filter((one) => hasFailed(one) || (failOnLimits && hasLimit(one)));
   const isReplaced = (one: CountedScenario): boolean =>
     one.verdict.result !== "fail" &&
+    !hasLimit(one) &&
     failures.some((other) => idOf(other) === idOf(one) && other.start.shard.index === one.start.shard.index);
   const all = [...best.flatMap(scenariosOf).filter((one) => !isReplaced(one)), ...failures];
   const sorted = all.sort((one, other) => idOf(one).localeCompare(idOf(other), "en", { numeric: true }));
-  return [...grouped(sorted, idOf).values()].flatMap(([first, ...others]) => [first, ...others.map(labelled)]);
+  return [...grouped(sorted, idOf).values()].flatMap(([first, ...rest]) => [first, ...rest.map(labelled)]);
+}
+
+/** The judge doubts a failed scenario if its environment failed too. Then its start is inconclusive. */
+function hasFailed({ verdict, start }: CountedScenario): boolean {
+  return verdict.result === "fail" && start.judgement?.result === "fail";
 }
 
 function scenariosOf(start: JudgedStart): readonly CountedScenario[] {

@@ -40,7 +40,7 @@ export async function mergePart(
   }
   const { shard, settings, startedAt } = found[0].mark;
   const shards = shardsOf(starts, shard.count);
-  const scenarios = countedScenarios(starts);
+  const scenarios = countedScenarios(starts, plan.failOnLimits);
   const judgement = judgementOf(starts, scenarios, shard.count);
   const labelled = withViolationsOfShards(reportOf(judgement), scenarios, directory);
   const plain = withScenarios(withoutLabels(labelled, starts), await unrunScenarios(part, shards, scenarios));

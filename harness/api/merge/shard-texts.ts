@@ -19,12 +19,14 @@ export function missingReasons(count: number, missing: readonly number[]): reado
 export function shardsNotes({ count, starts }: MergedShards): readonly string[] {
   const found = new Set(starts.map(({ index }) => index)).size;
   const reruns = starts.length > found ? `, with ${counted(starts.length - found, "rerun")}` : "";
-  const failures = starts.flatMap(({ index, verdict, folder }, place) => {
-    if (verdict !== "fail" && verdict !== "missed") return [];
-    const failed = `shard ${shardText({ index, count })} ${verdict === "fail" ? "failed" : "missed a threshold"}`;
-    const isRerun = starts[place + 1]?.index === index;
-    const rule = ". A rerun never removes a failure. After a fix, use a new --run-name or empty folders";
-    return isRerun ? `an earlier start of ${failed}: see ${folder}${rule}` : `${failed}: see ${folder}`;
-  });
-  return [`merged ${found} of ${counted(count, "shard")}${reruns}`, ...failures];
+  const failed = starts.filter(({ verdict }) => verdict === "fail");
+  const earlier = failed.filter((one) => starts.findLast(({ index }) => index === one.index) !== one);
+  const rule = "A rerun never removes a failure. After a fix, use a new --run-name or empty folders";
+  return [
+    `merged ${found} of ${counted(count, "shard")}${reruns}`,
+    ...earlier.map(({ index }) => `an earlier start of shard ${shardText({ index, count })} failed. ${rule}`),
+    ...(failed.length > 0
+      ? [`the histories with violations are in ${failed.map(({ folder }) => folder).join(", ")}`]
+      : []),
+  ];
 }

@@ -24,6 +24,7 @@ export async function switchableApi(): Promise<SwitchableApi> {
     await text(request).catch(() => "");
     api.requests += 1;
     if (api.requests > api.requestsMax) return;
+    if (request.url === "/hooks") return void response.writeHead(204).end();
     const key = String(request.headers["idempotency-key"] ?? "");
     const stored = api.isBroken ? undefined : responses.get(key);
     const body =
