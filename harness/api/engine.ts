@@ -1,6 +1,6 @@
 /**
- * One run, from a target to its judged history: bring up the lab, try one plain request, play every
- * scenario, read the books when the system is quiet, take everything down, judge what was written.
+ * One run, from a target to its judged history: start the environments, try one plain request, run every scenario, read
+ * the ground truth when the system is quiet, stop everything, and judge the history.
  */
 
 import { join } from "node:path";
@@ -44,14 +44,14 @@ export interface RunOptions extends FitOptions {
   /** Runs instead of the scenarios, which then only say what to start. */
   readonly play?: typeof runAll;
   readonly onEvent?: (event: Event) => void;
-  /** Called with the verdict while everything still runs. The lab is taken down when it has resolved. */
+  /** Called with the verdict while everything still runs. The environments stop when it has resolved. */
   readonly whileUp?: (judgement: Judgement, copies: RunningEnvironments) => Promise<void>;
 }
 
-/** The copies of the target that a run has. */
+/** The target in each environment of the run. */
 export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
 
-/** Statements on a timer are learned for so long. */
+/** How long to watch for statements that the target sends on a timer. */
 const LEARN_MS = 600;
 
 /** Throws a `Failure` when the run could not even begin; once it has begun, whatever happens is in the judgement. */
@@ -76,8 +76,8 @@ export async function run(
     );
     return judgement;
   }
-  options.progress.step("taking the lab down");
-  // The judge needs no lab. An error is thrown at the end of this function, which waits for the same end.
+  options.progress.step("stopping the servers");
+  // The judge needs no servers. The end of this function waits until they have stopped, and throws any error.
   environments[Symbol.asyncDispose]().catch(() => undefined);
   options.progress.step("judging");
   return judge(await readHistory(path), invariants);
@@ -90,7 +90,7 @@ interface Setting {
   readonly secrets: readonly string[];
 }
 
-/** Plays the scenarios and writes the history, with the books at its end. */
+/** Runs the scenarios and writes the history, with the ground truth at its end. */
 async function record(
   path: string,
   { target, scenarios, environments, secrets }: Setting,
@@ -121,7 +121,7 @@ async function record(
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found });
   journal.record({ type: "run", format: 1, at: first.now(), run });
   if (!repeatsReference) {
-    options.progress.step("the target takes a reference once: no request is sent with the body of another key's");
+    options.progress.step("the target refuses a marker that it already has, so no two keys get the same body");
   }
   const size = { ...options.size, ...learned, repeatsReference };
   const lostSince = watchLosses(stages);
@@ -143,7 +143,7 @@ async function record(
 
 async function endBackground(stages: Stages, { signal, progress }: RunOptions): Promise<void> {
   const count = stages.reduce((sum, { background }) => sum + background.count, 0);
-  if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients ask again`);
+  if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients keep retrying`);
   await Promise.all(stages.map(({ background }) => background.end(signal.aborted)));
 }
 
@@ -162,11 +162,11 @@ function setStages(
     return openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs });
   };
   const [first, ...others] = [...byStage].map(([name, environment]) => set(name, environment));
-  if (first === undefined) throw new Error("a run has at least one copy of the target");
+  if (first === undefined) throw new Error("a run has at least one environment");
   return [first, ...others];
 }
 
-/** However the playing ends, the run goes on to read the books and to judge what there is. */
+/** Also after an error, the run reads the ground truth and judges what was recorded. */
 async function runToTheEnd(
   stages: Stages,
   scenarios: readonly Scenario[],

@@ -94,7 +94,7 @@ function checkStart({ file }: DescribedTarget): void {
   if (file.start !== undefined && file.start.replicas >= 2) return;
   const why =
     file.start === undefined
-      ? "is already running, so nothing can stand between it and its database. Say in `start` how to start it"
+      ? "is already running, so Idemproof cannot put its store proxy in front of the database. Add `start` to the target file"
       : "has one replica, and each of the two requests needs its own. Set `start.replicas: 2`, or use `run`, whose bursts find races within one process";
   throw new Failure("unavailable", `no interleaving was run: ${file.name} ${why}`);
 }

@@ -1,4 +1,4 @@
-/** The harness sends load to loopback only, unless the user allows another host by name. */
+/** Idemproof sends load to loopback only, unless the user allows another host by name. */
 import { Failure } from "../core/fail.ts";
 import type { TargetFile } from "../model/target/target.ts";
 

@@ -13,7 +13,7 @@ type ReportedInterleaving = NonNullable<ReportedViolation["order"]>;
 /** Limit for all repeats together. */
 const REPEATS_MS_MAX = 600_000;
 
-/** The target without what disturbs interleavings: `explore.env` stops timers and waits. */
+/** The target with its settings for interleavings: `explore.env` stops timers and waits. */
 export function forInterleavings(target: DescribedTarget): DescribedTarget {
   const { start, explore } = target.file;
   if (start === undefined || explore === undefined) return target;

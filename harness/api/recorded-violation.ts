@@ -1,4 +1,4 @@
-/** What a replay plays: a violation in a report, with the scenario, the target, and the recipe of its run. */
+/** What a replay runs: a violation in a report, with the scenario, the target, and the settings of its run. */
 
 import { Failure } from "../core/fail.ts";
 import { invariants } from "../judge/invariants/list.ts";
@@ -22,16 +22,19 @@ export interface RecordedViolation {
   readonly notes: readonly string[];
 }
 
-/** Throws a `usage` failure when this version cannot play the run's plans again. */
+/** Throws a `usage` failure when this version cannot run the same plans again. */
 export async function recordedViolation(path: string, id: string, again: GivenAgain): Promise<RecordedViolation> {
   const report = await readReport(path);
   const violation = violationIn(report, path, id);
   const { recipe } = report;
   if (report.starts !== undefined) {
-    throw new Failure("usage", `${path}: found the report of a client. Play it again with: ${report.command}`);
+    throw new Failure("usage", `${path}: found the report of a client. Run it again with: ${report.command}`);
   }
   if (recipe === null) {
-    throw new Failure("usage", `${path}: the report does not say how its run is played again (it has no recipe)`);
+    throw new Failure(
+      "usage",
+      `${path}: the report has no settings for a replay. Run the scenario again with the command that the report shows`,
+    );
   }
   const scenario = violation.sequence
     ? batchScenario(violation.scenario, { purpose: "replay", sequences: violation.sequence.batch })
@@ -69,6 +72,6 @@ function changeNotes(
     file === null ? ["what --url, --body, and --header describe", "Give them as in the run"] : [file, "Restore it"];
   throw new Failure(
     "usage",
-    `${what} has changed since the run, so the seed would lead to other plans. ${remedy}, or play the scenario against the target as it is now:\n  ${repeat}`,
+    `${what} has changed since the run, so the seed would lead to other plans. ${remedy}, or run the scenario against the target as it is now:\n  ${repeat}`,
   );
 }

@@ -26,7 +26,7 @@ export async function loadScenarios(
 
 function checkIds(option: string, given: readonly string[] | undefined, ids: readonly string[]): void {
   const unknown = given?.filter((id) => !ids.includes(id)) ?? [];
-  // A script may pass an empty variable. That must not play all scenarios.
+  // A script may pass an empty variable. That must not run all scenarios.
   if (given === undefined || (given.length > 0 && unknown.length === 0)) return;
   throw new Failure(
     "usage",

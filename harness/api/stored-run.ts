@@ -15,7 +15,7 @@ export interface StoredRun {
   readonly judgement: Judgement | null;
 }
 
-/** The lines are not checked against a schema. There are millions of them, and the harness wrote them. */
+/** The lines are not checked against a schema. There are millions of them, and Idemproof wrote them. */
 export async function storedRun(path: string): Promise<StoredRun> {
   try {
     const history = await readAnyHistory(path);

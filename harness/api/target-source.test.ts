@@ -29,7 +29,7 @@ test("the command that repeats a run includes statuses, fields, and contract", a
   );
 });
 
-test("a URL or a body with a secret is left out of the recipe, and must be given again", async () => {
+test("a URL or a body with a secret is left out of the replay settings, and must be given again", async () => {
   const options = {
     ...PLAIN,
     url: ["http://ann:hidden-word@127.0.0.1:1"],

@@ -1,4 +1,4 @@
-/** The source of a run's target, as the recipe stores it: how to record it, and how to get the target from it again. */
+/** Records the source of a run's target in its replay settings, and gets the target from that source again. */
 import { Failure } from "../core/fail.ts";
 import type { DirectSource, Source } from "../model/run/replay-settings.ts";
 import { redacted, secretsOf } from "../model/target/secrets.ts";

@@ -1,4 +1,4 @@
-/** `idemproof run [target.yaml]`: plays the scenarios, judges what happened, and writes the reports. */
+/** `idemproof run [target.yaml]`: runs the scenarios, judges what happened, and writes the reports. */
 
 import { join } from "node:path";
 import { Command } from "commander";
@@ -35,7 +35,7 @@ export function runCommand(): Command {
     "a target file, a folder with a target.yaml, or a name from `idemproof list targets` (default: reference)",
   );
   return addShardOptions(addEnvironmentOptions(addSizeOptions(command)), "the scenarios")
-    .option("--only <scenario>", "play only these scenarios (repeatable, or separated by commas)", several)
+    .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)
     .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)

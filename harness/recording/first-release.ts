@@ -18,7 +18,7 @@ export class FirstReleaseEvents {
     const last = this.#moments.get(event.scenario) ?? 0;
     const moment = event.state === "injected" ? last + 1 : last;
     const isLastTried = moment === MOMENTS_MAX;
-    // A fault that struck nothing came after the operation's last write, so the next one belongs to another operation.
+    // A fault that never fired came after the operation's last write, so the next one belongs to another operation.
     const isOver = event.state === "healed" && (event.struck === undefined || isLastTried);
     this.#moments.set(event.scenario, isOver ? 0 : moment);
     return { ...event, moment, isLastTried };

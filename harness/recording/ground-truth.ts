@@ -1,4 +1,4 @@
-/** What the last reading of a stage's books showed, by reference and by key, or why it showed nothing. */
+/** What the last reading of an environment's ground truth showed, by marker and by key, or why it showed nothing. */
 
 import type { Account, Call, Charge } from "../model/run/account.ts";
 import type { Effect, GroundTruthReader, KeyRecord, RunFacts } from "../model/run/event.ts";
@@ -48,14 +48,14 @@ function groundTruth<Value>(
   what: string,
   value: Value | null | undefined,
 ): GroundTruth<Value> {
-  if (!hasGroundTruth) return { known: false, absent: true, reason: `the target file names no books (${what})` };
-  if (final === null) return { known: false, absent: false, reason: "the books were never read to the end" };
+  if (!hasGroundTruth) return { known: false, absent: true, reason: `the target file names no ground truth (${what})` };
+  if (final === null) return { known: false, absent: false, reason: "the ground truth was never read to the end" };
   if (final.failure !== null) {
-    return { known: false, absent: false, reason: `the books could not be read: ${final.failure}` };
+    return { known: false, absent: false, reason: `the ground truth could not be read: ${final.failure}` };
   }
   if (!final.quiet) return { known: false, absent: false, reason: "the system never became quiet" };
   if (value === null || value === undefined) {
-    return { known: false, absent: false, reason: `the last reading holds no ${what}` };
+    return { known: false, absent: false, reason: `the last reading of the ground truth holds no ${what}` };
   }
   return { known: true, value };
 }
@@ -73,7 +73,7 @@ function statesByKey(records: readonly KeyRecord[]): ReadonlyMap<string, readonl
   return byKey;
 }
 
-/** A status query may come before every call that names the operation. The calls with the same key tell whose it was. */
+/** A status query may come before every call that names the operation. Calls with the same key show its owner. */
 function downstreamByReference({ calls, charges }: Account): ReadonlyMap<string, Downstream> {
   const referenceOfKey = new Map<string, string>();
   for (const { key, reference } of calls) if (key !== null && reference !== null) referenceOfKey.set(key, reference);

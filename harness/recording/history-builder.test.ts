@@ -96,7 +96,7 @@ test("operations have the attempts by which one client wanted one thing", () => 
 });
 
 describe("scenarios", () => {
-  test("have histories of their own, even if they were played at the same time", () => {
+  test("have histories of their own, even if they ran at the same time", () => {
     const [run, , invoked, completed] = new HistorySketch().attempt({}, 0, 20).events();
     if (run === undefined || invoked?.type !== "invoked" || completed?.type !== "completed") throw new Error("sketch");
     const of = (scenario: string, id: string): Event => {
@@ -163,7 +163,7 @@ describe("placed faults", () => {
     return history;
   };
 
-  test("are at work from the time when they struck, and have their place", () => {
+  test("are active from the time when they fired, and keep their phase", () => {
     const { faults, missedFaults } = historyWith(
       { ...armed, ...place, at: 1_000, state: "armed" },
       { ...armed, ...place, replica: 1, from: 4_000, at: 5_000, state: "injected" },
@@ -175,13 +175,13 @@ describe("placed faults", () => {
     expect(missedFaults).toEqual([]);
   });
 
-  test("that never struck are missed, and were never at work", () => {
+  test("that never fired are missed, and were never active", () => {
     const { faults, missedFaults } = historyWith({ ...armed, ...place, at: 1_000, state: "armed" });
     expect(faults).toEqual([]);
     expect(missedFaults).toEqual(["hang at claimed of op"]);
   });
 
-  test("that had nothing to strike are missed, and have the name that people know", () => {
+  test("that had nothing to act on are missed, and have the name that people know", () => {
     const processor = { ...armed, fault: "processor", label: "declines", operation: "op" } as const;
     const { missedFaults } = historyWith(
       { ...processor, at: 1_000, state: "injected" },
@@ -214,7 +214,7 @@ describe("placed faults", () => {
 });
 
 describe("the processor's account", () => {
-  test("is arranged by reference, and a query that found nothing belongs to the operation with its key", () => {
+  test("is arranged by marker, and a query that found nothing belongs to the operation with its key", () => {
     const { downstream } = new HistorySketch()
       .attempt({ endpoint: "charge" }, 0, 20)
       .books([])
@@ -254,7 +254,7 @@ test("key records come from the last reading, whose time is known", () => {
   expect(new HistorySketch().build().lastReadAt).toBeNull();
 });
 
-test("a scenario is judged by the last reading of its own stage", () => {
+test("a scenario is judged by the last reading of its own environment", () => {
   const [run, started, ...rest] = new HistorySketch().attempt({}, 0, 20).events();
   if (run === undefined || started?.type !== "scenario") throw new Error("sketch");
   const faulty = { ...started, stage: "faulty-1" } as typeof started;
@@ -269,14 +269,14 @@ test("a scenario is judged by the last reading of its own stage", () => {
   expect(history?.effects.known && [...history.effects.value.keys()]).toEqual(["op"]);
 });
 
-describe("the books", () => {
-  test("come from the last quiet reading, with effects by reference", () => {
+describe("the readings of the ground truth", () => {
+  test("come from the last quiet reading, with effects by marker", () => {
     const { effects } = new HistorySketch()
       .attempt({}, 0, 20)
       .observed(10, [effect("early")])
       .books([effect("op", { id: "1" }), effect("other"), effect("op", { id: "2" })])
       .build();
-    if (!effects.known) throw new Error("the books were read");
+    if (!effects.known) throw new Error("the ground truth was read");
     expect([...effects.value.keys()]).toEqual(["op", "other"]);
     expect(effects.value.get("op")?.map(({ columns }) => columns["id"])).toEqual(["1", "2"]);
   });

@@ -25,7 +25,7 @@ export class HistoryBuilder {
   readonly #lastReadings = new Map<StageName, LastReading>();
   readonly #outbound = new Map<StageName, Outbound>();
   readonly #tables = new Map<StageName, TableReading>();
-  /** Statements whose order is not over. */
+  /** Statements whose interleaving has not ended. */
   #steps: InterleavingStep[] = [];
   #end: Extract<Event, { type: "ended" }> | null = null;
   #busy: History["busy"] = [];

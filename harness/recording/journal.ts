@@ -4,7 +4,7 @@ import { createWriteStream, type WriteStream } from "node:fs";
 import { Failure } from "../core/fail.ts";
 import type { Event } from "../model/run/event.ts";
 
-/** Each write wakes another thread, which takes a core away from the target. A harness that is killed loses this much. */
+/** Each write wakes another thread, which takes a core away from the target. A killed run loses this much. */
 const WRITE_WITHIN_MS = 100;
 const WRITE_BYTES = 512 * 1024;
 /** In UTF-8, for each unit of a string's length. */
@@ -51,7 +51,7 @@ export class Journal implements AsyncDisposable {
     const bytesMax = UNIT_BYTES_MAX * line.length + 1;
     if (this.#waitingBytes + bytesMax > WRITE_BYTES) this.#flush();
     if (bytesMax > WRITE_BYTES) {
-      // Such as the books of a long run.
+      // Such as the ground truth of a long run.
       this.#stream.write(`${line}\n`);
       return;
     }

@@ -98,7 +98,7 @@ describe("a history that was cut", () => {
 });
 
 describe("with a damaged line", () => {
-  // Without the invocation that explains it, an answer may look like a violation.
+  // Without the invocation that explains it, a response may look like a violation.
   test("a history is never a pass, whichever line it is, and the reasons name the line", async () => {
     const lines = (await written(correct)).toString().trimEnd().split("\n");
     const random = randomOf(5);

@@ -90,6 +90,6 @@ async function checkReadable(path: string): Promise<void> {
   if (found.size <= HISTORY_BYTES_MAX) return;
   throw new Failure(
     "usage",
-    `${path}: found ${(found.size / 1024 ** 3).toFixed(1)} GiB, expected a history of at most ${HISTORY_BYTES_MAX / 1024 ** 3} GiB: play fewer scenarios in a run (--only)`,
+    `${path}: found ${(found.size / 1024 ** 3).toFixed(1)} GiB, expected a history of at most ${HISTORY_BYTES_MAX / 1024 ** 3} GiB: choose fewer scenarios for a run (--only)`,
   );
 }

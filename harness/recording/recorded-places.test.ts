@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { answer, HistorySketch } from "../dev/testing/history-builder.ts";
 import { recordedPlaces } from "./recorded-places.ts";
 
-test("the lines of an attempt are found, with every header of its answer", async () => {
+test("the lines of an attempt are found, with every header of its response", async () => {
   const events = new HistorySketch()
     .attempt({}, 0, 20, answer(201, {}, { "x-any": "1" }))
     .attempt({}, 1, 21)

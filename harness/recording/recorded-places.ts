@@ -11,7 +11,7 @@ export interface RecordedPlace {
   /** Lines of the history, from 1. Null: the attempt has no such line. */
   readonly invokedLine: number | null;
   readonly completedLine: number | null;
-  /** All headers of the answer. */
+  /** All headers of the response. */
   readonly headers: Headers;
 }
 

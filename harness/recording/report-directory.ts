@@ -136,7 +136,7 @@ async function isAlive({ pid, startTime }: Claim): Promise<boolean> {
   return startTime === "-" || now === "-" || startTime === now;
 }
 
-/** In containers, a killed harness and the next one often have the same pid. Linux says when each began. */
+/** In containers, a killed run and the next one often have the same pid. Linux says when each began. */
 async function startTimeOf(pid: number): Promise<string> {
   const text = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
   // The program's name may contain anything and ends at the last parenthesis. The start time is the 22nd field.

@@ -92,7 +92,7 @@ export class ScenarioDraft {
     this.#observations.push({ from, at, books });
   }
 
-  /** `truths`: from the last reading of the stage. */
+  /** `truths`: from the last reading of the environment. */
   history(run: RunFacts, truths: Truths, around: Pick<History, "otherFaults" | "environment" | "busy">): History {
     const attempts = this.#attempts;
     attempts.close();

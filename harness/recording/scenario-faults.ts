@@ -1,4 +1,4 @@
-/** The faults of one scenario: when each was at work, and which ones never struck. */
+/** The faults of one scenario: when each was active, and which ones never fired. */
 import type { Event } from "../model/run/event.ts";
 import type { FaultWindow } from "../model/run/history.ts";
 
@@ -43,7 +43,7 @@ export class ScenarioFaults {
     this.windows[index] = { ...window, blocks: [...blocks.filter((one) => one !== known), { ...block, waiters }] };
   }
 
-  /** The scenario is played again, so that every fault gets another chance to strike. */
+  /** The scenario runs again, so that every fault gets another chance to fire. */
   beginAgain(): void {
     this.#armed.clear();
     this.#missed = [];

@@ -31,17 +31,17 @@ const witness = z.strictObject({
 
 const start = z.enum(INTERLEAVING_STARTS);
 
-/** The order of statements that shows a violation. */
+/** The interleaving that shows a violation. */
 const order = z.strictObject({
   endpoint: z.string(),
   start,
-  /** From 1, among the orders with this endpoint and this start. */
+  /** From 1, among the interleavings with this endpoint and this start. */
   number: z.int(),
-  /** How many there are. Left out if not all were played. */
+  /** How many there are. Left out if not all were run. */
   of: z.int().optional(),
-  /** How often a request was left that could have gone on. */
+  /** How often the scheduler left a request that could have continued. */
   switches: z.int(),
-  /** The choices that make this order. `replay` plays them again. */
+  /** The choices that make this interleaving. `replay` repeats them. */
   sides: z.array(z.union([z.literal(0), z.literal(1)])),
   /** Every step, with the statements that were sent in parallel. `replay` prefers it to `sides`. */
   moves: z.array(z.string()).optional(),
@@ -59,7 +59,7 @@ const order = z.strictObject({
   ),
   /** Statements that are left out of `steps`. */
   moreSteps: z.int().optional(),
-  /** How often this order was played again, and how often it failed again. */
+  /** How often this interleaving was run again, and how often it failed again. */
   again: z.strictObject({ times: z.int(), failed: z.int() }).optional(),
 });
 
@@ -83,7 +83,7 @@ const violation = z.strictObject({
   call: z.strictObject({ dependency: z.string(), route: z.string() }).optional(),
   /** For a client: what to change in the program. */
   repair: z.string().optional(),
-  /** For the violation that leads a cause: what set it off, and the injected faults in words. */
+  /** For the violation that leads a cause: what triggered it, and the injected faults in words. */
   trigger: z.enum(TRIGGERS).optional(),
   faults: z.array(z.string()).optional(),
   /** The repair of its cause, with the facts in the history that support it. Left out if the history proves none. */
@@ -94,13 +94,13 @@ const violation = z.strictObject({
   attempts: z.array(z.string()),
   /** The few attempts that prove it. */
   witnesses: z.array(witness),
-  /** Left out if no order of statements shows it. */
+  /** Left out if no interleaving shows it. */
   order: order.optional(),
   /** Only for `fuzz`: the generated sequence that shows it. */
   sequence: reportedSequence.optional(),
-  /** The command that plays this scenario again. */
+  /** The command that runs this scenario again. */
   repeat: z.string(),
-  /** The command that plays it several times and counts how often it fails again. Empty without a recipe. */
+  /** The command that runs it several times and counts how often it fails again. Empty without replay settings. */
   replay: z.string(),
 });
 
@@ -125,7 +125,7 @@ const counts = z.strictObject({
   "unresolved-unknown": z.int(),
 } satisfies Record<KeyClass, z.ZodType>);
 
-/** What became of every key, by a comparison of the clients' history, the books, the processor, and the key records. */
+/** What became of every key. It compares the clients' history, the database, the processor, and the key records. */
 const reconciliation = z.strictObject({
   counts,
   /** Keys that were used after their retention, when a second execution is correct. */
@@ -138,7 +138,7 @@ const reconciliation = z.strictObject({
       scenario: z.string(),
       reference: z.string(),
       key: z.string().nullable(),
-      /** The last answer that a client got. */
+      /** The last response that a client got. */
       lastAnswer: z.string(),
       effects: z.int(),
       charges: z.int().nullable(),
@@ -171,7 +171,7 @@ export const reportSchema = z.strictObject({
   books: z.strictObject({
     effects: z.boolean(),
     records: z.boolean(),
-    /** The lab's processor keeps its own books. */
+    /** Idemproof's processor keeps its own records. */
     downstream: z.boolean(),
     /** Left out by releases that did not know totals. */
     totals: z.boolean().optional(),
@@ -200,7 +200,7 @@ export const reportSchema = z.strictObject({
       reasons: z.array(z.string()),
       attempts: z.int(),
       failed: z.array(z.string()),
-      /** Left out for a scenario that was not played to its end. */
+      /** Left out for a scenario that did not run to its end. */
       durationMs: z.number().optional(),
     }),
   ),
@@ -241,7 +241,7 @@ export const reportSchema = z.strictObject({
       }),
     )
     .optional(),
-  /** For each pair of requests: how many orders of their statements were played. */
+  /** For each pair of requests: how many interleavings of their statements were run. */
   orders: z
     .array(
       z.strictObject({
@@ -249,11 +249,11 @@ export const reportSchema = z.strictObject({
         endpoint: z.string(),
         start,
         played: z.int(),
-        /** Orders that are known and were not played. */
+        /** Interleavings that are known and were not run. */
         left: z.int(),
-        /** Every order with at most so many switches was played. Null: every order. */
+        /** Every interleaving with at most this many switches was run. Null: every interleaving. */
         switches: z.int().nullable(),
-        /** Why there was no order to play, or why some of them say less. */
+        /** Why there was no interleaving to run, or why some of them prove less. */
         reason: z.string().optional(),
         /** What the interleavings do not cover. */
         gaps: z.array(z.string()).optional(),
@@ -272,7 +272,7 @@ export const reportSchema = z.strictObject({
       /** The verdict without what the earlier reports have. It decides the exit code. */
       result,
       new: z.array(defect),
-      /** What the earlier reports have, and this run did not see although it played the scenario. */
+      /** What the earlier reports have, and this run did not see although it ran the scenario. */
       fixed: z.array(defect),
     })
     .optional(),

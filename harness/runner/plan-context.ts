@@ -1,5 +1,5 @@
 /**
- * What a plan may know: facts from the target file, without its texts, what the lab can do, and the size of the run.
+ * A plan may know facts from the target file without its texts, what the environment can do, and the size of the run.
  */
 
 import { randomOf } from "../core/random.ts";
@@ -23,11 +23,11 @@ export interface RunSize extends LoadLimits {
   readonly concurrency: number;
   /** A quick run of all scenarios: of the long ones it includes only the core. Reports store it under this name. */
   readonly takesTurns?: boolean | undefined;
-  /** Which orders of statements are played. Default: a fixed number of those with the fewest switches. */
+  /** Which interleavings are run. Default: a fixed number of those with the fewest switches. */
   readonly orders?: InterleavingLimits | undefined;
   /** The run ends by this time, by the clock of `performance.now`. */
   readonly scenariosUntil?: number | undefined;
-  /** False: the target was seen to refuse a reference that it already has, even with a new key. */
+  /** False: the target was seen to refuse a marker that it already has, even with a new key. */
   readonly repeatsReference?: boolean;
   /** A duplicate of a request in flight was not told to wait, whatever the contract says. */
   readonly holdsDuplicates?: boolean;
@@ -41,7 +41,7 @@ export interface EnvironmentParts extends Pick<RunningTarget, "urls" | "http2Url
   readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail" | "habits"> | null;
 }
 
-/** Bursts that are played beside the largest one: a pair, and enough requests to fill an ordinary connection pool. */
+/** Bursts that run beside the largest one: a pair, and enough requests to fill an ordinary connection pool. */
 const SMALLER_BURSTS = [2, 10];
 
 export function planContextOf(
@@ -77,7 +77,7 @@ export function planContextOf(
     canEvict: running.powers.store?.evict !== undefined,
     canFailOver: running.powers.store?.fallBehind !== undefined,
     hasProcessor: running.powers.instruct !== undefined,
-    // A message takes no link from the harness to a replica.
+    // A message from a queue does not pass the link from Idemproof to a replica.
     links: {
       ...running.links,
       ...(Object.keys(file.operations).every((name) => wayOf(file, name) === "queue") ? { client: "absent" } : {}),
@@ -121,11 +121,12 @@ const INTERLEAVINGS_SHARE = 0.1;
 const FLOOR_SHARE = 0.3;
 
 function ordersOf({ file }: Target, { gates, databases }: EnvironmentParts, size: RunSize): PlanContext["orders"] {
-  if (file.start === undefined) return { skip: "the lab did not start the target, so it cannot hold its statements" };
-  if (file.start.replicas < 2) return { skip: "orders of statements need a second replica (start.replicas)" };
+  if (file.start === undefined)
+    return { skip: "Idemproof did not start the target, so it cannot hold the target's statements" };
+  if (file.start.replicas < 2) return { skip: "interleavings need a second replica (start.replicas)" };
   if (Object.keys(databases).length === 0) {
     return {
-      skip: "the target uses no store of the lab, such as ${postgres} in start.env, so no statement can be held",
+      skip: "the target uses no store that Idemproof provides, such as ${postgres} in start.env, so no statement can be held",
     };
   }
   if (gates.length < 2) {

@@ -1,7 +1,7 @@
 /**
- * The order in which a run plays its scenarios. The calm copy of the target plays one scenario after another, and the
- * background scenarios at the same time. Meanwhile the faulty copies play the scenarios whose faults others would feel,
- * one at a time on each copy.
+ * The order of the scenarios in a run. The fault-free environment runs one scenario after another, and the background
+ * scenarios at the same time. Meanwhile the faulty environments run the scenarios whose faults would affect others, one
+ * at a time in each.
  */
 
 import { setMaxListeners } from "node:events";
@@ -15,7 +15,7 @@ import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import { type Again, play } from "./scenario-runner.ts";
 import type { Stage } from "./stage.ts";
 
-/** One of them is `calm`, unless every scenario is `faulty`. The others play the faulty scenarios. */
+/** One of them is `calm`, unless every scenario is `faulty`. The others run the faulty scenarios. */
 export type Stages = readonly [Stage, ...Stage[]];
 
 interface Setting {
@@ -73,7 +73,7 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
       if (missed !== null) again.push(missed);
     }
     if (again.length > AGAIN_MAX) return;
-    // The machine has less to do by now.
+    // The machine is less busy by now.
     for (const runAgain of again) await runAgain();
   };
   const isCore = (scenario: Scenario): boolean =>
@@ -97,18 +97,18 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
     await allOrNone(stop, (signal) => [...undisturbed(signal), ...disturbed(signal)]);
     return;
   }
-  // There is one copy, which feels every fault.
+  // There is one environment, so the faults must wait for the fault-free scenarios.
   await allOrNone(stop, undisturbed);
   await allOrNone(stop, disturbed);
 }
 
 /**
- * For each copy. If faults miss in more scenarios, the target never reaches the phases, and playing again would not
- * help.
+ * For each environment. If faults miss in more scenarios, the target never reaches the phases, and another try would
+ * not help.
  */
 const AGAIN_MAX = 2;
 
-/** Resolves to a function that plays the scenario again, or to null when that is not needed. */
+/** Resolves to a function that runs the scenario again, or to null when that is not needed. */
 async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budget): Promise<Again | null> {
   if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip });
   if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, isLacking: true });

@@ -9,7 +9,7 @@ import { withOptionNames } from "./checked-options.ts";
 import { doJob } from "./do-job.ts";
 import type { Ending, FromCall, Job, ToCall } from "./messages.ts";
 
-/** After an abort or the report, the process has this long to end in order. */
+/** After an abort or the report, the process has this long to end cleanly. */
 const ENDING_MS_MAX = 30_000;
 
 const controller = new AbortController();

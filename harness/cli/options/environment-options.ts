@@ -1,4 +1,4 @@
-/** `--database` and `--toxiproxy`: where the lab gets PostgreSQL and Toxiproxy. */
+/** `--database` and `--toxiproxy`: where a run gets PostgreSQL and Toxiproxy. */
 
 import { type Command, InvalidArgumentError } from "commander";
 import { backendIn, type EnvironmentChoices, expectedBackend } from "../../api/backends.ts";
@@ -7,7 +7,7 @@ import type { Backend } from "../../environment/backend.ts";
 export function addEnvironmentOptions(command: Command): Command {
   return addDatabaseOption(command).option(
     "--toxiproxy <where>",
-    "the lab's Toxiproxy: embedded (default), container, or the URL of one on this machine",
+    "which Toxiproxy to use: embedded (default), container, or the URL of one on this machine",
     backendFor("toxiproxy"),
   );
 }
@@ -15,7 +15,7 @@ export function addEnvironmentOptions(command: Command): Command {
 export function addDatabaseOption(command: Command): Command {
   return command.option(
     "--database <where>",
-    "the lab's PostgreSQL: embedded (default), container, or the URL of a server, where each run creates its own database",
+    "which PostgreSQL to use: embedded (default), container, or the URL of a server, where each run creates its own database",
     backendFor("database"),
   );
 }

@@ -3,7 +3,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../../api/run-size.ts";
 
-/** `quickScenarios` says which scenarios a quick run plays. */
+/** `quickScenarios` says which scenarios a quick run includes. */
 export function addSizeOptions(command: Command, quickScenarios = "a fixed core of the long scenarios"): Command {
   return command
     .option(

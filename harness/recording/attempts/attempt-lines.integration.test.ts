@@ -17,7 +17,7 @@ import { readHistory } from "../read-history.ts";
 const directory = mkdtempSync(join(tmpdir(), "idemproof-attempt-lines-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Few requests and few answers, each many times, as in a run. */
+/** Few requests and few responses, each many times, as in a run. */
 const events: fc.Arbitrary<readonly Event[]> = fc
   .tuple(fc.array(attempts, { minLength: 1, maxLength: 3 }), fc.array(outcomes, { minLength: 1, maxLength: 3 }))
   .chain(([someAttempts, someOutcomes]) =>
@@ -109,7 +109,7 @@ test.each([
   expect(await resultsOf(content)).toEqual(await resultsOf(content.replaceAll("\n{", "\n {")));
 });
 
-test("no line of an attempt or an answer has to be parsed whole, if a journal wrote it", async () => {
+test("no line of an attempt or a response has to be parsed whole, if a journal wrote it", async () => {
   const [attempt] = fc.sample(attempts, { numRuns: 1, seed: 3 });
   if (attempt === undefined) throw new Error("there is one sample");
   const outcome = {

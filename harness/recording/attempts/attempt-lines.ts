@@ -51,7 +51,7 @@ export class AttemptLines {
     });
   }
 
-  /** The time of the event that was added. Null: nothing was added. `headers`: the names of those that answers keep. */
+  /** The time of the event that was added. Null: nothing was added. `headers`: the names that responses keep. */
   add(line: Line, headers: readonly string[]): Micros | null {
     const cursor = this.#cursor;
     cursor.place(line);

@@ -26,7 +26,7 @@ export class AttemptStore {
   readonly #response = new ResponseBytes();
   #headers: readonly string[] | null = null;
 
-  /** From now on answers keep only these headers, the ones that an invariant may read. */
+  /** From now on responses keep only these headers, the ones that an invariant may read. */
   keepHeaders(names: readonly string[]): void {
     this.#headers = names;
   }

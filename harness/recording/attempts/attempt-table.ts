@@ -41,9 +41,9 @@ export class AttemptTable {
   readonly #kinds = new AttemptKinds();
   readonly #outcomes: Outcomes;
 
-  /** `answer`: a buffer for one answer. All tables of a run may share it. */
-  constructor(answer = new ResponseBytes()) {
-    this.#outcomes = new Outcomes(answer);
+  /** `response`: a buffer for one response. All tables of a run may share it. */
+  constructor(response = new ResponseBytes()) {
+    this.#outcomes = new Outcomes(response);
   }
 
   get size(): number {
@@ -69,7 +69,7 @@ export class AttemptTable {
     return found === null ? -1 : this.#add(found.index, number, found.replica, at);
   }
 
-  /** `headers`: the names of those that an answer keeps; null: all. */
+  /** `headers`: the names of those that a response keeps; null: all. */
   completed(row: number, outcome: Outcome, at: Micros, headers: readonly string[] | null): void {
     this.#complete(row, this.#outcomes.indexOf(this.#kind[row] ?? 0, outcome, headers), at);
   }

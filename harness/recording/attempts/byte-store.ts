@@ -1,6 +1,6 @@
 /**
  * Texts as bytes, one after the other, outside the heap. The garbage collector never looks at them, and a long history
- * has hundreds of thousands of requests and answers.
+ * has hundreds of thousands of requests and responses.
  */
 const BYTES_AT_FIRST = 1024;
 /** In UTF-8, for each unit of a string's length. */

@@ -1,5 +1,5 @@
 /**
- * The outcomes of one scenario, each kept once, as the bytes of its JSON. An answer keeps only the headers that an
+ * The outcomes of one scenario, each kept once, as the bytes of its JSON. A response keeps only the headers that an
  * invariant may read; the others, such as `date`, differ each time.
  */
 import type { Body, Outcome, Responded } from "../../model/target/operation.ts";
@@ -9,24 +9,24 @@ import type { ResponseBytes } from "./response-bytes.ts";
 import { SharedTexts } from "./shared-texts.ts";
 
 const CLOSING_BRACE = 0x7d;
-/** A new answer is compared with so many earlier ones to the same kind of attempt. Rarely are there more. */
+/** A new response is compared with this many earlier ones to the same kind of attempt. There are rarely more. */
 const RESPONSES_COMPARED_MAX = 4;
 
 export class Outcomes {
   readonly #bytes = new ByteStore();
   /** By index: where the outcome's bytes end. The next outcome begins there. */
   readonly #ends: number[] = [];
-  /** The answers to each kind of attempt. */
+  /** The responses to each kind of attempt. */
   readonly #byKind = new Map<number, number[]>();
-  /** The last answer of each status. Answers that do not name the operation, such as conflicts, are all equal. */
+  /** The last response of each status. Responses that do not name the operation, such as conflicts, are all equal. */
   readonly #byStatus = new Map<number, number>();
-  /** Outcomes without an answer, by their JSON. */
+  /** Outcomes without a response, by their JSON. */
   readonly #withoutResponse = new Map<string, number>();
   readonly #response: ResponseBytes;
 
-  /** `answer`: a buffer for one answer. Several scenarios may share it. */
-  constructor(answer: ResponseBytes) {
-    this.#response = answer;
+  /** `response`: a buffer for one response. Several scenarios may share it. */
+  constructor(response: ResponseBytes) {
+    this.#response = response;
   }
 
   /** The index of the outcome, which is added if it is new. `headers`: the names of those to keep; null: all. */
@@ -38,8 +38,8 @@ export class Outcomes {
   }
 
   /**
-   * The index of the outcome that begins at the cursor and ends its line. A new answer is added. -1: the line has to be
-   * parsed as JSON, because it is not as a journal writes it, or because it has a new outcome without an answer.
+   * The index of the outcome that begins at the cursor and ends its line. A new response is added. -1: the line must be
+   * parsed as JSON, because it is not as a journal writes it, or because it has a new outcome without a response.
    */
   indexOnLine(kind: number, cursor: LineCursor, headers: readonly string[]): number {
     const { bytes, at, until } = cursor;
@@ -58,7 +58,7 @@ export class Outcomes {
     const texts = new SharedTexts();
     return this.#ends.map((until, index) => {
       const outcome = JSON.parse(this.#bytes.text(this.#beginOf(index), until));
-      // Invariants compare the body of an answer with those of its replays many times.
+      // Invariants compare the body of a response with those of its replays many times.
       if (isBody(outcome.body)) outcome.body.text = texts.share(outcome.body.text);
       return outcome as Outcome;
     });
@@ -72,10 +72,10 @@ export class Outcomes {
     this.#bytes.trim();
   }
 
-  /** The index of the answer in the buffer. -1: it is new. */
+  /** The index of the response in the buffer. -1: it is new. */
   #knownResponse(kind: number): number {
-    const answers = this.#byKind.get(kind) ?? NONE;
-    for (const index of answers) if (this.#isResponse(index)) return index;
+    const responses = this.#byKind.get(kind) ?? NONE;
+    for (const index of responses) if (this.#isResponse(index)) return index;
     const last = this.#byStatus.get(this.#response.status);
     if (last === undefined || !this.#isResponse(last)) return -1;
     this.#remember(kind, last);
@@ -95,9 +95,9 @@ export class Outcomes {
   }
 
   #remember(kind: number, index: number): void {
-    const answers = this.#byKind.get(kind);
-    if (answers === undefined) this.#byKind.set(kind, [index]);
-    else if (answers.length < RESPONSES_COMPARED_MAX) answers.push(index);
+    const responses = this.#byKind.get(kind);
+    if (responses === undefined) this.#byKind.set(kind, [index]);
+    else if (responses.length < RESPONSES_COMPARED_MAX) responses.push(index);
   }
 
   #indexWithoutResponse(json: string): number {
@@ -122,9 +122,9 @@ export class Outcomes {
 
 const NONE: readonly number[] = [];
 
-function withHeaders(answer: Responded, names: readonly string[] | null): Responded {
-  if (names === null) return answer;
-  const { kind, status, headers, body } = answer;
+function withHeaders(response: Responded, names: readonly string[] | null): Responded {
+  if (names === null) return response;
+  const { kind, status, headers, body } = response;
   const kept: Record<string, string> = {};
   for (const name of names) {
     const value = headers[name];

@@ -1,6 +1,6 @@
 /**
- * A buffer for the JSON of one answer, with the headers that are kept, in the order of their names' list. It is filled
- * from an answer, or from the line of an answer without parsing it. Equal answers then have equal bytes.
+ * A buffer for the JSON of one response, with the headers that are kept, in the order of their names' list. It is filled
+ * from a response, or from the line of a response without parsing it. Equal responses then have equal bytes.
  */
 import type { Responded } from "../../model/target/operation.ts";
 import type { ByteStore } from "./byte-store.ts";
@@ -18,7 +18,7 @@ const UNIT_BYTES_MAX = 3;
 
 export class ResponseBytes {
   status = 0;
-  /** The whole answer, or the part before its body if the rest is taken from a line. */
+  /** The whole response, or the part before its body if the rest is taken from a line. */
   #begin = Buffer.allocUnsafeSlow(BYTES_AT_FIRST);
   #length = 0;
   /** The rest, where it stands on its line. */
@@ -28,14 +28,14 @@ export class ResponseBytes {
   #names: readonly string[] = [];
   #wanted: WantedHeader[] = [];
 
-  take(answer: Responded): void {
-    const json = JSON.stringify(answer);
+  take(response: Responded): void {
+    const json = JSON.stringify(response);
     this.#clear(UNIT_BYTES_MAX * json.length);
     this.#length = this.#begin.write(json);
-    this.status = answer.status;
+    this.status = response.status;
   }
 
-  /** Takes the outcome that begins at the cursor. False: it is not an answer, or not as a journal writes it. */
+  /** Takes the outcome that begins at the cursor. False: it is not a response, or not as a journal writes it. */
   takeFromLine(cursor: LineCursor, headers: readonly string[]): boolean {
     const { bytes, at, until } = cursor;
     this.#clear(until - at);
@@ -74,7 +74,7 @@ export class ResponseBytes {
     store.addBytes(this.#line, this.#from, this.#until);
   }
 
-  /** The body of an answer that was taken from a line. Undefined: it is not valid JSON. */
+  /** The body of a response that was taken from a line. Undefined: it is not valid JSON. */
   parsedBody(): unknown {
     try {
       return JSON.parse(this.#line.toString("utf8", this.#from + BODY.length, this.#until - 1));
@@ -157,6 +157,6 @@ interface WantedHeader {
   readonly begin: Buffer;
   /** Where the value stands, with the quote that ends it. */
   from: number;
-  /** 0: the answer does not have this header. */
+  /** 0: the response does not have this header. */
   until: number;
 }
