@@ -52,7 +52,7 @@ test("a target that Idemproof did not start has no interleaving to run, which sa
   const args = ["explore", "targets/reference/compose.yaml", "--report-dir", join(directory, "urls")];
   const { code, stdout, stderr } = await idemproof(args);
   expect({ code, stdout }).toEqual({ code: 3, stdout: "" });
-  expect(stderr).toContain("Say in `start` how to start it");
+  expect(stderr).toContain("Add `start` to the target file");
 });
 
 test("a target with one replica is refused before it is started", async () => {

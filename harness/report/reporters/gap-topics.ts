@@ -13,7 +13,7 @@ interface GapTopic {
 /** The first match counts. The gaps that can hide the worst harm come first. */
 const RULES: readonly (readonly [pattern: RegExp, topic: string, fix?: string])[] = [
   [
-    /names no books( \(effects\))?$/,
+    /names no (?:books|ground truth)( \(effects\))?$/,
     "effects in the database",
     'effects: { sql: "select <column> as operation from <table>", on: postgres }',
   ],
@@ -50,7 +50,11 @@ const RULES: readonly (readonly [pattern: RegExp, topic: string, fix?: string])[
   [/<name>\.large/, "the replay of a large response", "operations.<name>.large: { body: … }"],
   [/no second spelling/, "a retry that is serialized differently", "operations.<name>.equal: [{ raw: … }]"],
   [/start\.redeploy/, "a retry across a deployment", "start.redeploy: { env: … }"],
-  [/names no books \(totals\)/, "sums such as a balance, if it keeps any", "totals: { sql: …, on: postgres }"],
+  [
+    /names no (?:books|ground truth) \(totals\)/,
+    "sums such as a balance, if it keeps any",
+    "totals: { sql: …, on: postgres }",
+  ],
   [/\(effects\.sql\)/, "that responses match the stored values", "effects: { sql: …, on: postgres }"],
   [/no libfaketime/, "clock skew", "apt-get install faketime"],
   [/\(deliveries\)|names no deliveries/, "webhooks and queues"],
