@@ -6,6 +6,8 @@ import type { ImageConfig } from "../testcontainers.ts";
 import { type DockerContext, runCommand } from "./docker.ts";
 import { composeText, type Project, type Service } from "./project.ts";
 
+export const BUILD_LOG = "compose-build.log";
+
 export interface Image {
   readonly tag: string;
   readonly isBuilt: boolean;
@@ -37,7 +39,7 @@ export async function provideImages(
   const file = join(context.directory, "images.json");
   await writeFile(file, composeText({ services: Object.fromEntries(services), secrets: project.secrets }));
   const compose = ["docker", "compose", "--project-name", run, "--file", file, "--ansi", "never"];
-  const log = join(context.logs, "compose-build.log");
+  const log = join(context.logs, BUILD_LOG);
 
   const missing: string[] = [];
   for (const { name, builder, tag } of sources)

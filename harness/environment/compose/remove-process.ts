@@ -3,13 +3,14 @@
  * environment. If it fails, its last line is the reason.
  */
 import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const ROUNDS_MAX = 50;
 /** The engine may still be creating something for a command that was killed. */
 const BETWEEN_ROUNDS_MS = 300;
 
-const [, , label = "", project = "", run = ""] = process.argv;
+const [, , label = "", project = "", run = "", buildLog = "", began = ""] = process.argv;
 const ofProject = `--filter=label=${label}=${project}`;
 const PARTS = [
   { list: ["ps", "--all", ofProject], remove: ["rm", "--force", "--volumes"] },
@@ -23,6 +24,7 @@ for (let round = 0; round < ROUNDS_MAX; round += 1) {
   const wasCreating = isCreating();
   const found = PARTS.map(({ list, remove }) => removeAll([...list, "--quiet"], remove));
   if (round > 0 && !wasCreating && problem === "" && !found.includes(true)) {
+    removeBuildLeftovers();
     // The environments of a run share the images. The engine refuses this until the last environment is removed.
     removeAll(["images", `--filter=reference=${run}`, "--format={{.Repository}}:{{.Tag}}"], ["rmi"]);
     process.exit(0);
@@ -37,6 +39,20 @@ function isCreating(): boolean {
   if (process.platform === "linux") return false;
   const { stdout } = spawnSync("ps", ["-A", "-ww", "-o", "args="], { encoding: "utf8" });
   return stdout?.includes(`${project}.json`) ?? false;
+}
+
+/** Without BuildKit, a build leaves the container of a failed step, and images of its stages. They have no label. */
+function removeBuildLeftovers(): void {
+  const log = existsSync(buildLog) ? readFileSync(buildLog, "utf8") : "";
+  const inLog = (list: readonly string[], prefix: string): readonly string[] =>
+    docker([...list, "--quiet"])
+      .split("\n")
+      .filter((id) => id !== "" && log.includes(`${prefix}${id}\n`));
+  if (!log.includes(" ---> ")) return;
+  for (const id of inLog(["ps", "--all"], " ---> Running in ")) docker(["rm", "--force", "--volumes", id]);
+  // An older image came from the cache, and belongs to the developer.
+  for (const id of inLog(["images", "--filter=dangling=true"], " ---> "))
+    if (Date.parse(docker(["inspect", "--format={{.Created}}", id]).trim()) > Number(began)) docker(["rmi", id]);
 }
 
 /** Returns whether it found anything. */

@@ -10,6 +10,7 @@ import { LABEL } from "../container.ts";
 import type { EnvironmentOptions } from "../environment-options.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { type Docker, findDocker } from "./docker.ts";
+import { BUILD_LOG } from "./images.ts";
 import { type ComposeTarget, makePlan, type Plan } from "./plan.ts";
 import { type Project, readProject, variablesOf } from "./project.ts";
 import { Stack } from "./stack.ts";
@@ -40,7 +41,14 @@ export class SharedStack {
     // First, so that a run that is killed at any moment leaves nothing behind.
     await reaper.runAtEnd({
       file: process.execPath,
-      args: [fileURLToPath(new URL("./remove-process.js", import.meta.url)), LABEL, project, this.#run],
+      args: [
+        fileURLToPath(new URL("./remove-process.js", import.meta.url)),
+        LABEL,
+        project,
+        this.#run,
+        join(logs, BUILD_LOG),
+        String(Date.now()),
+      ],
       env: docker.env,
       log: join(logs, "left-behind.log"),
       otherwise: `a stack; run: docker compose --project-name ${project} down --volumes`,

@@ -11,7 +11,7 @@ const BITNAMI_PASSWORD = "idemproof";
 
 export const postgresService: ComposeStore = {
   images: /^(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?|paradedb|pgautoupgrade)$/,
-  program: /(^|\bexec |\.sh |\/bin\/)postgres( -|$)|postgresql\/run\.sh/,
+  program: /(^|\bexec |entrypoint\.sh |\/bin\/)postgres( -|$)|postgresql\/run\.sh/,
   schemes: /^(postgres(ql)?|postgis)$/,
   defaultPort: 5432,
   portOf: (service) => optionIn(service, "-p|-*port") ?? service.env["PGPORT"] ?? service.env["POSTGRESQL_PORT_NUMBER"],
