@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Tests everything that needs a Docker engine: the lab's containers, a run with --database container, the compose file,
-# and the Dockerfile. The images are built from files of this machine. Without an engine, the step counts
-# as skipped. At the end the script stops and removes what it started.
+# Tests everything that needs a Docker engine: Idemproof's own containers, a run with --database container, targets
+# with start.compose, our compose file, and the Dockerfile. The images are built from files of this machine. Without an
+# engine, the step counts as skipped (exit code 77). A test that is skipped although there is an engine fails the step.
+# At the end the script stops and removes what it started.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 . .ci/steps.sh
@@ -24,7 +25,7 @@ compose() {
 clean_up() {
   if docker info >/dev/null 2>&1; then
     compose down --volumes >/dev/null 2>&1
-    docker image rm --force idemproof-ci/{postgres:18,node:20,toxiproxy:2.12.0,idemproof} >/dev/null 2>&1
+    docker image rm --force idemproof-ci/{postgres:18,node:20,redis:7,toxiproxy:2.12.0,idemproof} >/dev/null 2>&1
   fi
   if [ -n "$engine_process" ]; then
     kill "$engine_process" 2>/dev/null
@@ -38,7 +39,7 @@ trap clean_up EXIT
 
 missing() {
   local command
-  for command in docker dockerd docker-compose busybox pg_isready; do command -v "$command" >/dev/null || echo "$command"; done
+  for command in docker dockerd docker-compose busybox pg_isready redis-server; do command -v "$command" >/dev/null || echo "$command"; done
 }
 
 # Compose may be a part of docker, and an engine may already run.
@@ -47,7 +48,7 @@ needed() { missing | grep -vxF -e "$(docker compose version >/dev/null 2>&1 && e
 install_tools() {
   [ -n "$(needed)" ] || return 0
   [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || skip "found no $(needed | tr '\n' ' ')"
-  { apt-get update && apt-get install -y docker.io docker-compose busybox-static postgresql-client; } >"$work/apt.log" 2>&1
+  { apt-get update && apt-get install -y docker.io docker-compose busybox-static postgresql-client redis-server; } >"$work/apt.log" 2>&1
   [ -z "$(needed)" ] || skip "apt-get did not install $(needed | tr '\n' ' ')"
 }
 
@@ -73,13 +74,35 @@ start_engine() {
   skip "the Docker engine does not start: $(tail -n 1 "$work/dockerd.log")"
 }
 
+# start.compose needs Compose 2 or newer as a plugin of docker. Debian's is 1.29.
+install_compose_plugin() {
+  docker compose version >/dev/null 2>&1 && return
+  local programs=${XDG_CACHE_HOME:-$HOME/.cache}/idemproof/docker-compose-5
+  if [ ! -x "$programs/bin/docker-compose" ]; then
+    command -v micromamba >/dev/null || return 0
+    rm -rf "$programs"
+    micromamba create --quiet --yes --prefix "$programs" --override-channels --channel conda-forge docker-compose=5 || exit 1
+  fi
+  export DOCKER_CONFIG=$work/config
+  mkdir -p "$DOCKER_CONFIG/cli-plugins"
+  ln -s "$programs/bin/docker-compose" "$DOCKER_CONFIG/cli-plugins/"
+}
+
+container_tests() { IDEMPROOF_TEST_SKIPS=fail npx vitest run --mode integration --retry=1 "$1"; }
+
+# The network of the machine, because the example installs its packages while it is built.
+stack_tests() {
+  NODE_IMAGE=$IDEMPROOF_NODE_IMAGE POSTGRES_IMAGE=$IDEMPROOF_POSTGRES_IMAGE REDIS_IMAGE=idemproof-ci/redis:7 \
+    BUILD_NETWORK=host container_tests dist/harness/environment/compose
+}
+
 # The project does not depend on it: see docs/decisions/0008-testcontainers-is-an-optional-peer.md.
 install_testcontainers() {
   npm install --prefix "$work/packages" --no-save --ignore-scripts --no-audit --no-fund testcontainers@11.14
 }
 
 nothing_left() {
-  docker ps --all --format '{{.Image}} {{.Names}}' | tee /dev/stderr | grep -c idemproof-ci | grep -qx 0
+  docker ps --all --format '{{.Image}} {{.Names}}' | tee /dev/stderr | grep -c idemproof- | grep -qx 0
 }
 
 container_run() {
@@ -107,6 +130,7 @@ image_run() {
 
 need_toxiproxy
 install_tools
+install_compose_plugin
 start_engine
 part "npm install testcontainers" install_testcontainers
 part "images" .ci/images/build.sh "$work/images"
@@ -118,11 +142,14 @@ export IDEMPROOF_TOXIPROXY_IMAGE=idemproof-ci/toxiproxy:2.12.0
 # Inside a container, testcontainers expects published ports at the gateway. This engine publishes them on loopback.
 [ ! -e /.dockerenv ] || export TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1
 
-part "container backends" npx vitest run --mode integration --retry=1 dist/harness/environment/containers
+part "container backends" container_tests dist/harness/environment/containers
 part "run --database container" retry_inconclusive container_run
+has_plugin=$(docker compose version 2>/dev/null)
+[ -z "$has_plugin" ] || part "start.compose" stack_tests
 part "docker-compose.yml" retry_inconclusive composed_run
 compose down --volumes >/dev/null 2>&1
 part "docker build" build_image
 part "a run in the built image" retry_inconclusive image_run
 part "no container is left" nothing_left
-exit "$failed"
+[ "$failed" -eq 0 ] || exit 1
+[ -n "$has_plugin" ] || skip "start.compose: found neither docker compose nor micromamba to install it"
