@@ -93,7 +93,7 @@ function LimitLabels({ report, frame: { x, y, left, right } }: { report: LoadRep
   );
   return (
     <>
-      {held && <circle class="held-dot" cx={x(held.achievedRate)} cy={heldY} r={6} />}
+      {held && !hasViolation(held, report) && <circle class="held-dot" cx={x(held.achievedRate)} cy={heldY} r={6} />}
       {held && label(held, `held ${perSecond(held.offeredRate)}`, "g", heldY - 10)}
       {broken &&
         label(broken, `broke at ${perSecond(broken.offeredRate)}`, "f", Math.min(y(p99Of(broken)) + 2, heldY - 24))}
