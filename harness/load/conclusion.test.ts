@@ -78,6 +78,10 @@ test.each([
   ["missed", { disruptions: [{ label: "overload", recovery: "not-recovered", recoveryMs: null }] }],
 ])("the result is %s with %o", (result, facts) => expect(concluded([stepOf(10)], [], facts).result).toBe(result));
 
+test("an interrupted ramp has held only its whole steps", () => {
+  expect(concluded([stepOf(10), stepOf(20)], [], { mode: "stages", ending: "interrupted" }).held).toBe(0);
+});
+
 test("a load in which nothing succeeded proves nothing", () => {
   expect(concluded([stepOf(100, { shed: 100 })]).result).toBe("inconclusive");
 });

@@ -19,7 +19,9 @@ export function conclude(
 ): LoadReport {
   const { load, violations, disruptions, stillDown } = measured;
   const steps = measured.steps.map((step) => ({ ...step, isHeld: isHeld(step, given) }));
-  const held = heldStep(steps, load.mode);
+  // The last step of a ramp or a search that ended early is too short to tell.
+  const isCut = measured.ending !== "done" && (load.mode === "stages" || load.mode === "search");
+  const held = heldStep(isCut ? steps.slice(0, -1) : steps, load.mode);
   const { kind: _, keepsUp: __, lateMicros: ___, isHeld: ____, ...ofHeld } = held ?? NO_STEP;
   const figures =
     held !== undefined && (load.mode === "search" || load.mode === "connections") ? ofHeld : measured.total;
