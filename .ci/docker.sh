@@ -128,6 +128,12 @@ image_run() {
     run --quick --only duplicates-at-once,database-link && [ -f "$work/project/reports/latest/report.html" ]
 }
 
+# No line of /etc/passwd names this user.
+rootless_run() {
+  docker run --rm --init --network none --user 12345:12345 --cap-drop ALL idemproof-ci/idemproof \
+    run --quick --only retry-after-answer
+}
+
 need_toxiproxy
 install_tools
 install_compose_plugin
@@ -150,6 +156,7 @@ part "docker-compose.yml" retry_inconclusive composed_run
 compose down --volumes >/dev/null 2>&1
 part "docker build" build_image
 part "a run in the built image" retry_inconclusive image_run
+part "a run without root" retry_inconclusive rootless_run
 part "no container is left" nothing_left
 [ "$failed" -eq 0 ] || exit 1
 [ -n "$has_plugin" ] || skip "start.compose: found neither docker compose nor micromamba to install it"
