@@ -142,11 +142,17 @@ test("operations and deliveries are merged apart, and a shard that lacks one of 
   const { api, command, shard, merged, reportIn, directory } = await project();
   const paid = { webhook: "POST /hooks", id: "/id", body: { id: "${message}", note: "${operation}" } };
   await writeFile(join(directory, "target.yaml"), JSON.stringify({ ...JSON.parse(api.target), deliveries: { paid } }));
-  const [whole] = await Promise.all([command(...RUN, "--report-dir", "whole"), shard("1/2", "s/1"), shard("2/2", "s/2")]);
+  const [whole] = await Promise.all([
+    command(...RUN, "--report-dir", "whole"),
+    shard("1/2", "s/1"),
+    shard("2/2", "s/2"),
+  ]);
   const { code, report } = await merged("s");
   expect(code).toBe(whole.code);
   expect(verdictsOf(report)).toEqual(verdictsOf(await reportIn("whole")));
-  expect(verdictsOf(await reportIn("reports/merged/deliveries"))).toEqual(verdictsOf(await reportIn("whole/deliveries")));
+  expect(verdictsOf(await reportIn("reports/merged/deliveries"))).toEqual(
+    verdictsOf(await reportIn("whole/deliveries")),
+  );
   await rm(join(directory, "s/1/deliveries"), { recursive: true });
   expect(await merged("s")).toMatchObject({ code: 3, report: { verdict: "pass" } });
   expect((await reportIn("reports/merged/deliveries")).shards?.incomplete).toEqual([1]);
