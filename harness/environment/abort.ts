@@ -1,5 +1,7 @@
 /** Settles like the promise, or rejects at once when the signal is aborted. The keeper ends the abandoned work. */
 export async function unlessAborted<Value>(signal: AbortSignal, promise: Promise<Value>): Promise<Value> {
+  // Abandoned work may still fail.
+  promise.catch(() => undefined);
   signal.throwIfAborted();
   let stop: () => void = () => undefined;
   const aborted = new Promise<never>((_, reject) => {

@@ -9,6 +9,7 @@ import type { SqliteControls } from "../model/run/controls.ts";
 import { passwordIn } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { startBaseline, startCounted } from "./bench-replicas.ts";
+import { withIsolationHint } from "./compose/isolation-hint.ts";
 import { controlsOver } from "./controls.ts";
 import { urlsOf } from "./databases.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
@@ -64,7 +65,7 @@ export class Environment implements AsyncDisposable {
       return new Environment(reaper, running, links);
     } catch (error) {
       await reaper[Symbol.asyncDispose]();
-      throw error;
+      throw file.start?.compose?.outbound === false ? withIsolationHint(error) : error;
     }
   }
 

@@ -30,7 +30,12 @@ export class Preparation {
     this.#installed ??= install(reaper, { ...options, start, directory, names: {} });
     await this.#installed;
     this.#stack ??= import("./compose/shared-stack.ts").then(({ SharedStack }) => new SharedStack());
-    return (await this.#stack).open(reaper, { file, start, compose: start.compose }, directory, options);
+    return (await this.#stack).open(
+      reaper,
+      { file, start, compose: start.compose, isBench: options.isBench ?? false },
+      directory,
+      options,
+    );
   }
 
   async apply(reaper: Reaper, given: MigrationOptions): Promise<void> {

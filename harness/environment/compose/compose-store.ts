@@ -16,7 +16,10 @@ export interface ComposeStore {
   /** The port, if the service sets one. */
   portOf(service: StoreService): string | undefined;
   /** The settings that Idemproof needs. They do not change what the application sees. */
-  adapt?(service: StoreService): { readonly command?: readonly string[]; readonly environment?: Variables };
+  adapt?(
+    service: StoreService,
+    isBench: boolean,
+  ): { readonly command?: readonly string[]; readonly environment?: Variables };
   /** The logins to try, the best first. `read` gives the text of a file in the container. */
   logins(service: StoreService, read: (path: string) => Promise<string>): Promise<readonly Login[]>;
   /** Throws while the server does not accept this URL. */

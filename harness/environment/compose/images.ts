@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { LABEL } from "../container.ts";
 import type { ImageConfig } from "../testcontainers.ts";
 import { type DockerContext, runCommand } from "./docker.ts";
-import { composeText, type Project, type Service } from "./project.ts";
+import { asFiles, composeText, type Project, type Service } from "./project.ts";
 
 export const BUILD_LOG = "compose-build.log";
 
@@ -32,12 +32,13 @@ export async function provideImages(
     return { name, builder, tag };
   });
   const services = Object.entries(project.services).map(([name, { build, image, platform }]) => {
-    if (build === undefined) return [name, { image, platform }];
+    if (build === undefined) return [name, { image: image ?? "scratch", platform }];
     const { tags: _tags, cache_to: _cache, pull: _pull, ...kept } = build;
     return [name, { image: builtTag(name), platform, build: { ...kept, labels: { [LABEL]: run } } }];
   });
   const file = join(context.directory, "images.json");
-  await writeFile(file, composeText({ services: Object.fromEntries(services), secrets: project.secrets }));
+  const secrets = await asFiles(project.secrets, "build-secret", context.directory);
+  await writeFile(file, composeText({ services: Object.fromEntries(services), secrets }));
   const compose = ["docker", "compose", "--project-name", run, "--file", file, "--ansi", "never"];
   const log = join(context.logs, BUILD_LOG);
 

@@ -3,14 +3,14 @@
  * Compose. It has a network and volumes of its own, and publishes no port.
  */
 import { hash } from "node:crypto";
-import { chmod, copyFile, mkdir, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { LABEL } from "../container.ts";
 import { skewedClock } from "../skewed-clock.ts";
 import type { DockerContext } from "./docker.ts";
 import type { PlannedMount } from "./mounts.ts";
 import type { Plan } from "./plan.ts";
-import { composeText, hostNamesOf, type Mount, type Project, variablesOf } from "./project.ts";
+import { asFiles, composeText, hostNamesOf, type Mount, variablesOf } from "./project.ts";
 import { SOCKET_IN_RELAY } from "./tunnel.ts";
 import { directNameOf, type Unit } from "./units.ts";
 
@@ -59,7 +59,7 @@ function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [s
   const given = plan.project.services[unit.service] ?? {};
   const kept = Object.entries(given).filter(([key]) => !REMOVED.has(key));
   const store = plan.stores.find(({ service }) => service === unit.service);
-  const adapted = store?.kind.adapt?.(store.facts);
+  const adapted = store?.kind.adapt?.(store.facts, plan.isBench);
   const common = (name: string) => ({
     container_name: `${project}-${name}`,
     labels: { [LABEL]: project },
@@ -70,6 +70,7 @@ function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [s
   });
   const own = {
     ...Object.fromEntries(kept.filter(([key]) => !OF_NAMESPACE.includes(key))),
+    ...(unit.replica !== null && needsInit(plan) && { init: true }),
     ...common(unit.name),
     ...adapted,
     ...(given.deploy?.resources !== undefined && { deploy: { resources: given.deploy.resources } }),
@@ -94,6 +95,14 @@ function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [s
     [unit.relay, { ...plan.relay.service, ...common(unit.relay), ...namespace, volumes, user: "0", stdin_open: true }],
     [unit.name, { ...own, network_mode: `service:${unit.relay}` }],
   ];
+}
+
+/** The first process of a container ignores SIGTERM unless it has a handler, so each stop would wait for its time limit. */
+function needsInit({ project, compose, images }: Plan): boolean {
+  const { init, entrypoint, command } = project.services[compose.service] ?? {};
+  const { Entrypoint, Cmd } = images[compose.service]?.config ?? {};
+  const words = [entrypoint ?? Entrypoint ?? [], command ?? Cmd ?? []].flat();
+  return init === undefined && !words.some((word) => /init$|tini|s6-|systemd/.test(word));
 }
 
 export function socketFolderOf({ directory }: DockerContext, unit: Unit): string {
@@ -123,19 +132,6 @@ function clockMounts({ relay }: Plan): readonly Mount[] {
 }
 
 export const CLOCK_LIBRARY = "/idemproof-faketime.so";
-
-/** Compose adds inline contents to a container only when it starts that container itself. */
-async function asFiles(entries: Project["secrets"], kind: string, directory: string): Promise<object> {
-  const files: Record<string, object> = { ...entries };
-  for (const [name, { content }] of Object.entries(entries ?? {})) {
-    if (content === undefined) continue;
-    const file = join(directory, idOf(kind, name));
-    await writeFile(file, content);
-    await chmod(file, 0o444);
-    files[name] = { file };
-  }
-  return files;
-}
 
 function idOf(kind: string, source: string): string {
   return `${kind}-${hash("sha256", source, "hex").slice(0, 12)}`;

@@ -14,6 +14,7 @@ const FAILURES_MAX = 3;
 /** A service that has run so long has started. */
 const STABLE_MS = 1_000;
 const ONE_OFF_NAME = /migrat|flyway|liquibase|alembic|dbmate|(^|[-_.])(seed(er)?|init|setup|schema)($|[-_.])/;
+const ONE_OFF_COMMAND = /(^|[\s/:])(migrate|alembic upgrade|db push|db upgrade)\b/;
 
 export function restartsAfterFailure({ restart = "no", deploy }: Service): boolean {
   return restart !== "no" || (deploy?.restart_policy !== undefined && deploy.restart_policy.condition !== "none");
@@ -21,7 +22,9 @@ export function restartsAfterFailure({ restart = "no", deploy }: Service): boole
 
 /** Many files start a migration without a condition, and rely on luck. */
 export function looksOneOff(project: Project, name: string): boolean {
-  return ONE_OFF_NAME.test(name) && portsOf(project.services[name] ?? {}).length === 0;
+  const service = project.services[name] ?? {};
+  const lastCommand = (service.command ?? []).join(" ").replace(/.*(&&|;|\n(?=.))/s, "");
+  return (ONE_OFF_NAME.test(name) || ONE_OFF_COMMAND.test(lastCommand)) && portsOf(service).length === 0;
 }
 
 export class OtherService {
@@ -31,6 +34,7 @@ export class OtherService {
   readonly #isOneOff: boolean;
   readonly #start: () => Promise<KeptProcess>;
   #process: KeptProcess;
+  readonly #firstStartedAt = performance.now();
   #startedAt = performance.now();
   #failures = 0;
   #isUp = false;
@@ -59,7 +63,7 @@ export class OtherService {
 
   /** Resolves when it has ended with exit code 0. If it `mayStay`, it also resolves when the time is over. */
   async completed(limitMs: number, mayStay: boolean): Promise<void> {
-    const end = performance.now() + limitMs;
+    const end = this.#firstStartedAt + limitMs;
     while (!this.isDone) {
       await this.#throwIfBroken(0);
       if (performance.now() > end) {

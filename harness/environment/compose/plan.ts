@@ -20,6 +20,7 @@ export interface ComposeTarget {
   readonly file: TargetFile;
   readonly start: TargetStart;
   readonly compose: ComposeStart;
+  readonly isBench: boolean;
 }
 
 export interface Plan extends ComposeTarget {

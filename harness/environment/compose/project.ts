@@ -1,6 +1,7 @@
 /** The team's compose project, as `docker compose config` resolves it: merged, interpolated, and in the long syntax. */
 import { execFile } from "node:child_process";
-import { resolve } from "node:path";
+import { chmod, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import type { ComposeStart } from "../../model/target/target-compose.ts";
@@ -43,8 +44,7 @@ export interface Service {
   };
   readonly post_start?: readonly { readonly command: readonly string[]; readonly user?: string }[];
   readonly provider?: unknown;
-  readonly pid?: string;
-  readonly ipc?: string;
+  readonly init?: boolean;
 }
 
 /** Times are texts such as `1m30s`. */
@@ -130,6 +130,19 @@ function problemOf({ code, message }: { readonly code?: unknown; readonly messag
 /** A compose file with these exact values. Compose would otherwise interpolate them again. */
 export function composeText(project: object): string {
   return JSON.stringify(project).replaceAll("$", () => "$$");
+}
+
+/** Writes secrets or configs with inline contents to files. Compose supports those only where it starts a container. */
+export async function asFiles(entries: Files | undefined, kind: string, directory: string): Promise<object> {
+  const files: Record<string, object> = { ...entries };
+  for (const [index, [name, { content }]] of Object.entries(entries ?? {}).entries()) {
+    if (content === undefined) continue;
+    const file = join(directory, `${kind}-${index}`);
+    await writeFile(file, content);
+    await chmod(file, 0o444);
+    files[name] = { file };
+  }
+  return files;
 }
 
 /** A variable without a value is not set. */

@@ -16,9 +16,11 @@ export const postgresService: ComposeStore = {
   defaultPort: 5432,
   portOf: (service) => optionIn(service, "-p|-*port") ?? service.env["PGPORT"] ?? service.env["POSTGRESQL_PORT_NUMBER"],
 
-  adapt({ command: [first = "", ...rest], env }) {
-    if (first === "postgres") return { command: [first, ...argumentsFor(SETTINGS), ...rest] };
-    if (first.startsWith("-")) return { command: [...argumentsFor(SETTINGS), first, ...rest] };
+  adapt({ command: [first = "", ...rest], env }, isBench) {
+    // A bench measures the service with its own settings.
+    const settings = isBench ? [] : argumentsFor(SETTINGS);
+    if (first === "postgres") return { command: [first, ...settings, ...rest] };
+    if (first.startsWith("-")) return { command: [...settings, first, ...rest] };
     if (env["BITNAMI_APP_NAME"] === undefined) return {};
     const hasPassword = Object.keys(env).some((name) => /^POSTGRES(QL)?_POSTGRES_PASSWORD/.test(name));
     const password = hasPassword ? {} : { POSTGRESQL_POSTGRES_PASSWORD: BITNAMI_PASSWORD };

@@ -5,7 +5,6 @@ x-orders: &orders
     network: ${BUILD_NETWORK:-default}
     args: { NODE_IMAGE: "${NODE_IMAGE:-node:22-alpine}" }
   env_file: orders.env
-  init: true
 
 services:
   api:
