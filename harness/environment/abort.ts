@@ -1,4 +1,4 @@
-/** Settles like the promise, or rejects at once when the signal is aborted. The keeper ends the abandoned work. */
+/** Settles like the promise, or rejects at once when the signal is aborted. The reaper ends the abandoned work. */
 export async function unlessAborted<Value>(signal: AbortSignal, promise: Promise<Value>): Promise<Value> {
   // Abandoned work may still fail.
   promise.catch(() => undefined);

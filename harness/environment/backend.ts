@@ -1,4 +1,4 @@
-/** Where the lab gets a server: it starts its own, it starts a container, or it uses one that already runs. */
+/** Where Idemproof gets a server: it starts its own, it starts a container, or it uses one that already runs. */
 export type Backend =
   | { readonly kind: "embedded" }
   | { readonly kind: "container" }

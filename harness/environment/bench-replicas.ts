@@ -45,7 +45,7 @@ async function startAgain(
   return startReplicas(reaper, { ...shared, logs, start: { ...start, beside: {} } });
 }
 
-/** Null for a server that the lab did not start: it may need an encrypted connection, which a counter cannot read. */
+/** Null for a server that Idemproof did not start: it may need an encrypted connection, which a counter cannot read. */
 export async function startCounted(
   reaper: Reaper,
   start: TargetStart,

@@ -14,7 +14,7 @@ export function placeInCache(env: Readonly<Record<string, string>>, name: string
 
 /**
  * `make` writes a file into a new directory and returns its path. The file then moves to `place` in one step, so that
- * other runs never see a part of it. The keeper removes the directory when the run ends early.
+ * other runs never see a part of it. The reaper removes the directory when the run ends early.
  */
 export async function cache(
   reaper: Reaper,

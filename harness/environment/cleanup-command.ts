@@ -1,6 +1,6 @@
 /**
  * A command that cleans up after a run, such as dropping its database, when all processes of the run have ended. It is
- * a command and not a function, so that the keeper can run it when the harness was killed.
+ * a command and not a function, so that the reaper can run it when Idemproof was killed.
  */
 import { execFile } from "node:child_process";
 import { appendFile } from "node:fs/promises";
@@ -9,7 +9,7 @@ export interface CleanupCommand {
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** The file that says what is left when the command fails. A harness that was killed cannot print it. */
+  /** The file that says what is left when the command fails. A run that was killed cannot print it. */
   readonly log: string;
   /** What is left when the command fails, and how to remove it. */
   readonly otherwise: string;
@@ -17,7 +17,7 @@ export interface CleanupCommand {
   readonly limitMs?: number;
 }
 
-/** A cleanup takes a second. On a busy machine it takes longer, and what it leaves then stays for good. */
+/** A cleanup takes a second. On a busy machine it takes longer, and what it leaves then is never removed. */
 const CLEANUP_MS = 15_000;
 
 /** Never rejects. Null: nothing is left. */

@@ -1,6 +1,6 @@
 /**
- * Prepares the data once for all servers of one kind on a machine. It takes a second of processor time. Unpacking its result
- * takes a tenth of that. Three of them at once on two cores would be a third of the start of a quick run.
+ * Prepares the data once for all servers of one kind on a machine. It takes a second of processor time. Unpacking its
+ * result takes a tenth of that. Three of them at once on two cores would be a third of the start of a quick run.
  */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -16,7 +16,7 @@ export interface ClusterMaker {
   /** Everything that the result of `initdb` depends on. */
   readonly madeFrom: readonly unknown[];
   initialise(): Promise<void>;
-  /** Runs as the user of the harness, because no other user can reach the cache. */
+  /** Runs as the user of Idemproof, because no other user can reach the cache. */
   tar(args: readonly string[]): Promise<KeptProcess>;
 }
 

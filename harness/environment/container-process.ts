@@ -24,7 +24,7 @@ try {
   writeFileSync(join(order.directory, "engine-found"), "");
   const { id, ...place } = await start(order, containers);
   answer(place);
-  // The end of this process tells the harness that the container has ended. The stream of the log does not keep the
+  // The end of this process tells Idemproof that the container has ended. The stream of the log does not keep the
   // process alive, because testcontainers unrefs its connection.
   await containers.getContainer(id).wait();
 } catch (error) {
@@ -72,7 +72,7 @@ function hasImage(containers: Engine, image: string): Promise<boolean> {
     );
 }
 
-/** The harness reads the file as soon as it exists, so the file gets its name when it is complete. */
+/** Idemproof reads the file as soon as it exists, so the file gets its name when it is complete. */
 function answer(given: ContainerResponse): void {
   const path = join(order.directory, "answer.json");
   writeFileSync(`${path}.part`, JSON.stringify(given));

@@ -1,8 +1,8 @@
 /**
  * Starts a server in a container of the run's own.
  *
- * A process of the keeper starts the container and passes its log on, so that an interrupted run does not wait for a
- * download. At the end the keeper removes every container with the run's label, however the harness ended. Ryuk, the
+ * A process of the reaper starts the container and passes its log on, so that an interrupted run does not wait for a
+ * download. At the end the reaper removes every container with the run's label, however Idemproof ended. Ryuk, the
  * cleanup of testcontainers, needs an image of its own and waits ten seconds. `TESTCONTAINERS_RYUK_DISABLED=false`
  * turns it on as well.
  */
@@ -59,7 +59,7 @@ export interface StartedContainer {
   readonly process: KeptProcess;
 }
 
-/** `logs` is the folder in which the keeper says what it could not remove. */
+/** `logs` is the folder in which the reaper says what it could not remove. */
 export async function startContainer(
   reaper: Reaper,
   logs: string,
@@ -68,7 +68,7 @@ export async function startContainer(
 ): Promise<StartedContainer> {
   const directory = await reaper.makeDirectory("idemproof-container-");
   const label = randomUUID();
-  // First, so that a harness that is killed at any moment leaves no container behind.
+  // First, so that a run that is killed at any moment leaves no container behind.
   await reaper.runAtEnd({
     file: process.execPath,
     args: [fileURLToPath(new URL("./remove-containers-process.js", import.meta.url)), label, directory],
@@ -102,7 +102,7 @@ function environmentIn(directory: string): Record<string, string> {
 async function responseOf(started: KeptProcess, directory: string, signal: AbortSignal): Promise<ContainerResponse> {
   const end = performance.now() + START_MS;
   for (;;) {
-    // Before the look, since a process may answer and end between the two.
+    // Before the look, since a process may respond and end between the two.
     const hasEnded = started.exit !== null;
     const text = await readFile(join(directory, "answer.json"), "utf8").catch(() => "");
     if (text !== "") return JSON.parse(text) as ContainerResponse;

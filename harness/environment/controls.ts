@@ -1,4 +1,4 @@
-/** The powers over a target that the lab has started. */
+/** The controls for a target that Idemproof has started. */
 
 import { Failure } from "../core/fail.ts";
 import type { Controls, Variables } from "../model/run/controls.ts";

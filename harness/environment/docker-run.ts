@@ -1,4 +1,4 @@
-/** A `docker run` command. The keeper removes its container at the end of the run. */
+/** A `docker run` command. The reaper removes its container at the end of the run. */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import type { Reaper } from "./process/reaper.ts";
@@ -7,7 +7,7 @@ export interface DockerRunOptions {
   /** The name of the server, as a part of the container's name. */
   readonly server: string;
   readonly env: Readonly<Record<string, string>>;
-  /** The folder in which the keeper says what it could not remove. */
+  /** The folder in which the reaper says what it could not remove. */
   readonly logs: string;
 }
 

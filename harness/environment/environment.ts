@@ -1,6 +1,6 @@
 /**
- * Starts what the target file of a run names, and ends it all when disposed. A run has one lab for the calm copy of its
- * target, and one for each faulty copy.
+ * Starts what the target file of a run names, and ends it all when disposed. A run has one fault-free
+ * environment, and up to three faulty ones.
  */
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";

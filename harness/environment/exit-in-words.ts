@@ -1,4 +1,4 @@
-/** How a process of the lab ended, in words. */
+/** How a process of the environment ended, in words. */
 import type { Exit, KeptProcess } from "./process/reaper.ts";
 
 export function exitInWords({ code, signal }: Exit): string {

@@ -1,6 +1,6 @@
 /**
  * The server that a target asks at its failpoints. When an operation under a fault passes a phase, the process asks
- * what to do and waits for the answer. So every fault can strike exactly there, and the harness knows that it did. In
+ * what to do and waits for the response. So every fault can fire exactly there, and Idemproof knows that it did. In
  * production the target has no address to ask.
  */
 import { createServer, type IncomingMessage, type Server } from "node:http";
@@ -15,13 +15,13 @@ const passSchema = z.object({
   phase: z.string(),
   /** The client's key. */
   key: z.string(),
-  /** The number that the lab gave the replica. Other processes send a name. */
+  /** The number that Idemproof gave the replica. Other processes send a name. */
   replica: z.string(),
 });
 
 /**
- * Runs while the process waits, and returns what the process then does. `place` says where it waits, if that is more than
- * its phase.
+ * Runs while the process waits, and returns what the process then does. `place` says where it waits, if that is more
+ * than its phase.
  */
 export type Injection = (replica: number | null, place?: string) => Promise<Directive>;
 
@@ -69,7 +69,7 @@ export class Failpoints implements AsyncDisposable {
   }
 
   /**
-   * Strikes once, when the key passes the phase for the `pass`-th time from now. The function that it returns disarms
+   * Fires once, when the key passes the phase for the `pass`-th time from now. The function that it returns disarms
    * it.
    */
   arm({ key, phase, pass }: Placed, strike: Injection): () => void {
@@ -93,7 +93,7 @@ export class Failpoints implements AsyncDisposable {
       const number = Number(replica);
       return await first.strike(Number.isInteger(number) && replica !== "" ? number : null);
     } catch {
-      // The process continues. The player reports a fault that could not be injected.
+      // The process continues. The runner reports a fault that could not be injected.
       return { do: "go" };
     }
   }

@@ -1,7 +1,7 @@
 /**
- * The last part of a link, between Toxiproxy and the server. It counts the connections that came through: Toxiproxy counts
- * a connection only when it ends, and a pool keeps its connections. Without this count, a fault on a link that the target
- * does not use would seem to have struck.
+ * The last part of a link, between Toxiproxy and the server. It counts the connections that came through: Toxiproxy
+ * counts a connection only when it ends, and a pool keeps its connections. Without this count, a fault on a link that
+ * the target does not use would seem to have fired.
  *
  * While Toxiproxy is not there yet, another relay stands in for the link, and later leads its connections through it.
  */
@@ -46,8 +46,8 @@ export class LinkRelay implements AsyncDisposable {
   }
 
   /**
-   * Leads the open connections, and all later ones, through `link`, which ends at `exit`. Neither side notices it: to cut
-   * the connections of a pool would be a fault that no plan has. Nothing else may use the link meanwhile.
+   * Leads the open connections, and all later ones, through `link`, which ends at `exit`. Neither side notices it: to
+   * cut the connections of a pool would be a fault that no plan has. Nothing else may use the link meanwhile.
    */
   async leadThrough(link: Address, exit: LinkRelay): Promise<void> {
     // One at a time, so that it is known which one arrives. The loop also meets those that are opened meanwhile.

@@ -46,7 +46,7 @@ export class Links implements AsyncDisposable {
     }
   }
 
-  /** Opens a link from a client to a replica. The player knows which requests it sends through it. */
+  /** Opens a link from a client to a replica. The runner knows which requests it sends through it. */
   toReplica(replica: number, address: Address): Promise<Link> {
     return this.#open("client", replica, address, null);
   }

@@ -1,4 +1,4 @@
-/** Asks the databases of a lab which session waits for the locks of which other one. */
+/** Asks the databases of an environment which session waits for the locks of which other one. */
 
 import type { LockWait } from "../model/run/lock-wait.ts";
 import type { Catalogue } from "../store-proxy/catalogue.ts";

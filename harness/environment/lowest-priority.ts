@@ -1,4 +1,4 @@
-/** Lets a process of the lab use only the processor time that the scenarios leave. */
+/** Lets a process of the environment use only the processor time that the scenarios leave. */
 import { readdir, writeFile } from "node:fs/promises";
 import { constants, setPriority } from "node:os";
 

@@ -1,4 +1,7 @@
-/** The links between the parts of a lab that faults can touch. The lab does not wait for a Toxiproxy that must be fetched. */
+/**
+ * The links between the parts of an environment that faults can touch. Idemproof does not wait for a Toxiproxy that
+ * must be fetched.
+ */
 import { Failure } from "../core/fail.ts";
 import type { LinkState } from "../model/run/scenario.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
@@ -43,7 +46,7 @@ export async function completed({ fetching, ...network }: Network): Promise<Netw
   return network;
 }
 
-/** Without Toxiproxy a run still plays the scenarios that need no links. */
+/** Without Toxiproxy a run still runs the scenarios that need no links. */
 async function find(reaper: Reaper, options: EnvironmentOptions, onFetch: () => void): Promise<Found> {
   const { toxiproxy: backend, logs, over } = options;
   const signal = over === undefined ? options.signal : AbortSignal.any([options.signal, over]);

@@ -1,5 +1,5 @@
 /**
- * Whether every user of the machine can reach a path. PostgreSQL runs as another user when the harness runs as root.
+ * Whether every user of the machine can reach a path. PostgreSQL runs as another user when Idemproof runs as root.
  */
 import { statSync } from "node:fs";
 import { dirname } from "node:path";

@@ -3,7 +3,7 @@ import { checkEnvironment, checkPostgres, thisPlatform } from "./platform.ts";
 
 test("on Alpine and on an old Linux, one sentence says how to get a PostgreSQL", () => {
   expect(() => checkPostgres({ os: "linux", glibc: undefined })).toThrow(
-    "found no glibc, as on Alpine, expected glibc 2.27 or newer for the lab's PostgreSQL: give your own server with --database",
+    "found no glibc, as on Alpine, expected glibc 2.27 or newer for Idemproof's PostgreSQL: give your own server with --database",
   );
   expect(() => checkPostgres({ os: "linux", glibc: "2.17" })).toThrow("found glibc 2.17, expected glibc 2.27 or newer");
 });

@@ -1,4 +1,4 @@
-/** The platforms on which the lab works, and one sentence for each other one that says what helps there. */
+/** The platforms on which Idemproof works, and one sentence for each other one that says what helps there. */
 import { Failure } from "../core/fail.ts";
 
 export interface Platform {
@@ -22,12 +22,12 @@ export function thisPlatform(): Platform {
   return found;
 }
 
-/** The lab starts processes with `/bin/sh`, in groups of their own, and freezes them with signals. */
+/** Idemproof starts processes with `/bin/sh`, in groups of their own, and freezes them with signals. */
 export function checkEnvironment(os: string = process.platform): void {
   if (os !== "win32") return;
   throw new Failure(
     "usage",
-    "the lab does not run on Windows: install Node.js and Idemproof in WSL 2, or test a running API with --url",
+    "Idemproof does not run on Windows: install Node.js and Idemproof in WSL 2, or test a running API with --url",
   );
 }
 
@@ -36,7 +36,7 @@ export function checkPostgres({ os, glibc }: Platform = thisPlatform()): void {
   const library = glibc === undefined ? "no glibc, as on Alpine" : `glibc ${glibc}`;
   throw new Failure(
     "not-ready",
-    `found ${library}, expected glibc ${GLIBC_MIN.join(".")} or newer for the lab's PostgreSQL: give your own server with --database postgres://…, or use an image such as node:24-slim`,
+    `found ${library}, expected glibc ${GLIBC_MIN.join(".")} or newer for Idemproof's PostgreSQL: give your own server with --database postgres://…, or use an image such as node:24-slim`,
   );
 }
 

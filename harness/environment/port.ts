@@ -6,7 +6,7 @@ import type { Address } from "../probes/address.ts";
 /**
  * Each process takes its ports from a range of its own. The ranges are below the ports for outgoing connections (32768
  * and up on Linux). A port that the system chooses is free again until the server listens there. On a busy machine
- * another run could get the same port meanwhile, and its replica would answer instead.
+ * another run could get the same port meanwhile, and its replica would respond instead.
  */
 const FIRST_PORT = 10_000;
 const PORTS_EACH = 100;

@@ -1,5 +1,5 @@
 /**
- * The keeper starts this process at the end of a run to remove its containers. Its last line is the reason when it
+ * The reaper starts this process at the end of a run to remove its containers. Its last line is the reason when it
  * fails.
  */
 import { existsSync } from "node:fs";
@@ -17,7 +17,7 @@ try {
   process.exitCode = 1;
 }
 
-/** By label, because a harness may be killed before it knows the id of its container. */
+/** By label, because a run may be killed before it knows the id of its container. */
 async function removeAll(run: string): Promise<void> {
   const containers = await engine();
   const found = await containers.listContainers({ all: true, filters: { label: [`${LABEL}=${run}`] } });

@@ -33,7 +33,9 @@ export interface Replica {
   isComingBack: boolean;
   /** Called when the replica has ended by itself after it was ready. */
   onEnd: (() => void) | null;
-  /** Starts a replica again that ended by itself, as it was. Resolves to whether it is ready or a fault has taken over. */
+  /**
+   * Starts a replica again that ended by itself, as it was. Resolves to whether it is ready or a fault has taken over.
+   */
   comeBack(): Promise<boolean>;
   kill(): Promise<void>;
   /** Asks the replica to end, and resolves when it has. */
@@ -43,7 +45,7 @@ export interface Replica {
    * Resolves when the replica is ready.
    */
   restart(env?: Variables): Promise<void>;
-  /** The time in the `Date` header of an answer (RFC 9110 section 6.6.1), or null without one. */
+  /** The time in the `Date` header of a response (RFC 9110 section 6.6.1), or null without one. */
   clock(): Promise<Date | null>;
 }
 
@@ -60,7 +62,7 @@ export interface ReplicaOptions extends CommandOptions {
   readonly containers?: ReplicaContainers;
   readonly logs: string;
   readonly hasHttp2: boolean;
-  /** Any answer to the ready path will do. */
+  /** Any response to the ready path will do. */
   readonly takesAnyAnswer?: boolean;
   /** What `${name}` stands for, beside the ports and the replica's number. */
   readonly names: Names;
@@ -148,7 +150,7 @@ class StartedReplica implements Replica {
     });
   }
 
-  /** Throws while the ready path does not answer with a 2xx, or nothing listens on the second port. */
+  /** Throws while the ready path does not respond with a 2xx, or nothing listens on the second port. */
   async check(): Promise<void> {
     const { start, secrets, isConsuming, takesAnyAnswer = false } = this.#options;
     const { ready } = start;
@@ -166,7 +168,7 @@ class StartedReplica implements Replica {
       throw new NotReadyResponse(`${ready} got ${status}, expected a 2xx${body && ` (body: ${JSON.stringify(body)})`}`);
     }
     if (this.http2Url === null || (await accepts(Number(this.http2Url.port)))) return;
-    throw new Error(`${ready} is answered, but nothing listens at \${http2Port} (${this.http2Url.port})`);
+    throw new Error(`${ready} got a response, but nothing listens at \${http2Port} (${this.http2Url.port})`);
   }
 
   async kill(): Promise<void> {

@@ -195,7 +195,7 @@ describe.concurrent("a lab", () => {
   test("says that a target does not listen on its second port", async () => {
     const start = { env: { PORT: "${port}", SECOND: "${http2Port}" }, readyMs: 4_000 };
     const words = await failureOf({ start, http2: "${http2Port}" });
-    expect(words).toMatch(/GET \/health is answered, but nothing listens at \$\{http2Port\} \(\d+\)/);
+    expect(words).toMatch(/GET \/health got a response, but nothing listens at \$\{http2Port\} \(\d+\)/);
   });
 
   test("does not wait for the other replicas when one has failed", async () => {

@@ -1,6 +1,6 @@
 /**
- * How the parts of a lab reach each other. Where faults can touch a link, it leads through Toxiproxy, and each replica
- * has links of its own.
+ * How the parts of an environment reach each other. Where faults can touch a link, it leads through Toxiproxy, and each
+ * replica has links of its own.
  */
 
 import { hostOf } from "../core/host.ts";

@@ -1,4 +1,4 @@
-/** A target in a running lab: where it listens, and what the lab can do to it. */
+/** A target in a running environment: where it listens, and what Idemproof can do to it. */
 
 import type { Controls } from "../model/run/controls.ts";
 import type { LinkName } from "../model/run/fault.ts";
@@ -25,11 +25,11 @@ export interface RunningTarget {
   readonly clientLinks: readonly URL[];
   /** One for each replica, between it and its stores. Empty: no statement can be held. */
   readonly gates: readonly StoreProxy[];
-  /** The URLs of the lab's databases, by their names in the target file. */
+  /** The URLs of the environment's databases, by their names in the target file. */
   readonly databases: Readonly<Record<string, string>>;
   /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
   readonly names: Readonly<Record<string, string>>;
-  /** Connects to the lab's databases, to ask which session blocks which. */
+  /** Connects to the environment's databases, to ask which session blocks which. */
   readonly lockWaits: (signal: AbortSignal) => Promise<LockWaits>;
   readonly processor: Processor | null;
   /** The stand-ins. Left out if the target file names no dependencies. */
@@ -41,16 +41,16 @@ export interface RunningTarget {
   /** Failpoints for operations without their own. Null: no statement can be held. */
   readonly statements: StatementFailpoints | null;
   readonly links: Readonly<Record<LinkName, LinkState>>;
-  /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can strike a link yet. */
+  /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can be injected into a link yet. */
   readonly lateLinks?: LateLinks;
   readonly powers: Controls;
-  /** Null: the lab did not start the target. */
+  /** Null: Idemproof did not start the target. */
   readonly supervision: Supervision | null;
   /** The CPU time that the first replica has used. Absent or null: it is not known. */
   readonly cpuMs?: () => number | null;
-  /** Says which replica has ended, or null while all run. Always null for a target that the lab did not start. */
+  /** Says which replica has ended, or null while all run. Always null for a target that Idemproof did not start. */
   readonly ended: () => string | null;
-  /** Says which other server of the lab has ended. The target is not to blame for that. */
+  /** Says which other server of the environment has ended. The target is not to blame for that. */
   readonly environmentEnded: () => string | null;
 }
 
@@ -60,7 +60,7 @@ interface LateLinks {
   open(): Promise<RunningTarget>;
 }
 
-/** A target that the lab did not start. */
+/** A target that Idemproof did not start. */
 export function alreadyRunning(file: TargetFile): RunningTarget {
   return {
     urls: (file.urls ?? []).map((url) => new URL(url)),

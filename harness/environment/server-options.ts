@@ -1,4 +1,4 @@
-/** How the servers of a lab are started. */
+/** How the servers of an environment are started. */
 import type { StageName } from "../model/run/event.ts";
 import type { Backends } from "./backend.ts";
 import type { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
@@ -6,9 +6,9 @@ import type { ClusterTemplate } from "./cluster-template.ts";
 
 export interface ServerOptions extends Partial<Backends> {
   readonly stage: StageName;
-  /** Some scenario disturbs links, so the connections must lead through Toxiproxy. */
+  /** Some scenario injects faults into links, so the connections must lead through Toxiproxy. */
   readonly usesLinks: boolean;
-  /** Some scenario holds statements, so each replica reaches PostgreSQL through a gate. */
+  /** Some scenario holds statements, so each replica reaches PostgreSQL through a store proxy. */
   readonly usesGate?: boolean;
   /**
    * The database keeps what it commits, as in production, and counts statements. A target file with a baseline gets a
@@ -17,9 +17,9 @@ export interface ServerOptions extends Partial<Backends> {
   readonly isBench?: boolean;
   /** The server has a change stream, which shows the rows that a request wrote. */
   readonly showsChanges?: boolean;
-  /** A replica is ready when it answers anything at all, because no path that shows it is known yet. */
+  /** A replica is ready when it gives any response, because no path that shows it is known yet. */
   readonly takesAnyAnswer?: boolean;
-  /** Shared by the labs of one run. */
+  /** Shared by the environments of one run. */
   readonly template?: ClusterTemplate;
   readonly rabbitmq?: SharedRabbitmq;
   /** The folder for the logs of all processes. */
@@ -28,6 +28,6 @@ export interface ServerOptions extends Partial<Backends> {
   readonly signal: AbortSignal;
   /** The run is over, so a download or build of Toxiproxy is given up. */
   readonly over?: AbortSignal;
-  /** Called with what the lab waits for, for the progress line. */
+  /** Called with what Idemproof waits for, for the progress line. */
   readonly onStep: (step: string) => void;
 }

@@ -1,4 +1,4 @@
-/** What the lab starts beside a target, such as a database: what its start needs, and what it is once it runs. */
+/** What Idemproof starts beside a target, such as a database: what its start needs, and what it is once it runs. */
 import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
 import type { Snapshots } from "./snapshots.ts";
 
@@ -15,10 +15,10 @@ export interface RunningServer {
   readonly password?: string;
   /** Left out where the data cannot be cloned. */
   readonly snapshots?: Snapshots;
-  /** Says how the server ended, or null while it runs. Always null for a server that the lab did not start. */
+  /** Says how the server ended, or null while it runs. Always null for a server that Idemproof did not start. */
   readonly ended: () => string | null;
   /** What faults can do to a database. Left out where they can do nothing. */
   readonly powers?: DatabaseControls;
-  /** Only for a server that the lab started. */
+  /** Only for a server that Idemproof started. */
   readonly store?: StoreControls;
 }

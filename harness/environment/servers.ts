@@ -67,7 +67,10 @@ export async function startServers(
   };
 }
 
-/** Throws if the target file reads from a store that the stack lacks. An empty server in its place would show no effects. */
+/**
+ * Throws if the target file reads from a store that the stack lacks. An empty server in its place would show no
+ * effects.
+ */
 function stackDatabases(stack: Stack, file: TargetFile, stores: readonly StartedStore[]): readonly StartedDatabase[] {
   const watched = [file.tables?.on ?? []].flat().filter((name) => storeNamed(stores, name) !== undefined);
   const needed = [...databasesOf(file, stores), ...watched, ...(hasQueues(file) ? ["amqp"] : [])];
@@ -108,7 +111,7 @@ export function namesOf({ databases, processor, dependencies, failpoints, broker
   };
 }
 
-/** The names of the databases that a target file needs. The books may be in one that no command names. */
+/** The names of the databases that a target file needs. The ground truth may be in one that no command names. */
 export function databasesOf(file: TargetFile, stores: readonly StartedStore[]): readonly string[] {
   const books = [file.effects, file.totals, file.records].flatMap((source) =>
     source === undefined

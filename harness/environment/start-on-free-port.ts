@@ -57,7 +57,7 @@ export async function untilReady(
   const began = performance.now();
   for (;;) {
     const problem = await unlessAborted(signal, problemOf(check));
-    // The answer may come from another process that took the port first. Then this one ends.
+    // The response may come from another process that took the port first. Then this one ends.
     if (problem === null && process.exit === null) return;
     if (process.exit !== null) {
       const hint = process.exit.code === 0 ? " (the command must stay in the foreground)" : "";

@@ -1,6 +1,6 @@
 /**
  * Failpoints of a target that has none of its own: the statements of its requests. A fault that is placed at a phase
- * strikes while the statement, or its answer, is held at the gate.
+ * fires while the statement, or its response, is held at the store proxy.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -39,7 +39,7 @@ export class StatementFailpoints {
   readonly writes = new Map<string, readonly PlainWrite[]>();
   /** By endpoint. */
   readonly habits = new Map<string, Habits>();
-  /** Keys whose connection a fault has cut. The player takes each one out when it records that. */
+  /** Keys whose connection a fault has cut. The runner takes each one out when it records that. */
   readonly cutKeys = new Set<string>();
   readonly #watch: StatementWatch;
   readonly #moments = new Map<string, Moments>();
@@ -81,7 +81,7 @@ export class StatementFailpoints {
     this.#slowMs = ms;
   }
 
-  /** Another copy of the same target makes the same statements. */
+  /** Another environment of the same target sends the same statements. */
   teach(other: StatementFailpoints): void {
     for (const [endpoint, moments] of this.#moments) other.learn(endpoint, moments, this.#bare.has(endpoint));
     for (const [endpoint, habits] of this.habits) other.habits.set(endpoint, habits);
@@ -109,8 +109,8 @@ export class StatementFailpoints {
   }
 
   /**
-   * Must be called before a request is sent. Its key and its reference then name its statements. `condition` is what its
-   * statements have to bring about. The function that it returns is for when it has ended.
+   * Must be called before a request is sent. Its key and its reference then name its statements. `condition` is what
+   * its statements have to bring about. The function that it returns is for when it has ended.
    */
   expect(sender: Sender, condition: Condition | null = null): () => void {
     const owner = ownerIn(sender);
@@ -218,9 +218,9 @@ export class StatementFailpoints {
   }
 
   async #inject(armed: Armed, moment: Moment, passing: Passing): Promise<Decision> {
-    // The player reports a fault that could not be injected.
+    // The runner reports a fault that could not be injected.
     const directive = await armed.strike(passing.replica, moment.words).catch((): Directive => ({ do: "go" }));
-    // Outside of a transaction the database commits by itself, even if the process stands still.
+    // Outside of a transaction the database commits by itself, even if the process is frozen.
     const isCommitting = moment.position === "before" && passing.step.isSplitCommit;
     if (isCommitting && (directive.do === "delay" || directive.do === "hang")) {
       this.#afterCommit.set(passing, () => this.#follow(directive, armed, { ...moment, position: "after" }, passing));
@@ -239,7 +239,7 @@ export class StatementFailpoints {
         return "go";
       case "throw":
         if (isBefore) return "refuse";
-        // What was executed can no longer be refused. The next statement can, or the answer can be lost.
+        // What was executed can no longer be refused. The next statement can, or the response can be lost.
         if (moment.isLast) {
           this.cutKeys.add(key);
           return "cut";

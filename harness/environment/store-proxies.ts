@@ -1,4 +1,4 @@
-/** Puts a gate between each replica and its stores, so that statements can be held there. */
+/** Puts a store proxy between each replica and its stores, so that statements can be held there. */
 
 import { atAddress } from "../probes/address.ts";
 import { StoreProxy } from "../store-proxy/store-proxy.ts";
@@ -6,9 +6,9 @@ import type { Database } from "./store.ts";
 import type { Names } from "./target-command.ts";
 
 export interface ProxiedRoutes {
-  /** One for each replica. Empty: the target uses no store that a gate can stand in front of. */
+  /** One for each replica. Empty: the target uses no store that a store proxy can stand in front of. */
   readonly gates: readonly StoreProxy[];
-  /** The names of servers by way of the gate, for each replica. */
+  /** The names of servers by way of the store proxy, for each replica. */
   readonly routes: readonly Names[];
 }
 

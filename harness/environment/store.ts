@@ -1,4 +1,4 @@
-/** What the lab needs from a kind of store. It gets the list of stores as an option, and names none of them. */
+/** What Idemproof needs from a kind of store. It gets the list of stores as an option, and names none of them. */
 import { kindOf } from "../core/placeholder.ts";
 import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
 import type { LockWait } from "../model/run/lock-wait.ts";
@@ -29,7 +29,7 @@ export interface StartedStore {
   counter?(url: string): Promise<CountingRelay>;
 }
 
-/** The faults that a server supports if the lab starts it. A dry run plans with these. */
+/** The faults that a server supports if Idemproof starts it. A dry run plans with these. */
 export interface StoreFaults {
   /** Network faults can be injected between the replicas and this store. */
   readonly hasLink: boolean;

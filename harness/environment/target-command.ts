@@ -1,4 +1,4 @@
-/** A command of a target file as the lab runs it. */
+/** A command of a target file as Idemproof runs it. */
 
 import { filledIn, isReplicaName, namesIn } from "../core/placeholder.ts";
 import type { TargetFile } from "../model/target/target.ts";

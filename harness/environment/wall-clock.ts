@@ -1,5 +1,5 @@
 /**
- * Notices when the wall clock is set. Leases and retention use the wall clock. The harness measures time with a clock
+ * Notices when the wall clock is set. Leases and retention use the wall clock. Idemproof measures time with a clock
  * that cannot be set.
  */
 

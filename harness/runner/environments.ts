@@ -17,17 +17,19 @@ import type { Progress } from "./progress.ts";
 
 export interface EnvironmentsOptions {
   readonly size: RunSize;
-  /** Where the lab takes its parts from. */
+  /** Where Idemproof takes its parts from. */
   readonly backends?: Partial<Backends>;
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly progress: Progress;
 }
 
-/** More copies wait for leases at the same time. But each must be started, which a short run has less time for. */
+/**
+ * More environments wait for leases at the same time. But each must be started, which a short run has less time for.
+ */
 const FAULTY_ENVIRONMENTS_MAX = { usual: 3, quick: 2 };
 
-/** One for each copy of the target, by the name of its stage. */
+/** One for each environment, by the name of its stage. */
 export class Environments implements AsyncDisposable {
   readonly byStage: ReadonlyMap<StageName, Environment>;
   readonly #over: AbortController;
@@ -82,7 +84,7 @@ export async function openEnvironments(
       sqliteControls,
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
-      // The gate costs the calm copy time, so it is there only if it is needed.
+      // The store proxy slows the fault-free environment, so it is there only if needed.
       usesGate: stage === "calm" ? isAtBarrier : usesStoreProxy,
     });
     opening.push(orFail(environment).then((opened) => [stage, opened]));
@@ -98,18 +100,18 @@ export async function openEnvironments(
 }
 
 function faultyEnvironmentsMax({ file }: Target, { takesTurns, orders }: RunSize): number {
-  // Copies are prepared one after the other, which can take longer than the waits that a second one saves.
+  // Environments are prepared one after the other, which can take longer than the waits that a second one saves.
   if (orders?.isWhole || (takesTurns && file.start?.prepare !== undefined)) return 1;
   return FAULTY_ENVIRONMENTS_MAX[takesTurns ? "quick" : "usual"];
 }
 
 function stageNames(target: Target, scenarios: readonly Scenario[], size: RunSize): readonly StageName[] {
-  // Two copies would take each other's messages.
+  // Two environments would take each other's messages.
   if (usesGivenBroker(target.file)) return ["faulty-1"];
   const faulty = scenarios.filter((scenario) => scenario.faulty);
-  // One copy plays all scenarios with links.
+  // One environment runs all scenarios with links.
   const useful = Math.min(faulty.length, faulty.filter(({ usesLinks }) => !usesLinks).length + 1);
-  // A target that the lab does not start exists once, and only the links of its clients can be disturbed.
+  // A target that Idemproof does not start exists once, and only the links of its clients can get faults.
   const length = Math.min(useful, target.file.start === undefined ? 1 : faultyEnvironmentsMax(target, size));
   const names = Array.from({ length }, (_, index) => `faulty-${index + 1}` as const);
   return length === 0 || faulty.length < scenarios.length ? ["calm", ...names] : names;

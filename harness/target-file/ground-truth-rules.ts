@@ -1,4 +1,4 @@
-/** Rules for the books: effects and key records, read from a database or over HTTP. */
+/** Rules for the ground truth: effects and key records, read from a database or over HTTP. */
 import { kindOf } from "../core/placeholder.ts";
 import { SQL_STORES } from "../stores/list.ts";
 import { usesCompose } from "./compose-rules.ts";
@@ -17,7 +17,7 @@ const COLUMNS = [
   { books: "records", column: "state", meaning: "with the record's state" },
 ];
 
-/** Books over HTTP name their columns in the file. Those of a query are only known when it has run. */
+/** Ground truth over HTTP names its columns in the file. Those of a query are only known when it has run. */
 function columns(file: Json): readonly Mistake[] {
   return COLUMNS.flatMap(({ books, column, meaning }) => {
     const path = [books, "columns"];
@@ -27,13 +27,13 @@ function columns(file: Json): readonly Mistake[] {
   });
 }
 
-/** The lab must read the database that the target writes to. */
+/** Idemproof must read the database that the target writes to. */
 function environmentDatabase(file: Json): readonly Mistake[] {
   if (usesCompose(file)) return [];
   const problemOf = (name: string): string =>
     isMap(file["start"])
-      ? `found ${name}, the lab's database, expected \${${name}} in start.env or start.command too, so that the target uses it`
-      : `found ${name}, the lab's database, expected a ${kindOf(name)}:// URL: the lab does not start this target`;
+      ? `found ${name}, a database that Idemproof starts, expected \${${name}} in start.env or start.command too, so that the target uses it`
+      : `found ${name}, a database that Idemproof starts, expected a ${kindOf(name)}:// URL: Idemproof does not start this target`;
   const given = namesGivenToReplicas(file);
   return ["effects", "totals", "records", "tables"].flatMap((books) => {
     const path = [books, "on"];

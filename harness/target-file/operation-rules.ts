@@ -48,7 +48,7 @@ function reference(file: Json, operation: Json): readonly Mistake[] {
   return [{ path: ["request"], isName: true, problem }];
 }
 
-/** Effects without a key must be found in the books too. */
+/** Effects without a key must be found in the ground truth too. */
 function baselineReference(file: Json, operation: Json): readonly Mistake[] {
   const path = valueIn(operation, ["baseline", "path"]);
   const body = JSON.stringify(valueIn(operation, ["request", "body"]) ?? "");

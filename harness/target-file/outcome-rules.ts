@@ -1,4 +1,4 @@
-/** Rules for `outcome`: fields of the body, each with another valid value that the harness can send. */
+/** Rules for `outcome`: fields of the body, each with another valid value that Idemproof can send. */
 import { fieldIn, isPattern } from "../core/field.ts";
 import { pointerTo } from "../core/json.ts";
 import { otherValueOf } from "../model/target/payload-value.ts";
@@ -12,7 +12,7 @@ export function outcomeRules(operation: Json): readonly Mistake[] {
   return [...listedFields(operation), ...fieldsWithValues(operation)];
 }
 
-/** `outcome: [/amount]`: the harness makes up the other value. */
+/** `outcome: [/amount]`: Idemproof makes up the other value. */
 function listedFields(operation: Json): readonly Mistake[] {
   const body = bodyOf(operation);
   return listIn(operation, ["outcome"]).flatMap((pointer, index) => {

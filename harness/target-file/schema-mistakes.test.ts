@@ -54,7 +54,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "effects without their database",
     { effects: "effects: { sql: select 1 }" },
-    "7:1: effects.on: found nothing, expected postgres or mysql for the lab's database, a postgres:// or mysql:// URL, sqlite://<path>, or a list of these",
+    "7:1: effects.on: found nothing, expected postgres or mysql for Idemproof's database, a postgres:// or mysql:// URL, sqlite://<path>, or a list of these",
   ],
   [
     "books over HTTP without rows' columns",
@@ -74,7 +74,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "one status instead of a list",
     { rest: "contract: { mismatch: 422 }" },
-    '8:23: contract.mismatch: found 422, expected "undocumented", or a list of answers such as [409]',
+    '8:23: contract.mismatch: found 422, expected "undocumented", or a list of responses such as [409]',
   ],
   [
     "a status out of range",

@@ -56,7 +56,7 @@ function stepRules(file: Json, owner: Path, made: readonly string[], needed: rea
 }
 
 function problemOf(name: string, step: Json, isUsed: boolean): string | null {
-  if (TAKEN.includes(name)) return `found the name ${name}, expected another one: the harness fills in \${${name}}`;
+  if (TAKEN.includes(name)) return `found the name ${name}, expected another one: Idemproof fills in \${${name}}`;
   const sources = ["value", "header"].filter((key) => step[key] !== undefined).length;
   if (sources > 1) return "found value and header, expected one of them";
   if (sources === 0) return isUsed ? `found no value, expected one such as /id: a request has \${${name}}` : null;

@@ -35,7 +35,7 @@ function unknown(name: string, { path, isCommand }: StartText): string | null {
   const known = PROVIDED_NAMES.map((one) => `\${${one}}`).join(", ");
   const shell = isCommand ? `; for a variable of the shell write $${name}` : "";
   const literal = path[1] === "files" ? `; for the text itself write $\${${name}}` : "";
-  return `which the lab does not provide, expected one of ${known}${suggestion(name, PROVIDED_NAMES)}${shell}${literal}`;
+  return `which Idemproof does not provide, expected one of ${known}${suggestion(name, PROVIDED_NAMES)}${shell}${literal}`;
 }
 
 function isKnown(name: string): boolean {

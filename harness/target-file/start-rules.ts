@@ -1,4 +1,4 @@
-/** Rules for how the lab reaches a target: it starts the target, or the target is already running. */
+/** Rules for how Idemproof reaches a target: it starts the target, or the target is already running. */
 import { withoutKeyLayer } from "./baseline-rule.ts";
 import { composeRules, usesCompose } from "./compose-rules.ts";
 import { takesOnlyMessages } from "./deliveries.ts";
@@ -26,7 +26,7 @@ function startOrUrls(file: Json): readonly Mistake[] {
   const isMisspelt = Object.keys(file).some((name) => nearestName(name, ["start", "urls"]) !== undefined);
   if (start === undefined && isMisspelt) return [];
   const amount = start === undefined ? "neither `start` nor `urls`" : "both `start` and `urls`";
-  const expected = "`start` (the lab starts the target) or `urls` (it is already running)";
+  const expected = "`start` (Idemproof starts the target) or `urls` (it is already running)";
   return [{ path: start === undefined ? [] : ["urls"], problem: `found ${amount}, expected ${expected}` }];
 }
 
@@ -47,7 +47,7 @@ function port(file: Json): readonly Mistake[] {
   const isStarted = typeof valueIn(file, ["start", "command"]) === "string";
   if (!isStarted || namesGivenToReplicas(file).has("port")) return [];
   if (isConsumer(file) && valueIn(file, ["start", "ready"]) === undefined) return [];
-  const problem = "found no ${port} in env or command, expected it there: the lab sends its requests to that port";
+  const problem = "found no ${port} in env or command, expected it there: Idemproof sends its requests to that port";
   return [{ path: ["start"], isName: true, problem }];
 }
 
@@ -57,9 +57,9 @@ function http2Port(file: Json): readonly Mistake[] {
   const isOurs = http2 === "${http2Port}";
   const problemIs = (problem: string): readonly Mistake[] => [{ path: ["http2"], problem }];
   if (!isMap(file["start"])) {
-    return isOurs ? problemIs("found ${http2Port}, expected URLs: the lab does not start this target") : [];
+    return isOurs ? problemIs("found ${http2Port}, expected URLs: Idemproof does not start this target") : [];
   }
-  if (!isOurs) return problemIs(`found ${found(http2)}, expected \${http2Port}: the lab starts this target`);
+  if (!isOurs) return problemIs(`found ${found(http2)}, expected \${http2Port}: Idemproof starts this target`);
   if (namesGivenToReplicas(file).has("http2Port")) return [];
   return problemIs(
     "found no ${http2Port} in start.env or start.command, expected it there: the target must listen on that port too",

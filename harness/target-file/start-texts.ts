@@ -1,4 +1,4 @@
-/** The texts of a target file in which the lab replaces `${port}` and other names. */
+/** The texts of a target file in which Idemproof replaces `${port}` and other names. */
 import { namesIn, withoutParts } from "../core/placeholder.ts";
 import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 
@@ -38,7 +38,7 @@ function textsAt(file: Json, paths: readonly Path[], isCommand: boolean): readon
   });
 }
 
-/** The names of the lab that a replica learns by its command, its variables, or its config files. */
+/** The placeholders that a replica learns by its command, its variables, or its config files. */
 export function namesGivenToReplicas(file: Json): ReadonlySet<string> {
   const others: Path = ["install", "migrate", "prepare", "seed", "beside"];
   const texts = startTexts(file).filter(({ path }) => !others.includes(path[1] ?? ""));

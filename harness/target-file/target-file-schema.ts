@@ -7,7 +7,7 @@ import { SQL_SCHEMES, SQL_STORES } from "../stores/list.ts";
 
 const ids = SQL_STORES.map(({ id }) => id);
 const schemes = [...SQL_STORES.flatMap((store) => store.schemes), "sqlite"];
-const byName = `${ids.join(" or ")} for the lab's database`;
+const byName = `${ids.join(" or ")} for Idemproof's database`;
 
 const database = text(
   new RegExp(`^((${ids.join("|")})(\\.\\w+)?|(${schemes.join("|")})://.+)$`),

@@ -66,8 +66,8 @@ effects: { sql: select id as operation from ledger, on: oracle }
 `);
   expect(mistakes).toEqual([
     '1:7: name: found "my orders", expected a name of letters from a to z, digits, dots and dashes',
-    "2:1: start: found no ${port} in env or command, expected it there: the lab sends its requests to that port",
-    "4:16: start.env.PORT: found ${prot}, which the lab does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; did you mean port?",
+    "2:1: start: found no ${port} in env or command, expected it there: Idemproof sends its requests to that port",
+    "4:16: start.env.PORT: found ${prot}, which Idemproof does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; did you mean port?",
     "5:13: start.replicas: found 99, expected a whole number from 1 to 16",
     '6:3: start.raedy: found the unknown name "raedy", expected one of directory, install, migrate, prepare, seed, prepareMs, files, command, env, beside, redeploy, baseline, replicas, ready, readyMs; did you mean ready?',
     '9:24: operations.create.request.method: found "GET", expected "POST" or "PUT" or "PATCH" or "DELETE"',
@@ -75,7 +75,7 @@ effects: { sql: select id as operation from ledger, on: oracle }
     "10:14: operations.create.success: found 201, expected a list of at least 1, each element a status from 100 to 599",
     "11:15: operations.create.outcome.0: found /amuont, expected a field of request.body; did you mean /amount?",
     `12:22: contract.extends: found "strickt", expected one of ${contracts.map(({ id }) => id).join(", ")}; did you mean strict?`,
-    '13:57: effects.on: found "oracle", expected postgres or mysql for the lab\'s database, a postgres:// or mysql:// URL, sqlite://<path>, or a list of these',
+    '13:57: effects.on: found "oracle", expected postgres or mysql for Idemproof\'s database, a postgres:// or mysql:// URL, sqlite://<path>, or a list of these',
   ]);
 });
 

@@ -5,12 +5,12 @@ test.each<[string, ChangedLines, string]>([
   [
     "neither `start` nor `urls`",
     { start: "", effects: "" },
-    "1:1: found neither `start` nor `urls`, expected `start` (the lab starts the target) or `urls` (it is already running)",
+    "1:1: found neither `start` nor `urls`, expected `start` (Idemproof starts the target) or `urls` (it is already running)",
   ],
   [
     "both `start` and `urls`",
     { rest: "urls: [http://localhost]" },
-    "8:7: urls: found both `start` and `urls`, expected `start` (the lab starts the target) or `urls` (it is already running)",
+    "8:7: urls: found both `start` and `urls`, expected `start` (Idemproof starts the target) or `urls` (it is already running)",
   ],
   [
     "a file without operations",
@@ -20,12 +20,12 @@ test.each<[string, ChangedLines, string]>([
   [
     "a command that does not learn its port",
     { start: "start: { command: node server.js, env: { URL: '${postgres}' }, ready: GET / }" },
-    "2:1: start: found no ${port} in env or command, expected it there: the lab sends its requests to that port",
+    "2:1: start: found no ${port} in env or command, expected it there: Idemproof sends its requests to that port",
   ],
   [
     "a variable of the shell, written as a name of the lab",
     { start: "start: { command: 'node ${HOME}/s.js ${port} ${postgres}', ready: GET / }" },
-    "2:19: start.command: found ${HOME}, which the lab does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; for a variable of the shell write $HOME",
+    "2:19: start.command: found ${HOME}, which Idemproof does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; for a variable of the shell write $HOME",
   ],
   [
     "a name that only replicas have, in prepare",
@@ -33,19 +33,19 @@ test.each<[string, ChangedLines, string]>([
     "2:19: start.prepare: found ${port}, which only replicas have, expected only names of databases such as ${postgres} here",
   ],
   [
-    "a target that does not learn the lab's database",
+    "a target that does not learn Idemproof's database",
     { start: "start: { command: 'run ${port}', ready: GET / }" },
-    "7:57: effects.on: found postgres, the lab's database, expected ${postgres} in start.env or start.command too, so that the target uses it",
+    "7:57: effects.on: found postgres, a database that Idemproof starts, expected ${postgres} in start.env or start.command too, so that the target uses it",
   ],
   [
-    "the lab's database for a target that is already running",
+    "Idemproof's database for a target that is already running",
     { start: "urls: [http://localhost]" },
-    "7:57: effects.on: found postgres, the lab's database, expected a postgres:// URL: the lab does not start this target",
+    "7:57: effects.on: found postgres, a database that Idemproof starts, expected a postgres:// URL: Idemproof does not start this target",
   ],
   [
     "the lab's second port for a target that is already running",
     { start: "urls: [http://localhost]", effects: 'http2: "${http2Port}"' },
-    "7:8: http2: found ${http2Port}, expected URLs: the lab does not start this target",
+    "7:8: http2: found ${http2Port}, expected URLs: Idemproof does not start this target",
   ],
   [
     "a second port that the target does not learn",
@@ -136,12 +136,12 @@ test.each<[string, ChangedLines, string]>([
     "2:111: start.baseline: found an empty map, expected command or env, to leave out the key layer",
   ],
   [
-    "a name in the second start that the lab does not provide",
+    "a name in the second start that Idemproof does not provide",
     {
       start:
         "start: { command: node server.js, env: { PORT: '${port}', URL: '${postgres}' }, ready: GET /health, baseline: { env: { URL: '${postgras}' } } }",
     },
-    "found ${postgras}, which the lab does not provide",
+    "found ${postgras}, which Idemproof does not provide",
   ],
   [
     "a baseline whose effects cannot be found",

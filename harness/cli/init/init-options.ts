@@ -45,7 +45,7 @@ export function addInitOptions(command: Command): Command {
     .option("--url <url>", "a service that runs already, instead of --start (repeatable)", several)
     .option(
       "--database <where>",
-      "with --url: the URL of the service's PostgreSQL or MySQL. With --start: the lab's PostgreSQL, as for run. With both: sqlite://<path>",
+      "with --url: the URL of the service's PostgreSQL or MySQL. With --start: Idemproof's PostgreSQL, as for run. With both: sqlite://<path>",
     )
     .option("--output <file>", "the file to write (default: the partial target file, or target.yaml)")
     .option("--allow-host <host>", "send requests to a host that is not this machine (repeatable)", several)

@@ -108,7 +108,7 @@ function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Fin
   });
 }
 
-/** The lab needs a `ready`. Until one is found, any response to `GET /` will do. */
+/** Idemproof needs a `ready`. Until one is found, any response to `GET /` will do. */
 function environmentTarget(given: Given, [{ samples, key, own }]: Candidates): DescribedTarget {
   const ready = valueIn(given.place, ["start", "ready"]) ?? "GET /";
   return draftTarget(withStart(given, { ready }), samples[0], { placement: key }, own);

@@ -40,7 +40,9 @@ export async function openVolume(container: StackContainer, source: string, targ
   await container.extract(archive, dirname(target)).catch(() => undefined);
 }
 
-/** The header of a folder in a tar archive (POSIX, "ustar Interchange Format"). `tar` cannot set an owner everywhere. */
+/**
+ * The header of a folder in a tar archive (POSIX, "ustar Interchange Format"). `tar` cannot set an owner everywhere.
+ */
 function folderEntry(name: string, { uid, gid }: Stats): Buffer {
   const octal = (value: number): string => `${value.toString(8).padStart(7, "0").slice(-7)}\0`;
   const header = Buffer.alloc(512);

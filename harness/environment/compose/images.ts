@@ -1,4 +1,6 @@
-/** Builds and pulls the images of a stack, once for a run. A build gets a tag of the run, never a tag of the developer. */
+/**
+ * Builds and pulls the images of a stack, once for a run. A build gets a tag of the run, never a tag of the developer.
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { LABEL } from "../container.ts";

@@ -27,7 +27,10 @@ const REMOVED = new Set(
 /** These belong to the container that owns the network namespace. */
 const OF_NAMESPACE = ["hostname", "domainname", "dns", "dns_opt", "dns_search", "sysctls"];
 
-/** Without an address on the bridge, this machine and the stack cannot reach each other, whatever the packet filter does. */
+/**
+ * Without an address on the bridge, this machine and the stack cannot reach each other, whatever the packet filter
+ * does.
+ */
 const ISOLATED = { internal: true, driver_opts: { "com.docker.network.bridge.inhibit_ipv4": "true" } };
 
 /** Resolves to the path of the file. */
@@ -97,7 +100,9 @@ function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [s
   ];
 }
 
-/** The first process of a container ignores SIGTERM unless it has a handler, so each stop would wait for its time limit. */
+/**
+ * The first process of a container ignores SIGTERM unless it has a handler, so each stop would wait for its time limit.
+ */
 function needsInit({ project, compose, images }: Plan): boolean {
   const { init, entrypoint, command } = project.services[compose.service] ?? {};
   const { Entrypoint, Cmd } = images[compose.service]?.config ?? {};

@@ -4,7 +4,7 @@ import { Failure } from "../../core/fail.ts";
 const NO_NETWORK =
   /^replica \d+ was not ready|^(replica|the service) .*(ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|unreachable|name resolution|no such host|UnknownHost|not resolve)/is;
 const HINT =
-  "The stack cannot reach other machines. If it must, such as to install packages, set start.compose.outbound: true";
+  "The stack cannot reach other machines. If it must install packages, and uses no store outside, set start.compose.outbound: true";
 
 export function withIsolationHint(error: unknown): unknown {
   if (!(error instanceof Failure) || !NO_NETWORK.test(error.message) || error.message.includes(HINT)) return error;

@@ -101,7 +101,9 @@ export function holdsData(folder: string): boolean {
   return entriesOf(folder).some(({ name }) => DATA_FILE.test(name));
 }
 
-/** The paths on this machine that a copy of `source` leaves out: data, and what another mount hides in every service. */
+/**
+ * The paths on this machine that a copy of `source` leaves out: data, and what another mount hides in every service.
+ */
 export function omittedFrom(
   source: string,
   mounts: Readonly<Record<string, readonly PlannedMount[]>>,

@@ -1,4 +1,4 @@
-/** What the harness and its keeper send each other. */
+/** What Idemproof and its reaper send each other. */
 import type { TokenNews } from "../../model/target/tokens.ts";
 import type { CleanupCommand } from "../cleanup-command.ts";
 
@@ -22,7 +22,7 @@ export interface StartCommand {
   readonly owner?: Owner | undefined;
 }
 
-/** The keeper answers each message that has an `id`. */
+/** The reaper responds to each message that has an `id`. */
 export type ToReaper =
   | { readonly do: "start"; readonly id: number; readonly command: StartCommand }
   | { readonly do: "signal"; readonly id: number; readonly process: number; readonly signal: NodeJS.Signals }

@@ -1,6 +1,6 @@
 /**
- * The keeper is a small process that starts everything a run needs, and outlives the harness by seconds. When the
- * harness ends in any way, even by SIGKILL, the channel between them closes. Then the keeper ends the processes, runs
+ * The reaper is a small process that starts everything a run needs, and outlives Idemproof by seconds. When the
+ * harness ends in any way, even by SIGKILL, the channel between them closes. Then the reaper ends the processes, runs
  * the cleanups, and removes the directories.
  */
 import { type ChildProcess, spawn } from "node:child_process";
@@ -42,11 +42,11 @@ let isEnding = false;
 
 process.on("disconnect", () => void end());
 process.on("message", (message) => void receive(message as ToReaper));
-// Ctrl-C reaches every process of the terminal. The harness then asks the keeper to end.
+// Ctrl-C reaches every process of the terminal. Idemproof then asks the reaper to end.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => undefined);
-// The keeper has no output. It must still end what it started.
+// The reaper has no output. It must still end what it started.
 process.on("uncaughtException", () => void end());
-// The harness may have been killed before the keeper could listen for it.
+// Idemproof may have been killed before the reaper could listen for it.
 if (!process.connected) void end();
 
 async function receive(message: ToReaper): Promise<void> {
@@ -78,7 +78,7 @@ function carryOut(message: Exclude<ToReaper, { do: "end" | "note-token" }>): voi
       reply({ to: message.id, ok: true });
       return;
     case "run-at-end":
-      if (isEnding) throw new Error("the lab is being taken down");
+      if (isEnding) throw new Error("the environment is being removed");
       cleanups.push(message.command);
       reply({ to: message.id, ok: true });
   }
@@ -86,7 +86,7 @@ function carryOut(message: Exclude<ToReaper, { do: "end" | "note-token" }>): voi
 
 /** Runs in one tick, so that no directory is made without being noted. */
 function makeDirectory({ prefix, owner }: Extract<ToReaper, { do: "make-directory" }>): string {
-  if (isEnding) throw new Error("the lab is being taken down");
+  if (isEnding) throw new Error("the environment is being removed");
   // The owner must reach the directory, and the temporary directory of the user may be closed to others.
   const base = owner === undefined || isOpenToAll(tmpdir()) ? tmpdir() : "/tmp";
   const directory = mkdtempSync(join(base, prefix));
@@ -96,7 +96,7 @@ function makeDirectory({ prefix, owner }: Extract<ToReaper, { do: "make-director
 }
 
 function start(id: number, command: StartCommand): void {
-  if (isEnding) throw new Error("the lab is being taken down");
+  if (isEnding) throw new Error("the environment is being removed");
   const child = spawn(command.file, command.args, {
     cwd: command.directory,
     env: { ...command.env, [MARKER]: marker },
@@ -167,6 +167,6 @@ async function remove(directory: string): Promise<void> {
 }
 
 function reply(message: FromReaper): void {
-  // The harness may be gone.
+  // Idemproof may be gone.
   if (process.connected) process.send?.(message, undefined, undefined, () => undefined);
 }

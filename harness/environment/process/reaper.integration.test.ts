@@ -175,7 +175,7 @@ test("a keeper that is killed leaves its work to the harness", { tags: "linux" }
   const [starter] = await parentsOf(mark);
   process.kill(starter ?? 0, "SIGKILL");
   expect(await kept.exited).toEqual({ code: null, signal: "SIGKILL" });
-  await expect(reaper.makeDirectory("x-")).rejects.toThrow("the process that keeps the lab has ended");
+  await expect(reaper.makeDirectory("x-")).rejects.toThrow("the reaper process has ended");
   await reaper[Symbol.asyncDispose]();
   expect(await leftAfter(0, { mark, directory: await emptyFolder() })).toEqual([]);
   await expect(stat(directory)).rejects.toThrow("ENOENT");

@@ -1,6 +1,6 @@
 /**
- * Starts everything that a run needs through the keeper, a process that outlives the harness by seconds. So nothing is
- * left behind, however the harness ends.
+ * Starts everything that a run needs through the reaper, a process that outlives Idemproof by seconds. So nothing is
+ * left behind, however Idemproof ends.
  */
 
 import { type ChildProcess, fork } from "node:child_process";
@@ -41,7 +41,7 @@ export class Reaper implements AsyncDisposable {
   readonly #cleanups: CleanupCommand[] = [];
   #isEnding = false;
   #isGone = false;
-  /** The exit code of the keeper said that it has ended everything. */
+  /** The exit code of the reaper said that it has ended everything. */
   #isDone = false;
   #next = 1;
 
@@ -60,7 +60,7 @@ export class Reaper implements AsyncDisposable {
       });
       this.#process.once("error", () => resolve());
     }).then(() => this.#lost());
-    // The keeper writes the logs, which must not show tokens.
+    // The reaper writes the logs, which must not show tokens.
     const stop = listenForTokens((news) =>
       this.#process.send({ do: "note-token", news } satisfies ToReaper, () => undefined),
     );
@@ -106,7 +106,7 @@ export class Reaper implements AsyncDisposable {
     this.#cleanups.push(command);
   }
 
-  /** The keeper starts nothing more. */
+  /** The reaper starts nothing more. */
   get isEnding(): boolean {
     return this.#isEnding || this.#isGone;
   }
@@ -142,7 +142,7 @@ export class Reaper implements AsyncDisposable {
     else waiting?.reject(new Failure("not-ready", message.error));
   }
 
-  /** A keeper that was killed leaves its work to the harness. */
+  /** A reaper that was killed leaves its work to Idemproof. */
   async #lost(): Promise<void> {
     this.#isGone = true;
     for (const { reject } of this.#waiting.values()) reject(reaperLost());
@@ -161,7 +161,7 @@ function reportLeft(left: string): void {
 }
 
 function reaperLost(): Failure {
-  return new Failure("target-lost", "the process that keeps the lab has ended");
+  return new Failure("target-lost", "the reaper process has ended");
 }
 
 const TAIL_LINES = 20;
@@ -175,7 +175,7 @@ export async function lastLines(log: string): Promise<string> {
     : lines.map((line) => `    ${line.slice(0, 400)}`).join("\n");
 }
 
-/** The environment of the harness, for the processes that it starts. */
+/** The environment of Idemproof, for the processes that it starts. */
 export function ownEnvironment(): Record<string, string> {
   return Object.fromEntries(
     Object.entries(process.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),

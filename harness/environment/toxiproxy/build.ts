@@ -13,7 +13,7 @@ const BUILD_MS = 600_000;
 
 /** Returns the path of the server in the directory. */
 export async function build(directory: string, { reaper, logs, env, secrets, signal }: StartContext): Promise<string> {
-  // The keeper runs the build, and ends it with the run.
+  // The reaper runs the build, and ends it with the run.
   const go = await reaper.start({
     file: "go",
     args: ["install", PACKAGE],

@@ -2,7 +2,7 @@
  * Speaks to a Toxiproxy server. Only this file does. The calls of `toxiproxy-node-client` have no time limit, and its
  * errors lack the reason of the server. So it gets an HTTP client that has both.
  *
- * Toxiproxy disturbs TCP connections, not single requests. To disturb one attempt, send it on a connection of its own.
+ * Toxiproxy affects TCP connections, not single requests. To affect one attempt, send it on a connection of its own.
  */
 import { randomBytes } from "node:crypto";
 import { Toxiproxy as Server, type Proxy as ServerProxy } from "toxiproxy-node-client";
@@ -13,8 +13,8 @@ import type { ToxiproxyServer } from "./server.ts";
 import { apiFormat } from "./toxic.ts";
 
 /**
- * A server on loopback answers in a few milliseconds, even under load. But to remove a toxic it waits up to 5 s for each
- * piece that a receiver does not take. After 25 s it gives up itself.
+ * A server on loopback responds in a few milliseconds, even under load. But to remove a toxic it waits up to 5 s for
+ * each piece that a receiver does not take. After 25 s it gives up itself.
  */
 const CALL_MS = 30_000;
 
@@ -67,20 +67,20 @@ export function linksOf(server: ToxiproxyServer, callMs = CALL_MS): Toxiproxy {
   };
 }
 
-/** A server that lacks what the lab needs. */
+/** A server that lacks what Idemproof needs. */
 export class OldServer extends Failure {
   constructor(where: string, version: string) {
     super("not-ready", `${where} is Toxiproxy ${version}, which is too old: expected 2.7 or newer`);
   }
 }
 
-/** Throws when no Toxiproxy answers there, or an old one. */
+/** Throws when no Toxiproxy responds there, or an old one. */
 export async function versionAt(url: string, callMs = CALL_MS): Promise<string> {
   const { host } = new URL(url);
   const text = (await apiAt(url, callMs).getVersion()).trim();
   const version = /^\{"version": *"([^"]+)"\}$/.exec(text)?.[1];
   if (version !== undefined) return version;
-  // Up to 2.5 the answer was plain text. That of 2.6 ends with a backslash and an n.
+  // Up to 2.5 the response was plain text. That of 2.6 ends with a backslash and an n.
   const old = /^(?:\{"version": *")?([12]\.\d+\.\d+)(?:"\}\\n)?$/.exec(text)?.[1];
   if (old !== undefined) throw new OldServer(`what answers at ${host}`, old);
   throw new Failure("not-ready", `what answers at ${host} is not Toxiproxy`);
@@ -111,8 +111,8 @@ function linkOf(proxy: ServerProxy, host: string, closed: () => void): Link {
 }
 
 /**
- * A toxic, a link, or a whole server that no longer exists disturbs nothing, so healing it succeeds. The lab reports
- * the end of the server elsewhere. A server that does not answer in time may still disturb, so that stays an error.
+ * A toxic, a link, or a whole server that no longer exists has no effect, so healing it succeeds. Idemproof reports
+ * the end of the server elsewhere. A server that does not respond in time may still apply it, so that stays an error.
  */
 async function unlessGone(work: Promise<unknown>): Promise<void> {
   try {
@@ -123,7 +123,7 @@ async function unlessGone(work: Promise<unknown>): Promise<void> {
   }
 }
 
-/** The server answered with an error. */
+/** The server responded with an error. */
 class Refusal extends Error {
   override readonly name = "Refusal";
   readonly status: number;
@@ -134,7 +134,7 @@ class Refusal extends Error {
   }
 }
 
-/** Nothing answered. */
+/** Nothing responded. */
 class Unreachable extends Failure {}
 
 function apiAt(url: string, callMs: number): Server {

@@ -51,7 +51,7 @@ async function fetched(url: string, signal: AbortSignal): Promise<Buffer> {
   const limit = AbortSignal.timeout(DOWNLOAD_MS);
   try {
     const response = await fetch(url, { signal: AbortSignal.any([signal, limit]) });
-    if (!response.ok || response.body === null) throw new Error(`it answered ${response.status}`);
+    if (!response.ok || response.body === null) throw new Error(`it responded with ${response.status}`);
     const pieces: Uint8Array[] = [];
     let size = 0;
     for await (const piece of response.body) {

@@ -1,4 +1,4 @@
-/** Starts a Toxiproxy server on loopback and waits until it answers. */
+/** Starts a Toxiproxy server on loopback and waits until it responds. */
 import { join } from "node:path";
 import { endInWords } from "../exit-in-words.ts";
 import { isPortTaken } from "../port.ts";
@@ -67,8 +67,8 @@ export async function launch(context: StartContext, { origin, command }: Launch)
 }
 
 /**
- * Toxiproxy keeps running when its port is taken, and another server may answer there. Only its log says so. It is then
- * ended, so that it starts again on another port.
+ * Toxiproxy keeps running when its port is taken, and another server may respond there. Only its log says so. It is
+ * then ended, so that it starts again on another port.
  */
 async function checkResponse({
   port,

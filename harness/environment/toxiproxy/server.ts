@@ -10,7 +10,7 @@ export interface ToxiproxyServer {
   readonly host: string;
   /** Where the server comes from, in words. */
   readonly origin: string;
-  /** Says how the server ended, or null while it runs. Always null for a server that the lab did not start. */
+  /** Says how the server ended, or null while it runs. Always null for a server that Idemproof did not start. */
   readonly ended: () => string | null;
 }
 

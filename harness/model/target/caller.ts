@@ -24,11 +24,11 @@ const login = z.strictObject({
     .describe(
       "The name of the session cookie, instead of `token`. Requests get all cookies of the login. In a `header` of your own, ${token} is the value of this cookie",
     ),
-  token: field.default("/access_token").describe("Where the token stands in the answer"),
+  token: field.default("/access_token").describe("Where the token stands in the response"),
   expires: field
     .optional()
     .describe(
-      "Where the answer says for how many seconds the token is valid, such as /expires_in. It is renewed in time, and after a 401",
+      "Where the response says for how many seconds the token is valid, such as /expires_in. It is renewed in time, and after a 401",
     ),
   header: text(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+:.*\$\{token\}/, "a header with ${token}")
     .default(BEARER_HEADER)
@@ -41,7 +41,7 @@ export const caller = z.strictObject({
     .describe(
       "The headers that identify this caller. Secrets in them appear in no output. ${env:NAME} takes a value from the environment",
     ),
-  login: login.optional().describe("How this caller gets a token. Every copy of the target is asked for one"),
+  login: login.optional().describe("How this caller gets a token. It logs in once in each environment"),
   setup: setup
     .optional()
     .describe(

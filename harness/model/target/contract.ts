@@ -1,6 +1,6 @@
 /**
  * A contract is what a target promises about its keys. Publishers promise different things, so every promise is a set
- * of allowed answers. Where a publisher is silent the promise is `undocumented`: observed, never failed.
+ * of allowed responses. Where a publisher is silent the promise is `undocumented`: observed, never failed.
  *
  * The descriptions are published: `docs/contracts.md` and editors show them.
  */
@@ -16,20 +16,20 @@ export const status = z.int().min(100).max(599).meta({ title: "a status from 100
 /** For publishers that use one status for several things: the status, and an error code in the body. */
 const coded = z.strictObject({
   status,
-  pointer: field.optional().describe("JSON pointer or pattern of the value that tells this answer from others"),
+  pointer: field.optional().describe("JSON pointer or pattern of the value that tells this response from others"),
   value: z
     .union([z.string(), z.number().transform(String), z.boolean().transform(String)])
     .optional()
     .describe("That value, such as an error code. Without it any value will do"),
 });
 
-/** One allowed answer. */
+/** One allowed response. */
 const answer = z.union([status.transform((status) => ({ status })), coded]);
 /** The same where histories store a status as a number. */
 export const statuses = z
   .array(z.union([status, coded]).meta({ title: "a status from 100 to 599" }))
   .meta({ title: "a list of statuses" });
-export const answers = z.array(answer).min(1).meta({ title: "a list of answers such as [409]" });
+export const answers = z.array(answer).min(1).meta({ title: "a list of responses such as [409]" });
 
 /** What becomes of a key that another caller, endpoint or query uses. */
 const treatment = z.union([
@@ -76,10 +76,10 @@ const key = z
       .describe("The longest key that the target accepts"),
     missing: z
       .union([undocumented, z.literal("executes"), answers])
-      .describe("The answer to a request without a key. `executes`: the target executes it without protection"),
+      .describe("The response to a request without a key. `executes`: the target executes it without protection"),
     malformed: z
       .union([undocumented, answers])
-      .describe("The answer to a key that is empty, too long, or outside `key.format`"),
+      .describe("The response to a key that is empty, too long, or outside `key.format`"),
     caseSensitive: z
       .union([undocumented, z.literal(true)])
       .describe("`true`: keys that differ only in upper and lower case are two keys"),
@@ -92,26 +92,26 @@ const replay = z
     body: z
       .enum(["verbatim", "current-state"])
       .describe(
-        "`verbatim`: the same bytes as the first answer. `current-state`: the body may have changed since, and is not compared",
+        "`verbatim`: the same bytes as the first response. `current-state`: the body may have changed since, and is not compared",
       ),
     statuses: statuses.describe(
-      'Statuses that a replay may have instead of the first answer\'s. They count as a success, so name the error code of a refusal that means "already done": `{ status: 409, pointer: /code, value: already_done }`',
+      'Statuses that a replay may have instead of the first response\'s. They count as a success, so name the error code of a refusal that means "already done": `{ status: 409, pointer: /code, value: already_done }`',
     ),
-    headers: headerNames.describe("Headers of the first answer that every replay repeats"),
+    headers: headerNames.describe("Headers of the first response that every replay repeats"),
     marker: z
       .union([z.null(), z.strictObject({ header: z.string(), value: z.string() })])
-      .describe("The header by which an answer says that it is a replay. `null`: there is no such header"),
+      .describe("The header by which a response says that it is a replay. `null`: there is no such header"),
   })
   .describe("What a retry gets after the first request has finished.");
 
 const inFlight = z
   .strictObject({
     answers: z
-      .union([undocumented, z.array(answer).meta({ title: "a list of answers such as [409]" })])
+      .union([undocumented, z.array(answer).meta({ title: "a list of responses such as [409]" })])
       .describe(
-        "The answer to a duplicate. For a status that also refuses for good, such as 400, name the error code too. `[]`: the target holds the duplicate back until the first answer is there",
+        "The response to a duplicate. For a status that can also be a final refusal, such as 400, name the error code too. `[]`: the target holds the duplicate back until the first response is there",
       ),
-    retryAfter: z.enum(["required", "optional"]).describe("Whether that answer must say how long to wait"),
+    retryAfter: z.enum(["required", "optional"]).describe("Whether that response must say how long to wait"),
   })
   .describe("What a duplicate gets while the first request is in flight.");
 
@@ -127,14 +127,14 @@ const scope = z
 
 const stored = z
   .strictObject({
-    validation: storage.describe("After an answer that refused the request as invalid"),
+    validation: storage.describe("After a response that refused the request as invalid"),
     failedBeforeEffect: storage.describe("After a 5xx that came before any effect"),
     declined: storage.describe(
-      "After the processor declined the charge for good. A file that names another part of `stored` has to name this too: else it is `undocumented`",
+      "After the processor permanently declined the charge. A file that names another part of `stored` has to name this too: else it is `undocumented`",
     ),
   })
   .describe(
-    "What becomes of the key after an error. `stored`: a retry gets the same answer again. `released`: a retry executes. Of several values any is right.",
+    "What becomes of the key after an error. `stored`: a retry gets the same response again. `released`: a retry executes. Of several values any is right.",
   );
 
 const promises = {
@@ -149,14 +149,14 @@ const promises = {
   inFlight,
   mismatch: z
     .union([undocumented, answers])
-    .describe("The answer to the same key with another payload, after the first request has finished"),
+    .describe("The response to the same key with another payload, after the first request has finished"),
   mismatchInFlight: z
     .union([undocumented, answers])
     .describe(
-      "The same, while the first request is in flight. Many targets cannot compare payloads yet, and answer as to a duplicate",
+      "The same, while the first request is in flight. Many targets cannot compare payloads yet, and respond as to a duplicate",
     ),
   stored,
-  retentionMs: milliseconds.describe("How long an answer is replayed, at least, from the receipt of its request"),
+  retentionMs: milliseconds.describe("How long a response is replayed, at least, from the receipt of its request"),
   afterRetention: z
     .union([
       undocumented,
@@ -172,7 +172,7 @@ const promises = {
     "How long a key stays in progress, at most, after its holder died or stood still. Then a retry takes it over",
   ),
   internalHeaders: headerNames.describe(
-    "Request headers with a meaning inside the key layer, such as `x-replayed`, or `x-replay: force` if the value matters. The harness sends them as a client would, and they must have no effect",
+    "Request headers with a meaning inside the key layer, such as `x-replayed`, or `x-replay: force` if the value matters. Idemproof sends them as a client would, and they must have no effect",
   ),
   levels: z
     .record(z.string(), z.enum(LEVELS))
@@ -283,7 +283,7 @@ export function matches(pattern: ResponsePattern, outcome: Responded): boolean {
   return pattern.value === undefined ? found !== undefined : String(found) === pattern.value;
 }
 
-/** Allowed answers as words: `400 or 409 with /code "busy"`. */
+/** Allowed responses as words: `400 or 409 with /code "busy"`. */
 export function patternsText(patterns: Statuses): string {
   return [...new Set(patterns.map(patternText))].join(" or ");
 }

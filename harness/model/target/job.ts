@@ -1,4 +1,4 @@
-/** A job is the work that goes on after an answer such as 202. `pending` in a target file says how to follow it. */
+/** A job is the work that goes on after a response such as 202. `pending` in a target file says how to follow it. */
 
 import { z } from "zod";
 import { fieldText } from "../../core/field.ts";
@@ -21,7 +21,7 @@ export const pending = z.strictObject({
   follow: text(/^(header:[\w-]+|body:.+|\/.+)$/, "header:location, or body: and a JSON pointer such as body:/url")
     .default("header:location")
     .describe(
-      "Where that answer has the URL of its job: `header:location`, or a place in the body such as `body:/url`. The harness asks only the target itself, whichever host the URL names",
+      "Where that response has the URL of its job: `header:location`, or a place in the body such as `body:/url`. Idemproof asks only the target itself, whichever host the URL names",
     ),
   path: text(/^\/[!-~]*\$\{job\}[!-~]*$/, "a path with ${job}, such as /jobs/${job}")
     .optional()
@@ -36,24 +36,24 @@ export const pending = z.strictObject({
           "Those of `values` in which the operation has no effect. Default: usual words such as `failed`, `rejected`, and `canceled`",
         ),
     })
-    .describe("How the answer to a GET of the job shows that it has ended"),
+    .describe("How the response to a GET of the job shows that it has ended"),
   withinMs: z.int().min(100).max(600_000).default(30_000).describe("How long a job may take, in milliseconds"),
 });
 
 export type Pending = z.output<typeof pending>;
 
-/** What the harness saw of a job when it last asked. */
+/** What Idemproof saw of a job when it last asked. */
 export interface JobSight {
-  /** `open`: it had not ended in time. `gone`: the target does not know it. `unknown`: no answer showed its state. */
+  /** `open`: it had not ended in time. `gone`: the target does not know it. `unknown`: no response showed its state. */
   readonly ending: "done" | "failed" | "open" | "gone" | "unknown";
-  /** The answer, for people: `200 {"state":"queued"}`. */
+  /** The response, for people: `200 {"state":"queued"}`. */
   readonly got: string;
 }
 
 export interface Job extends JobSight {
-  /** Path and query. Null: the answers named none. */
+  /** Path and query. Null: the responses named none. */
   readonly path: string | null;
-  /** The attempts whose answers led to it. */
+  /** The attempts whose responses led to it. */
   readonly attempts: readonly string[];
 }
 
@@ -77,7 +77,7 @@ export function hasEnded({ ending }: Pick<JobSight, "ending">): boolean {
   return ending === "done" || ending === "failed";
 }
 
-/** Where an answer names its job. */
+/** Where a response names its job. */
 export function linkPlace({ follow }: Pending): { readonly header: string } | { readonly field: string } {
   const [, header] = /^header:(.*)/.exec(follow) ?? [];
   return header === undefined ? { field: follow.replace(/^body:/, "") } : { header: header.toLowerCase() };

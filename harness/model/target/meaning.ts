@@ -1,6 +1,6 @@
 /**
- * What an answer means under a contract, by its status and its body. Publishers use one status for several things (409
- * is "still at work" at one and "another payload" at the next), so an answer can have several meanings.
+ * What a response means under a contract, by its status and its body. Publishers use one status for several things (409
+ * is "still at work" at one and "another payload" at the next), so a response can have several meanings.
  */
 
 import { parseJson } from "../../core/json.ts";
@@ -23,7 +23,7 @@ export interface Meaning {
   readonly mismatch: boolean;
   /** The request itself is invalid. */
   readonly refused: boolean;
-  /** The caller, or all callers together, sent too much; the answer says nothing about the key. */
+  /** The caller, or all callers together, sent too much; the response says nothing about the key. */
   readonly throttled: boolean;
   /** The credentials are missing, wrong, expired, or not enough. */
   readonly unauthenticated: boolean;
@@ -31,11 +31,11 @@ export interface Meaning {
   readonly error: boolean;
 }
 
-/** What the target file says about the answers of one operation. */
+/** What the target file says about the responses of one operation. */
 export interface ResponseRules {
   readonly success: readonly number[];
   readonly invalidStatus: Statuses;
-  /** Answers that refuse the request although their status is one of `success`. */
+  /** Responses that refuse the request although their status is one of `success`. */
   readonly refused?: readonly ResponsePattern[] | undefined;
 }
 
@@ -45,7 +45,7 @@ interface Known {
   readonly meaning: Meaning;
 }
 
-/** Equal answers of a long history are one object, so each is read once. */
+/** Equal responses of a long history are one object, so each is read once. */
 const known = new WeakMap<Responded, Known>();
 
 export function meaningOf(contract: Contract, rules: ResponseRules, answer: Responded): Meaning {
@@ -74,7 +74,7 @@ function read(contract: Contract, rules: ResponseRules, answer: Responded): Mean
   };
 }
 
-/** Some publishers answer a conflict or a mismatch with the status of a success; only the body tells them apart. */
+/** Some publishers respond to a conflict or a mismatch with the status of a success; only the body tells them apart. */
 function namesByBody({ inFlight, mismatch, key }: Contract, answer: Responded): boolean {
   return [inFlight.answers, mismatch, key.missing, key.malformed].some((patterns) => matchesByCode(patterns, answer));
 }
@@ -83,7 +83,10 @@ function refusesByBody({ refused = [] }: ResponseRules, answer: Responded): bool
   return matchesAny(refused, answer) || hasOnlyErrors(answer);
 }
 
-/** GraphQL answers a request that failed with status 200, a list of errors, and no data (its specification, section 7.1). */
+/**
+ * GraphQL responds to a request that failed with status 200, a list of errors, and no data (its specification, section
+ * 7.1).
+ */
 function hasOnlyErrors({ status, body }: Responded): boolean {
   if (status < 200 || status > 299 || !body.text.includes('"errors"')) return false;
   const document = parseJson(body.text);

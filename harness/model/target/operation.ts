@@ -1,19 +1,19 @@
 /**
- * An operation is what a client wants once. An attempt is one HTTP request for it. Neither is the key: the harness looks for
- * the defects by which a key stops meaning one operation.
+ * An operation is what a client wants once. An attempt is one HTTP request for it. Neither is the key: Idemproof looks
+ * for the defects by which a key stops meaning one operation.
  */
 
 import type { VariationName } from "./payload-variation.ts";
 
-/** Microseconds since the run began, on the harness's monotonic clock. */
+/** Microseconds since the run began, on Idemproof's monotonic clock. */
 export type Micros = number;
 
 /** Names are in lower case. Repeated headers are joined with ", " (RFC 9110 section 5.3). */
 export type Headers = Readonly<Record<string, string>>;
 
 /**
- * How a payload relates to the plain one of its operation. The judge compares fingerprints and never bodies, so this is how
- * a plan says which requests mean the same.
+ * How a payload relates to the plain one of its operation. The judge compares fingerprints and never bodies, so this is
+ * how a plan says which requests mean the same.
  */
 export type Payload =
   /** `isFanOut`: one event that several endpoints get under one id, and that each of them must handle. */
@@ -25,8 +25,8 @@ export type Payload =
   /** Every field of `outcome` has another value. */
   | { readonly kind: "other" }
   /**
-   * The payload that the target must refuse. It may accept two variants: the event of another endpoint (`eventOf`), and a
-   * list whose last item we spoiled (`item`).
+   * The payload that the target must refuse. It may accept two variants: the event of another endpoint (`eventOf`), and
+   * a list whose last item we spoiled (`item`).
    */
   | { readonly kind: "invalid"; readonly eventOf?: string; readonly item?: "last" }
   /** One of two requests that the target file lists as different. */
@@ -36,7 +36,7 @@ export type Payload =
 export interface Spelling {
   /** For people: `reordered`, `spaced`, or `equal-2` for the second one that the target file lists. */
   readonly name: string;
-  /** The place in the target file's list, from 0. Left out for spellings that the harness makes itself. */
+  /** The place in the target file's list, from 0. Left out for spellings that Idemproof makes itself. */
   readonly listed?: number;
 }
 
@@ -59,7 +59,7 @@ export interface Attempt {
   readonly scenario: string;
   /** What the client wants once. Attempts of one operation share their key, caller, endpoint, and query. */
   readonly operation: string;
-  /** The text by which the books name the effect. Operations share one only on purpose. */
+  /** The text by which the ground truth names the effect. Operations share one only on purpose. */
   readonly reference: string;
   readonly endpoint: string;
   /** Null: sent without a key. */
@@ -76,7 +76,7 @@ export interface Attempt {
   readonly malformed: "empty" | "too-long" | "charset" | null;
   /** The request has headers that only the key layer itself should set. */
   readonly forged: boolean;
-  /** The client repeats the request until it gets a final answer. */
+  /** The client repeats the request until it gets a final response. */
   readonly persistent: boolean;
   readonly request: HttpRequest;
 }
@@ -87,7 +87,7 @@ export function requestWithoutNames({ request, reference, key }: Attempt): strin
   return key ? text.replaceAll(key, "") : text;
 }
 
-/** The body of an answer. If `text` is only its beginning, `digest` is the SHA-256 of the whole, in hex. */
+/** The body of a response. If `text` is only its beginning, `digest` is the SHA-256 of the whole, in hex. */
 export interface Body {
   readonly text: string;
   readonly bytes: number;
@@ -101,9 +101,9 @@ export type IndeterminateReason =
   | "truncated"
   /** The client closed the connection on purpose. */
   | "aborted"
-  /** What came is not an HTTP answer. */
+  /** What came is not an HTTP response. */
   | "malformed"
-  /** The answer is longer than the harness reads. */
+  /** The response is longer than Idemproof reads. */
   | "oversized"
   /** The history ends before the attempt does. */
   | "open";
@@ -164,7 +164,10 @@ export function excerptAround(text: string, word: string): string {
   return `…${excerpt(text.slice(at - BEFORE_CHARACTERS))}`;
 }
 
-/** The text with `#` for each word that has a digit. Two responses that say the same about different operations become equal. */
+/**
+ * The text with `#` for each word that has a digit. Two responses that say the same about different operations become
+ * equal.
+ */
 export function withoutIds(text: string): string {
   return text.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? "#" : word));
 }

@@ -6,7 +6,7 @@
 
 /** Enough for a column, a fingerprint, or a stored request that is cut after a few hundred characters. */
 const LONG_CHARACTERS = 300;
-/** More than a few hundred bytes of an answer that repeats the text. */
+/** More than a few hundred bytes of a response that repeats the text. */
 const VERY_LONG_CHARACTERS = 4_000;
 
 const OF_NUMBERS = {
@@ -48,7 +48,9 @@ export function variedValue(value: unknown, name: VariationName): unknown {
   return undefined;
 }
 
-/** Text that people write. Codes, dates, numbers, addresses, and the reference have a form that a change would break. */
+/**
+ * Text that people write. Codes, dates, numbers, addresses, and the reference have a form that a change would break.
+ */
 export function isFreeText(field: string, value: unknown): value is string {
   if (typeof value !== "string" || !/[a-z]{2}/i.test(value)) return false;
   if (/currency|country|locale|language/i.test(field)) return false;

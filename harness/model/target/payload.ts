@@ -1,6 +1,6 @@
 /**
- * Writes the body of a request for the payload that a plan asks for. The target file alone decides which spellings and which
- * other values an operation has.
+ * Writes the body of a request for the payload that a plan asks for. The target file alone decides which spellings and
+ * which other values an operation has.
  */
 
 import { fieldIn, isPattern, withField } from "../../core/field.ts";
@@ -94,7 +94,7 @@ export function invalidListText(operation: TargetOperation): string | null {
   return withInvalidLastItem(plainText(operation), invalid === undefined ? null : listedText(operation, invalid));
 }
 
-/** With another reference, the effect would not be found in the books. */
+/** With another reference, the effect would not be found in the ground truth. */
 function fieldsWithoutReference(operation: TargetOperation): readonly string[] {
   return changeableFields(operation).filter(
     (field) => !String(fieldIn(plainText(operation), field)).includes("${operation}"),

@@ -12,10 +12,10 @@ import { withValue } from "../../core/payload-text.ts";
 const SALT = randomBytes(32);
 /** Shorter texts also occur by chance. They are replaced only at their pointers. */
 const CHARACTERS_MIN = 4;
-/** More than the values that a target file has. Answers may bring new ones with each request. */
+/** More than the values that a target file has. Responses may bring new ones with each request. */
 const REMEMBERED_MAX = 1_000;
 
-/** Values that were seen at a pointer. Logs and books may repeat them elsewhere. */
+/** Values that were seen at a pointer. Logs and the ground truth may repeat them elsewhere. */
 const seen = new Map<string, string>();
 
 /** The text with a hash at each pointer, and in each match of a pattern. */

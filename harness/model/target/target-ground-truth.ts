@@ -1,4 +1,4 @@
-/** `effects`, `totals`, and `records` in a target file: where the harness reads what really happened. */
+/** `effects`, `totals`, and `records` in a target file: where Idemproof reads what really happened. */
 import { z } from "zod";
 import { headers, pointer, route, text } from "./schema-text.ts";
 
@@ -7,7 +7,7 @@ const http = z.strictObject({
   headers: headers.optional().describe("The headers of that request"),
   rows: text(/^(\/([^/~]|~[01])*)*$/, "a JSON pointer such as /rows")
     .default("")
-    .describe("JSON pointer of the list of rows in the answer. Empty: the answer is the list"),
+    .describe("JSON pointer of the list of rows in the response. Empty: the response is the list"),
   columns: z
     .record(z.string(), pointer)
     .meta({ title: "a map of JSON pointers" })

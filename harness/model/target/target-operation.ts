@@ -70,7 +70,7 @@ export const operation = z.strictObject({
   refused: answers
     .optional()
     .describe(
-      "Answers that refuse the request although their status is one of `success`, such as `{ status: 200, pointer: /userErrors/0 }`. A GraphQL answer with errors and no data needs no entry",
+      "Responses that refuse the request although their status is one of `success`, such as `{ status: 200, pointer: /userErrors/0 }`. A GraphQL response with errors and no data needs no entry",
     ),
   query: text(/^[!"$->@-~]+$/, "a query without its question mark, such as channel=phone")
     .optional()
@@ -80,7 +80,7 @@ export const operation = z.strictObject({
   downstream: z
     .boolean()
     .default(false)
-    .describe("`true`: the handler calls the lab's payment processor at ${processor}"),
+    .describe("`true`: the handler calls Idemproof's payment processor at ${processor}"),
   failpoints: condition
     .extend({
       phases: z
@@ -108,13 +108,13 @@ export const operation = z.strictObject({
     })
     .optional()
     .describe(
-      "For `bench`: how to get a large answer from the same operation, to measure storage with small and large answers",
+      "For `bench`: how to get a large response from the same operation, to measure storage with small and large responses",
     ),
   answer: z
     .record(z.string(), field)
     .meta({ title: "a map of JSON pointers" })
     .optional()
     .describe(
-      "Which field of the answer must equal which column of the effects: a map from column names to JSON pointers or patterns. Default: fields at the top level with the name of a column",
+      "Which field of the response must equal which column of the effects: a map from column names to JSON pointers or patterns. Default: fields at the top level with the name of a column",
     ),
 });

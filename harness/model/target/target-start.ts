@@ -1,4 +1,4 @@
-/** `start` in a target file: how the lab starts the target. */
+/** `start` in a target file: how Idemproof starts the target. */
 import { z } from "zod";
 import { route, text } from "./schema-text.ts";
 import { compose } from "./target-compose.ts";
@@ -67,7 +67,7 @@ export const start = z.strictObject({
   env: variables
     .default({})
     .describe(
-      "Environment variables. The lab replaces ${port}, ${port.NAME}, ${sharedPort.NAME}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, its parts such as ${postgres.host}, ${mysql}, ${redis}, ${amqp}, ${dependency.NAME}, ${processor}, and ${failpoints}",
+      "Environment variables. Idemproof replaces ${port}, ${port.NAME}, ${sharedPort.NAME}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, its parts such as ${postgres.host}, ${mysql}, ${redis}, ${amqp}, ${dependency.NAME}, ${processor}, and ${failpoints}",
     ),
   beside: z
     .record(text(/^[a-z0-9-]+$/, "a name of lower-case letters, digits and dashes"), z.string().min(1))
@@ -98,7 +98,7 @@ export const start = z.strictObject({
   ready: route
     .optional()
     .describe(
-      "A replica is ready when it answers this request with a 2xx. A target that only takes messages from queues can do without: it is ready when it consumes",
+      "A replica is ready when it responds to this request with a 2xx. A target that only takes messages from queues can do without: it is ready when it consumes",
     ),
   readyMs: z
     .int()

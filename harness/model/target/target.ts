@@ -35,7 +35,7 @@ export const targetSchema = z
       .describe('The exact versions under test, such as `{ idemkit: "1.0.2" }`. `idemproof matrix` shows them'),
     start: start
       .optional()
-      .describe("How the lab starts the target. Leave this out if the target is already running at `urls`"),
+      .describe("How Idemproof starts the target. Leave this out if the target is already running at `urls`"),
     processor: z
       .strictObject({
         honoursKeys: z
@@ -44,7 +44,7 @@ export const targetSchema = z
           .describe("`false`: the processor ignores idempotency keys and executes every call"),
       })
       .optional()
-      .describe("How the lab's payment processor treats the target's calls"),
+      .describe("How Idemproof's payment processor treats the target's calls"),
     dependencies: dependencies
       .optional()
       .describe(
@@ -59,16 +59,16 @@ export const targetSchema = z
       .union([z.literal("${http2Port}"), z.array(url).min(1)])
       .optional()
       .describe(
-        "Where the target speaks HTTP/2 with prior knowledge: ${http2Port} for a target that the lab starts, or else URLs (http: h2c, https: TLS)",
+        "Where the target speaks HTTP/2 with prior knowledge: ${http2Port} for a target that Idemproof starts, or else URLs (http: h2c, https: TLS)",
       ),
     arrival: z
       .strictObject({
         header: z.string().describe("The header with the time at which the request arrived"),
-        answered: z.string().optional().describe("The header with the time at which the target answered"),
+        answered: z.string().optional().describe("The header with the time at which the target responded"),
       })
       .optional()
       .describe(
-        "Answer headers that hold times in microseconds of a monotonic clock. With them, reports say how close together the requests of a burst arrived",
+        "Response headers that hold times in microseconds of a monotonic clock. With them, reports say how close together the requests of a burst arrived",
       ),
     callers: z
       .record(z.string(), caller)
@@ -97,7 +97,7 @@ export const targetSchema = z
         env: variables.describe("Variables in addition to `start.env`, such as no timers and no artificial work"),
       })
       .optional()
-      .describe("How the lab starts the target for `explore`, which plays every order of its SQL statements"),
+      .describe("How Idemproof starts the target for `explore`, which runs every interleaving of its SQL statements"),
     load: z
       .strictObject({
         env: variables.optional().describe("Variables in addition to `start.env`, such as the retention of production"),
@@ -111,7 +111,7 @@ export const targetSchema = z
       .array(field)
       .optional()
       .describe(
-        "Personal data in requests and answers, such as `[/card/number]`. Histories and reports have a hash in its place, which still shows whether two values are equal",
+        "Personal data in requests and responses, such as `[/card/number]`. Histories and reports have a hash in its place, which still shows whether two values are equal",
       ),
     limits: z
       .array(limit)

@@ -1,4 +1,7 @@
-/** The tokens that callers get during a run. None is forgotten, because a stored answer or a log may repeat an old one. */
+/**
+ * The tokens that callers get during a run. None is forgotten, because a stored response or a log may repeat an old
+ * one.
+ */
 
 /** Tokens are looked up by so many of their first characters. */
 const BEGINNING_CHARACTERS = 4;
@@ -58,7 +61,7 @@ export function withoutTokens(text: string, standIn: string): string {
   return clean + text.slice(from);
 }
 
-/** A target may log a token before the harness has read it. So logs wait for the logins that are on their way. */
+/** A target may log a token before Idemproof has read it. So logs wait for the logins that are on their way. */
 export function asLogin<Value>(logIn: () => Promise<Value>): Promise<Value> {
   loginCount += 1;
   const login = loginCount;
