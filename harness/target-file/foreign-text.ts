@@ -49,7 +49,7 @@ export function otherKindOf(value: unknown): string | null {
     return "found an OpenAPI document, expected a target file, which says how to start and judge the API: `idemproof init` writes one from this document";
   }
   if ("services" in value && !("operations" in value))
-    return "found a Compose file, expected a target file: copy the one in the README";
+    return "found a Compose file, expected a target file: write one with `idemproof init --compose <file>`";
   if ("verdict" in value && "invariants" in value) return "found a report of a run, expected a target file";
   return null;
 }
