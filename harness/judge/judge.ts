@@ -22,7 +22,7 @@ import { type Excuse, excusedCounts } from "./evidence/excuses.ts";
 import { lockAdvice } from "./evidence/outlasted-lease.ts";
 import { refusalNotes } from "./evidence/refusals.ts";
 import { tellsReplays } from "./evidence/relevance.ts";
-import { situationOf } from "./evidence/situation.ts";
+import { situationsOf } from "./evidence/situation.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
 import { withFootprints } from "./footprints/with-footprints.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
@@ -236,7 +236,9 @@ function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdi
   const limited: Limited[] = [];
   const left: Violation[] = [];
   for (const violation of verdict.violations) {
-    const limit = limits.find(({ harm, when }) => harm === violation.harm && when === situationOf(history, violation));
+    const limit = limits.find(
+      ({ harm, when }) => harm === violation.harm && situationsOf(history, violation).includes(when),
+    );
     if (limit === undefined) left.push(violation);
     else limited.push({ violation, limit });
   }

@@ -18,10 +18,16 @@ const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
   "store-fails-over": "after-failover",
 };
 
-/** Null: a plain retry, one after the other, with nothing wrong. No limit can excuse what happens then. */
-export function situationOf(history: History, { key, attempts: ids }: Violation): Situation | null {
+/** A client may go on retrying after its scenario. The store may then lose its keys in a later scenario, too. */
+export function situationsOf(history: History, { key, attempts: ids }: Violation): readonly (Situation | null)[] {
   const witnesses = history.attempts.filter(({ attempt }) => ids.includes(attempt.id));
   const attempts = key === null ? witnesses : history.attempts.filter(({ attempt }) => attempt.key === key);
+  const later = history.otherFaults.filter((window) => liesBetween(window, attempts));
+  return [ownSituation(history, attempts), ...later.flatMap(({ fault }) => SITUATION_OF_FAULT[fault] ?? [])];
+}
+
+/** Null: a plain retry, one after the other, with nothing wrong. No limit can excuse what happens then. */
+function ownSituation(history: History, attempts: readonly Recorded[]): Situation | null {
   const fired = history.faults.filter(
     (window) => attempts.some((one) => wasFired(window, one)) || liesBetween(window, attempts),
   );
