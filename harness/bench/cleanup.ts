@@ -105,7 +105,7 @@ class CleanupBench {
     const measurement = newMeasurement();
     const over = new AbortController();
     const watching = this.#watch(expiry).finally(() => over.abort());
-    // An error is thrown below, after the last answer.
+    // An error is thrown below, after the last response.
     watching.catch(() => undefined);
     const generated = await this.#load(measurement, began, expiry, AbortSignal.any([signal, over.signal]));
     const goneAt = await watching;

@@ -64,7 +64,7 @@ class ClassCosts {
     this.#meters = meters;
   }
 
-  /** Counts nothing if a request gets an answer that its class is not about: that request costs something else. */
+  /** Counts nothing if a request gets a response that its class is not about: that request costs something else. */
   async of(name: BenchClass): Promise<{ readonly costs: Costs } | { readonly reason: string }> {
     let strays: string[] = [];
     for (let tries = 0; tries < TRIES; tries += 1) {
@@ -74,7 +74,7 @@ class ClassCosts {
       if (strays.length === 0) return { costs };
     }
     return {
-      reason: `the costs of one ${name} request were not measured: all requests must get the answer that the class is about, and one got ${strays[0]}`,
+      reason: `the costs of one ${name} request were not measured: all requests must get the response that the class is about, and one got ${strays[0]}`,
     };
   }
 

@@ -18,7 +18,7 @@ export interface FirstUses {
 export interface SentFirstUses {
   /** Keys of the successful requests. */
   readonly keys: readonly string[];
-  /** Bytes of all their answers' bodies. */
+  /** Bytes of all their responses' bodies. */
   readonly bodyBytes: number;
   /** What the first unsuccessful request got. It ends the sending. */
   readonly refusal: string | null;
@@ -53,6 +53,6 @@ export async function sendFirstUses(
 
 function planFor(traffic: Traffic, answer: ResponseSize): LoadPlan {
   const plan = answer === "small" ? traffic.firstUse() : traffic.large();
-  if (plan === null) throw new Error("the target file has no request with a large answer");
+  if (plan === null) throw new Error("the target file has no request with a large response");
   return plan;
 }

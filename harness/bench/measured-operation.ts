@@ -14,7 +14,7 @@ export interface MeasuredOperation {
   readonly name: string;
   /** The same operation without the key layer. Null: the target file has no such request. */
   readonly baseline: string | null;
-  /** The same operation with a large answer. Null: the target file has no such request. */
+  /** The same operation with a large response. Null: the target file has no such request. */
   readonly large: string | null;
   /** How long its slow request takes; 0 if the target file has none. */
   readonly slowMs: number;
@@ -93,7 +93,7 @@ function reasonsAgainst(
   if (operation.slow === undefined) {
     reasons.conflict = "the target file has no slow request (slow), so that no duplicate can meet one in flight";
   } else if (answers === "undocumented") {
-    reasons.conflict = "the contract does not document the answer to a duplicate in flight";
+    reasons.conflict = "the contract does not document the response to a duplicate in flight";
   } else if (answers.length === 0) {
     reasons.conflict = "by the contract, duplicates in flight wait and are never refused";
   } else if (contract.leaseMs !== "undocumented" && contract.leaseMs <= operation.slow.ms) {
@@ -102,7 +102,7 @@ function reasonsAgainst(
   if (contract.fingerprint === "none") {
     reasons.mismatch = "by the contract, only the key counts and not the payload";
   } else if (contract.mismatch === "undocumented") {
-    reasons.mismatch = "the contract does not document the answer to a mismatch";
+    reasons.mismatch = "the contract does not document the response to a mismatch";
   } else if (changeableFields(operation).length === 0) {
     reasons.mismatch = "the target file names no field that a mismatch could change (outcome)";
   }

@@ -1,5 +1,5 @@
 /**
- * Starts every request at its time, whether or not earlier ones have their answers. This way a target that stalls is
+ * Starts every request at its time, whether or not earlier ones have their responses. This way a target that stalls is
  * charged for every request that it delays. If the generator itself is late, it starts the overdue requests at once.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
@@ -9,11 +9,11 @@ export interface LoopClock {
   now(): Micros;
   /** Returns at most a millisecond late. */
   sleepMs(ms: number): Promise<void>;
-  /** Keeps the event loop turning until this time, and for at least one turn, so that answers are read. */
+  /** Keeps the event loop turning until this time, and for at least one turn, so that responses are read. */
   turnUntil(time: Micros): Promise<void>;
 }
 
-/** After this many overdue starts in a row, answers are read. */
+/** After this many overdue starts in a row, responses are read. */
 const STARTS_AT_ONCE_MAX = 16;
 /** A timer may fire this late, so that the end of a wait is spent turning the event loop. */
 const TIMER_MICROS = 1_200;
@@ -41,7 +41,7 @@ export async function openLoop(
   }
 }
 
-/** An empty loop of about ten microseconds: the longest that it delays the reading of an answer. */
+/** An empty loop of about ten microseconds: the longest that it delays the reading of a response. */
 const PAUSE_STEPS = 30_000;
 
 /**

@@ -5,7 +5,7 @@
  *     live    = records × bytes of a record                   (row + TOAST) + index
  *     bloat   = live × (kept × dead + max(0, regrowth − 1))    room without a live record
  *     plateau = live + bloat
- *     naive   = records × bytes of an answer's body           the usual estimate
+ *     naive   = records × bytes of a response's body           the usual estimate
  *
  * `kept`: the share of the room that a cleanup leaves occupied until a vacuum. `dead`: the share of dead rows at which
  * the database starts a vacuum by itself. `regrowth`: the size of a vacuumed table after it is filled again, relative

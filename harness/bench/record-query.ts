@@ -1,4 +1,4 @@
-/** The query that shows a target's key records, if the lab has access to their tables. */
+/** The query that shows a target's key records, if Idemproof has access to their tables. */
 import type { Stage } from "../runner/stage.ts";
 
 export interface RecordQuery {
@@ -8,7 +8,7 @@ export interface RecordQuery {
   readonly fill?: string;
 }
 
-/** `reason`: why the lab cannot look into the tables. */
+/** `reason`: why Idemproof cannot look into the tables. */
 export function recordQueryOf({
   target,
   running,

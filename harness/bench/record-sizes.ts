@@ -4,11 +4,11 @@ import type { Bytes } from "./table-sizes.ts";
 
 export type ResponseSize = RecordBytes["answer"];
 
-/** What first uses with small or with large answers left in the tables. */
+/** What first uses with small or with large responses left in the tables. */
 export interface Growth {
   readonly answer: ResponseSize;
   readonly keys: readonly string[];
-  /** Average bytes of an answer's body. */
+  /** Average bytes of a response's body. */
   readonly body: number;
   /** Everything in the tables afterwards, including earlier records. */
   readonly total: Bytes & { readonly records: number };
@@ -19,7 +19,7 @@ export interface Growth {
 }
 
 /**
- * Earlier records in the tables had small answers, too. So the size of a small record is the average of all, and the
+ * Earlier records in the tables had small responses, too. So the size of a small record is the average of all, and the
  * large ones are the rest. This way it does not matter how many records were cleaned up meanwhile. An index has the
  * same entry for every record, so that its average is over all of them: half-filled pages then count less.
  */

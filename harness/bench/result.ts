@@ -3,8 +3,8 @@ import type { BenchReport, BenchTarget, ThresholdResult } from "../report/bench-
 import { cleanupWarnings, type LoadLimits, targetWarnings } from "./warnings.ts";
 
 /**
- * A violation decides first, whatever the latencies are. Then come doubts, which make the figures worthless, and last
- * the thresholds. The reasons name doubts and thresholds alike.
+ * A violation decides first, whatever the latencies are. Then come warnings, which make the figures worthless, and last
+ * the thresholds. The reasons name warnings and thresholds alike.
  */
 export function resultOf(
   targets: readonly BenchTarget[],

@@ -1,5 +1,5 @@
 /**
- * How many bytes a key record takes on disk. Real first uses with small and with large answers are sent, and the growth
+ * How many bytes a key record takes on disk. Real first uses with small and with large responses are sent, and the growth
  * of the tables is measured. If the retention is short enough to wait for, a whole cycle follows: what the target's own
  * cleanup leaves, and what the tables take when they are filled again. Every request is recorded and judged.
  */
@@ -39,7 +39,7 @@ const RETENTION_MS_MAX = 10_000;
 /** After the retention, a cleanup has this much time. */
 const CLEANED_WITHIN_MS = 5_000;
 const POLL_MS = 200;
-/** A "large" answer must be at least this many times as long as a small one. */
+/** A "large" response must be at least this many times as long as a small one. */
 const LARGER_MIN = 1.5;
 const NO_CYCLE = "the room after a cleanup was not measured";
 
@@ -147,7 +147,7 @@ class StorageBench {
   }
 
   async #growWithLargeResponses(small: Growth): Promise<{ readonly growth: Growth } | { readonly reason: string }> {
-    if (this.#operation.large === null) return { reason: "the target file has no request with a large answer (large)" };
+    if (this.#operation.large === null) return { reason: "the target file has no request with a large response (large)" };
     const large = await this.#grow("large");
     if ("reason" in large || large.growth.body >= small.body * LARGER_MIN) return large;
     return { reason: `the answer to the request for a large one has only ${Math.round(large.growth.body)} bytes` };
@@ -241,7 +241,7 @@ class StorageBench {
     return left;
   }
 
-  /** Sends as many requests as before. Returns null if all were answered in time, or else how many were. */
+  /** Sends as many requests as before. Returns null if all got a response in time, or else how many were. */
   async #sendAgain(grown: readonly Growth[]): Promise<string | null> {
     const end = this.#endOf(REFILL_SHARE);
     for (const { answer, keys } of grown) {

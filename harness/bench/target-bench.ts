@@ -1,4 +1,4 @@
-/** The bench of one target: its lab, its history, and everything that is measured of it. */
+/** The bench of one target: its environment, its history, and everything that is measured of it. */
 import { join } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { settleAll } from "../core/settle-all.ts";
@@ -95,7 +95,7 @@ export class TargetBench implements AsyncDisposable {
       timeoutMs,
     });
     await stage.sessions.open();
-    // A late second effect may come after the last answers, right before the books are read.
+    // A late second effect may come after the last responses, right before the database is read.
     stage.books.expectLate();
     const traffic = new Traffic(operation, stage, replicas.underLoad, options.load.seed);
     const measurements = new Map(operation.classes.map((one) => [one, newMeasurement()]));

@@ -100,7 +100,7 @@ export class Traffic {
     return this.#keyed(this.#newOperation("first-use"));
   }
 
-  /** A first use with a large answer. Null: the target file has no such request. */
+  /** A first use with a large response. Null: the target file has no such request. */
   large(): LoadPlan | null {
     const { large } = this.#measured;
     return large === null ? null : { ...this.#keyed(this.#newOperation("large")), endpoint: large };
@@ -141,7 +141,7 @@ export class Traffic {
     this.#used.add(number, respondedAt);
   }
 
-  /** Is this the answer that the class is about? The invariants judge all others, but they are not what is measured. */
+  /** Is this the response that the class is about? The invariants judge all others, but they are not what is measured. */
   belongs(name: BenchClass, outcome: Outcome): boolean {
     const { target, name: operation, comparedWith } = this.#measured;
     if (outcome.kind !== "responded") return false;

@@ -1,4 +1,4 @@
-/** The latest operations with an answer, by number. As objects they would lengthen every garbage collection. */
+/** The latest operations with a response, by number. As objects they would lengthen every garbage collection. */
 
 import type { Random } from "../core/random.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -19,7 +19,7 @@ export class UsedOperations {
     this.#first = Math.max(this.#first, this.#end - OPERATIONS_MAX);
   }
 
-  /** A random one that was answered at `since` or later. */
+  /** A random one that got its response at `since` or later. */
   pick(since: Micros, random: Random): number | null {
     while (this.#first < this.#end && (this.#respondedAt[this.#first % OPERATIONS_MAX] ?? 0) < since) this.#first += 1;
     if (this.#first === this.#end) return null;

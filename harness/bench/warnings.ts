@@ -10,11 +10,11 @@ export interface LoadLimits {
   readonly lateMicrosMax: number;
 }
 
-/** Share of a class's requests that may get an answer that the class is not about. */
+/** Share of a class's requests that may get a response that the class is not about. */
 const STRAYED_SHARE_MAX = 0.01;
 /** The same for conflicts, which come too late by themselves on a busy machine. */
 const UNMEASURED_SHARE_MAX = 0.1;
-/** Share of all requests that may stay without an answer. */
+/** Share of all requests that may stay without a response. */
 const UNANSWERED_SHARE_MAX = 0.01;
 /** From the middle of a load to its end, the requests in flight double if the target falls behind. */
 const GROWTH_MAX = 1.5;
@@ -56,7 +56,7 @@ export function targetWarnings({ target, verdict, reasons, againHoldsZero, class
   }
   if (unanswered > samples * UNANSWERED_SHARE_MAX) {
     warnings.push(
-      `${unanswered} of ${samples} requests got no answer, although nothing disturbed them; one in a hundred is allowed`,
+      `${unanswered} of ${samples} requests got no response, although nothing disturbed them; one in a hundred is allowed`,
     );
   }
   return [...warnings, ...classes.flatMap(classWarnings)].map((warning) => `${target}: ${warning}`);
@@ -80,7 +80,7 @@ function classWarnings(report: ClassReport): string[] {
     name === "conflict" ? unmeasured <= sent * UNMEASURED_SHARE_MAX : unexpected <= sent * STRAYED_SHARE_MAX;
   if (left !== null || isAllowed) return [];
   return [
-    `${unexpected} of ${sent} ${name} requests got an answer that the class is not about${statusesText(strayedAs)}`,
+    `${unexpected} of ${sent} ${name} requests got a response that the class is not about${statusesText(strayedAs)}`,
   ];
 }
 

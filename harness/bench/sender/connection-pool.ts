@@ -11,9 +11,9 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
   readonly #open = new Set<Connection>();
   /** The connection used last is used next: a few stay warm, and the others may go cold. */
   readonly #free: Connection[] = [];
-  /** A connection of this target has answered a second request. */
+  /** A connection of this target has responded to a second request. */
   #hasReusedConnection = false;
-  /** The target closes every connection after its first answer. */
+  /** The target closes every connection after its first response. */
   #closesAfterResponse = false;
 
   constructor(base: URL) {
@@ -50,7 +50,7 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
   }
 
   /**
-   * Some servers close after every answer and do not announce it. Reusing their connections would lose requests, so
+   * Some servers close after every response and do not announce it. Reusing their connections would lose requests, so
    * that after the first such close each request gets a connection of its own.
    */
   onClosedByTarget(answers: number): void {

@@ -1,6 +1,6 @@
 /**
- * A connection that stays open between requests. It sends one request at a time, writes it once, and reads its answer
- * to the end. Any failure before that closes the connection, because late bytes could be taken for the next answer.
+ * A connection that stays open between requests. It sends one request at a time, writes it once, and reads its response
+ * to the end. Any failure before that closes the connection, because late bytes could be taken for the next response.
  */
 import type { Socket } from "node:net";
 import { CONNECT_MS, connectTo } from "../../burst/connection.ts";
@@ -35,7 +35,7 @@ export class Connection {
   #isOpen = false;
   #isClosed = false;
   #responses = 0;
-  /** After its first answer, until it is known whether the target closes the connection. */
+  /** After its first response, until it is known whether the target closes the connection. */
   #awaitsClose = false;
   #idleSince = 0;
   /** The target's last Keep-Alive header, and the limit that follows from it. */
@@ -130,7 +130,7 @@ export class Connection {
       this.#idleMs = seconds === undefined ? IDLE_MS : Number(seconds) * 1000 * IDLE_SHARE;
     }
     if (this.#responses === 1) {
-      // Some servers close after an answer without a "Connection: close". The close arrives within one turn of the
+      // Some servers close after a response without a "Connection: close". The close arrives within one turn of the
       // event loop, so that the second request waits for two.
       this.#awaitsClose = true;
       setImmediate(() => setImmediate(() => this.#endWaitForClose()));

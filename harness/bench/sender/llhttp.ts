@@ -26,7 +26,7 @@ export interface LlhttpCallbacks {
   onMessageComplete(): number;
 }
 
-/** The type of parser that reads answers. */
+/** The type of parser that reads responses. */
 export const RESPONSE = 2;
 export const OK = 0;
 export const PAUSED = 21;

@@ -33,7 +33,7 @@ export class PendingRequest {
     this.#resolve(outcome);
   }
 
-  /** If this process was busy until the limit, the answer may have arrived in time: it is read first. */
+  /** If this process was busy until the limit, the response may have arrived in time: it is read first. */
   static #onTimeout(pending: PendingRequest, timeoutMs: number): void {
     setImmediate(PendingRequest.#giveUp, pending, timeoutMs);
   }

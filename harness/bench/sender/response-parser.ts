@@ -1,4 +1,4 @@
-/** Reads the answers that arrive over one connection, as strictly as `node:http` and with the same parser. */
+/** Reads the responses that arrive over one connection, as strictly as `node:http` and with the same parser. */
 import { maxHeaderSize } from "node:http";
 import { ResponseReader } from "../../burst/response-reader.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -12,7 +12,7 @@ export type Progress = "unfinished" | "complete" | "switched" | "oversized" | "m
 
 /** Whitespace at its end is not part of a header's value (RFC 9112 section 5.1). */
 const BLANK_AT_END = /[ \t]$/;
-/** `node:http` keeps only the first of these when they are repeated. A run reads its answers with `node:http`. */
+/** `node:http` keeps only the first of these when they are repeated. A run reads its responses with `node:http`. */
 const SINGLE_HEADERS: ReadonlySet<string> = new Set([
   "age",
   "content-length",
@@ -71,12 +71,12 @@ export class ResponseParser implements Disposable {
     this.#headerBytes = 0;
   }
 
-  /** The headers of the final answer have arrived. */
+  /** The headers of the final response have arrived. */
   get hasBegun(): boolean {
     return this.#status >= 200;
   }
 
-  /** The server keeps the connection open, and no bytes followed the answer. */
+  /** The server keeps the connection open, and no bytes followed the response. */
   get keepsConnection(): boolean {
     return this.#keepsConnection;
   }
@@ -85,7 +85,7 @@ export class ResponseParser implements Disposable {
     return this.#body.outcome(this.#status, this.#headers);
   }
 
-  /** Why the answer is malformed. */
+  /** Why the response is malformed. */
   get problem(): string {
     if (this.#headerBytes > maxHeaderSize) return "Parse Error: Header overflow";
     const bytes = new Uint8Array(llhttp.memory.buffer);
@@ -112,7 +112,7 @@ export class ResponseParser implements Disposable {
     return this.#isOversized ? "oversized" : "malformed";
   }
 
-  /** Call it when the server has ended the connection. Returns true if that completed the answer. */
+  /** Call it when the server has ended the connection. Returns true if that completed the response. */
   end(): boolean {
     active = this;
     llhttp.llhttp_finish(this.#parser);
@@ -139,7 +139,7 @@ export class ResponseParser implements Disposable {
     this.#headerBytes = 0;
     this.#status = status;
     this.#keepsConnection = keepsConnection;
-    // The headers of an interim answer do not belong to the final one.
+    // The headers of an interim response do not belong to the final one.
     if (status < 200) this.#headers = {};
     return this.#isForHead ? NO_BODY : OK;
   }

@@ -10,7 +10,7 @@ export class Sender implements Disposable {
   readonly #pools = new Map<string, ConnectionPool>();
   readonly #timeoutMs: number;
 
-  /** `timeoutMs`: from the call of `send` to the end of the answer. */
+  /** `timeoutMs`: from the call of `send` to the end of the response. */
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
   }
