@@ -61,7 +61,7 @@ need_toxiproxy() {
 # Containers publish their ports on loopback only, and the engine does not change the packet filter of the machine.
 start_engine() {
   docker info >/dev/null 2>&1 && return
-  [ "$(id -u)" = 0 ] || skip "no Docker engine answers, and only root can start one"
+  [ "$(id -u)" = 0 ] || skip "no Docker engine responds, and only root can start one"
   export DOCKER_HOST=unix://$work/docker.sock
   dockerd --host="$DOCKER_HOST" --data-root="$work/data" --exec-root="$work/exec" --pidfile="$work/dockerd.pid" \
     --ip=127.0.0.1 --iptables=false --ip-masq=false --ip-forward=false >"$work/dockerd.log" 2>&1 &

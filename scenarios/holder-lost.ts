@@ -62,7 +62,7 @@ function fired(
   attempt: AttemptPlan,
   meanwhile: readonly Step[],
 ): readonly Step[] {
-  const holder = { ...attempt, replica: FAULTY_REPLICA, abortAfterMs: CLIENT_TIMEOUT_MS, patientUntilStruck: true };
+  const holder = { ...attempt, replica: FAULTY_REPLICA, abortAfterMs: CLIENT_TIMEOUT_MS, waitsUntilFired: true };
   return underFaults(placedAt(PHASE, { fault }, [attempt]), [
     { do: "start", attempts: [holder] },
     { do: "until-struck" },

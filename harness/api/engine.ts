@@ -100,9 +100,9 @@ async function record(
   await using journal = new Journal(path, given.onEvent);
   const planned = setStages(target, environments, journal, secrets, given);
   // Before the first request, a replica sends only what it sends by itself.
-  const { gates } = planned[0].running;
-  if (gates.length > 0) await sleep(LEARN_MS, undefined, { signal: given.signal });
-  for (const gate of gates) gate.stopLearning();
+  const { storeProxies } = planned[0].running;
+  if (storeProxies.length > 0) await sleep(LEARN_MS, undefined, { signal: given.signal });
+  for (const gate of storeProxies) gate.stopLearning();
   await Promise.all(planned.map(({ sessions }) => sessions.open()));
   const { contract, notes } = await keyFormOf(planned[0]);
   const opened = withContract(planned, contract);
@@ -110,11 +110,11 @@ async function record(
   await learnSetups(opened);
   const looked = await checkPlainRequests(first);
   const found = { ...looked, notes: [...notes, ...looked.notes] };
-  for (const { running } of opened) for (const gate of running.gates) gate.stopLearning();
+  for (const { running } of opened) for (const gate of running.storeProxies) gate.stopLearning();
   await learnCalls(opened);
   await using _tables = await watchTables(opened, given.backends);
   const { stages, options } = await fitRun(opened, given);
-  const learned = scenarios.some((scenario) => !scenario.usesGate)
+  const learned = scenarios.some((scenario) => !scenario.usesStoreProxy)
     ? await learnStatements(stages, !options.size.takesTurns && scenarios.some(({ isLong }) => isLong))
     : {};
   const { repeatsReference } = found;

@@ -52,7 +52,7 @@ export async function exploreTarget(
   const ms = choices.budgetMs ?? BUDGET_MS;
   const budget = new ExploreBudget(ms, choices.budgetMs !== undefined);
   const watch = new ViolationWatch(() => budget.firstLookAt);
-  const all = (await loadScenarios()).filter(({ usesGate }) => usesGate);
+  const all = (await loadScenarios()).filter(({ usesStoreProxy }) => usesStoreProxy);
   const seeded = withSharedSeed({ ...choices, ...(choices.shard && { seed: SEED_OF_SHARDS }) });
   const directory = resolve(choices.reportDir);
   const size = { ...sizeOf({ ...seeded, quick: true }, false), orders: { switchesMax: null, ms, isWhole: true } };

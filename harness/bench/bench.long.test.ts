@@ -98,7 +98,7 @@ test("refused first uses count with the time that they waited, and make the benc
   expect(firstUse).toMatchObject({ samples: 30, strayedAs: [{ status: 400 }], unmeasured: 0 });
   expect(firstUse.maxMicros).toBeGreaterThan(500_000);
   expect(report.result).toBe("inconclusive");
-  expect(report.reasons.join()).toContain("got an answer that the class is not about (400)");
+  expect(report.reasons.join()).toContain("got a response that the class is not about (400)");
 });
 
 test.each([429, 503])("load that is shed with %d is a figure, and no violation or warning", async (status) => {
@@ -138,7 +138,7 @@ test("a request whose connection is cut counts with the whole time limit, and no
   expect(cut.length).toBeGreaterThan(0);
   for (const { maxMicros } of cut) expect(maxMicros).toBeGreaterThanOrEqual(TIMEOUT_MS * 1000);
   expect(report.result).toBe("inconclusive");
-  expect(report.reasons.join()).toMatch(/\d+ of \d+ requests got no answer, although nothing disturbed them/);
+  expect(report.reasons.join()).toMatch(/\d+ of \d+ requests got no response, without a fault/);
 });
 
 test("a bench whose generator was late is inconclusive, and says so", async () => {
@@ -272,7 +272,7 @@ describe("the command", () => {
       "wal-bytes": 0,
     });
     // On a busy machine the bench may find the target too slow, but nothing else.
-    const ofLoad = /did not keep up|\d+ of \d+ conflict requests got an answer that the class is not about/;
+    const ofLoad = /did not keep up|\d+ of \d+ conflict requests got a response that the class is not about/;
     expect(report.reasons.filter((reason) => !ofLoad.test(reason))).toEqual([]);
     expect(ran.code).toBe(report.result === "pass" ? 0 : 3);
   });

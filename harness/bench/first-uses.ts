@@ -39,7 +39,7 @@ export async function sendFirstUses(
       stage.signal.throwIfAborted();
       const attempt = traffic.build(planFor(traffic, answer));
       const { outcome } = await sendAndRecord(target, attempt, sender);
-      if (outcome.kind !== "responded") refusal ??= `no answer (${outcome.reason})`;
+      if (outcome.kind !== "responded") refusal ??= `no response (${outcome.reason})`;
       else if (!traffic.belongs("first-use", outcome)) refusal ??= `${outcome.status}`;
       else {
         bodyBytes += outcome.body.bytes;

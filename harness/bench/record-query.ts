@@ -19,7 +19,7 @@ export function recordQueryOf({
   if ("command" in records) return { reason: "the key records are read by a command, which does not show their size" };
   const url = running.databases["postgres"];
   if (records.on !== "postgres" || url === undefined) {
-    return { reason: "the key records are not in the lab's database (${postgres})" };
+    return { reason: "the key records are not in the database that Idemproof starts (${postgres})" };
   }
   const { sql, fill } = records;
   return { query: { url, sql, ...(fill === undefined ? {} : { fill }) } };

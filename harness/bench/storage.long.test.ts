@@ -124,7 +124,7 @@ describe("the bytes of a record", () => {
 
   test("are reported only for small answers if the target file has no request with a large one", () => {
     expect(sizesIn(report, 1).large).toBeUndefined();
-    expect(report.targets[1]?.storage?.largeLeft).toContain("has no request with a large answer");
+    expect(report.targets[1]?.storage?.largeLeft).toContain("has no request with a large response");
   });
 
   test("come from requests that are judged, too", () => {
@@ -133,7 +133,7 @@ describe("the bytes of a record", () => {
   });
 
   test("are shown in the terminal, in Markdown, and in a plot", () => {
-    expect(benchTerminal(report, false)).toMatch(/answer +its body +row +TOAST +indexes +record/);
+    expect(benchTerminal(report, false)).toMatch(/response +its body +row +TOAST +indexes +record/);
     expect(benchMarkdown(report)).toContain("1,000 new records per day, kept for 7 days: 7,000 records");
     const plot = storagePlot(report);
     expect(plot).toMatch(/^<svg [^>]+>[\s\S]+<\/svg>\n$/);
@@ -172,7 +172,7 @@ test("refused requests have no costs and no records, and the report says so", as
   expect(target?.costsNote).toContain("one got 429");
   expect(target?.storageNote).toMatch(/storage was not measured: after \d+ of 600 requests .* one got 429/);
   expect(report.result).toBe("inconclusive");
-  expect(report.reasons.join()).toMatch(/an answer that the class is not about \(429\).*switch the rate limit off/);
+  expect(report.reasons.join()).toMatch(/a response that the class is not about \(429\).*switch the rate limit off/);
 });
 
 describe("while expired records are cleaned up", () => {

@@ -90,9 +90,9 @@ async function measureGrowth(
   });
   const after = await read();
   const { length: records } = keys;
-  if (refusal !== null) return { reason: `after ${records} requests with small answers, one got ${refusal}` };
+  if (refusal !== null) return { reason: `after ${records} requests with small responses, one got ${refusal}` };
   if (records < RECORDS_MIN) {
-    return { reason: `expected at least ${RECORDS_MIN} requests to be answered in time, found ${records}` };
+    return { reason: `expected at least ${RECORDS_MIN} requests to get a response in time, found ${records}` };
   }
   const [row, index] = [(after.row - before.row) / records, (after.index - before.index) / records];
   const figures: StorageFigures = {
@@ -147,10 +147,11 @@ class StorageBench {
   }
 
   async #growWithLargeResponses(small: Growth): Promise<{ readonly growth: Growth } | { readonly reason: string }> {
-    if (this.#operation.large === null) return { reason: "the target file has no request with a large response (large)" };
+    if (this.#operation.large === null)
+      return { reason: "the target file has no request with a large response (large)" };
     const large = await this.#grow("large");
     if ("reason" in large || large.growth.body >= small.body * LARGER_MIN) return large;
-    return { reason: `the answer to the request for a large one has only ${Math.round(large.growth.body)} bytes` };
+    return { reason: `the response to the large request has only ${Math.round(large.growth.body)} bytes` };
   }
 
   /** Sends first uses, and measures how much the tables grow. `reason`: why the result would be wrong. */
@@ -161,11 +162,11 @@ class StorageBench {
     const { keys, bodyBytes, refusal } = await sendFirstUses(this.#target, this.#sender, { answer, records, end });
     const after = await tableSizes(this.#tables);
     if (refusal !== null) {
-      return { reason: `after ${keys.length} of ${records} requests with ${answer} answers, one got ${refusal}` };
+      return { reason: `after ${keys.length} of ${records} requests with ${answer} responses, one got ${refusal}` };
     }
     if (keys.length < RECORDS_MIN) {
       return {
-        reason: `expected at least ${RECORDS_MIN} requests with ${answer} answers to be answered in time, found ${keys.length}`,
+        reason: `expected at least ${RECORDS_MIN} requests with ${answer} responses to get a response in time, found ${keys.length}`,
       };
     }
     const present = await this.#tables.countKeys(keys);
@@ -220,7 +221,7 @@ class StorageBench {
     const kept = (await fileBytes(this.#tables)) - bytesBefore;
     await this.#tables.vacuum();
     const missing = await this.#sendAgain(grown);
-    if (missing !== null) return { reason: `${NO_CYCLE}: the second time, only ${missing} were answered in time` };
+    if (missing !== null) return { reason: `${NO_CYCLE}: the second time, only ${missing} got a response in time` };
     const refilled = (await fileBytes(this.#tables)) - bytesBefore;
     const cycle: Cycle = {
       keptShare: Math.min(1, Math.max(0, kept / filled)),
@@ -248,7 +249,7 @@ class StorageBench {
       const sent = await sendFirstUses(this.#target, this.#sender, { answer, records: keys.length, end });
       if (sent.keys.length < keys.length) {
         const refused = sent.refusal === null ? "" : ` (one got ${sent.refusal})`;
-        return `${sent.keys.length} of ${keys.length} requests with ${answer} answers${refused}`;
+        return `${sent.keys.length} of ${keys.length} requests with ${answer} responses${refused}`;
       }
     }
     return null;

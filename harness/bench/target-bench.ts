@@ -181,7 +181,8 @@ export class TargetBench implements AsyncDisposable {
       id: BENCH_SCENARIO,
       state: "started",
       title: "Bench",
-      requirement: "Under load every operation takes effect once, and every key is answered as without load",
+      requirement:
+        "Under load every operation takes effect once, and every key gets the same responses as without load",
       exercises: exercisedBy(this.operation),
       stage: "calm",
     });

@@ -55,9 +55,7 @@ export function targetWarnings({ target, verdict, reasons, againHoldsZero, class
     );
   }
   if (unanswered > samples * UNANSWERED_SHARE_MAX) {
-    warnings.push(
-      `${unanswered} of ${samples} requests got no response, although nothing disturbed them; one in a hundred is allowed`,
-    );
+    warnings.push(`${unanswered} of ${samples} requests got no response, without a fault; one in a hundred is allowed`);
   }
   return [...warnings, ...classes.flatMap(classWarnings)].map((warning) => `${target}: ${warning}`);
 }

@@ -14,7 +14,7 @@ import { progressOn } from "./output/progress.ts";
 
 export async function firstLook<Result>(
   target: Target,
-  options: Pick<EnvironmentOptions, "database" | "toxiproxy" | "takesAnyAnswer" | "showsChanges">,
+  options: Pick<EnvironmentOptions, "database" | "toxiproxy" | "takesAnyResponse" | "showsChanges">,
   look: (running: RunningTarget, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const progress = progressOn(process.stderr);

@@ -86,11 +86,11 @@ export async function startContainer(
     secrets,
     stopSignal: "SIGTERM",
   });
-  const answer = await responseOf(started, directory, signal);
-  if ("reason" in answer) {
-    throw new Failure("not-ready", `${option} container: ${answer.reason}, or leave ${option} out`);
+  const response = await responseOf(started, directory, signal);
+  if ("reason" in response) {
+    throw new Failure("not-ready", `${option} container: ${response.reason}, or leave ${option} out`);
   }
-  return { ...answer, process: started };
+  return { ...response, process: started };
 }
 
 function environmentIn(directory: string): Record<string, string> {

@@ -127,11 +127,11 @@ describe("with a Docker engine", { tags: "docker" }, () => {
     expect(code).toBe(2);
   });
 
-  test("exit code 2 and plain words when no engine answers", async () => {
+  test("exit code 2 and plain words when no engine responds", async () => {
     const args = ["run", "--database", "container", "--report-dir", join(logs, randomUUID())];
     const { code, stderr } = await idemproof(args, { env: { DOCKER_HOST: "unix:///no/such/docker.sock" } });
     expect(stderr).toContain(
-      "found no Docker engine that answers at unix:///no/such/docker.sock, expected a running one",
+      "found no Docker engine that responds at unix:///no/such/docker.sock, expected a running one",
     );
     expect(stderr).not.toMatch(/left behind|^\s+at /m);
     expect(code).toBe(2);

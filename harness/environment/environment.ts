@@ -75,7 +75,7 @@ export class Environment implements AsyncDisposable {
     await this.target.counted?.end();
     await this.#reaper?.[Symbol.asyncDispose]();
     this.target.dependencies?.[Symbol.dispose]();
-    await Promise.all(this.target.gates.map((gate) => gate[Symbol.asyncDispose]()));
+    await Promise.all(this.target.storeProxies.map((proxy) => proxy[Symbol.asyncDispose]()));
     await this.#links?.[Symbol.asyncDispose]();
   }
 }
@@ -120,10 +120,10 @@ async function startTarget(
     ...(usedNames(start).has("scratch") && { scratch: await reaper.makeDirectory("idemproof-scratch-") }),
   };
   const linked = await replicaRoutes(servers, start.replicas);
-  const { gates, routes } = options.usesGate
+  const { storeProxies, routes } = options.usesStoreProxy
     ? await proxiedRoutes(linked, servers.databases, start.replicas)
-    : { gates: [], routes: linked };
-  if (servers.dependencies !== null) servers.dependencies.gates = gates;
+    : { storeProxies: [], routes: linked };
+  if (servers.dependencies !== null) servers.dependencies.storeProxies = storeProxies;
   const shared = {
     directory: resolve(directory, start.directory ?? "."),
     logs: options.logs,
@@ -138,7 +138,7 @@ async function startTarget(
     isConsuming: (replica: number) => servers.broker?.isConsuming(replica) ?? false,
     signal: options.signal,
     onStep: options.onStep,
-    takesAnyAnswer: options.takesAnyAnswer ?? false,
+    takesAnyResponse: options.takesAnyResponse ?? false,
     ...(stack && { containers: stack }),
   };
   await stack?.startBeforeReplicas(names);
@@ -147,7 +147,7 @@ async function startTarget(
   const replicas = await startReplicas(reaper, { ...shared, start });
   await stack?.startAfterReplicas();
   await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
-  for (const gate of gates) gate.learnBackground();
+  for (const proxy of storeProxies) proxy.learnBackground();
   const paused = new Set<number>();
   const baseline = options.isBench ? await startBaseline(reaper, start, shared) : [];
   const skewed = stack === null ? skewedClock() : await stack.skewedClock();
@@ -159,13 +159,13 @@ async function startTarget(
     names: withUrlParts(names),
     urls: replicas.map(({ url }) => url),
     http2Urls: replicas.flatMap(({ http2Url }) => (http2Url === null ? [] : [http2Url])),
-    gates,
+    storeProxies,
     processor: servers.processor,
     ...(servers.dependencies && { dependencies: servers.dependencies }),
     failpoints: servers.failpoints,
     broker: servers.broker,
-    statements: gates.length === 0 ? null : new StatementFailpoints(gates, paused),
-    powers: { ...controls, ...(sqlite && { sqlite }) },
+    statements: storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused),
+    controls: { ...controls, ...(sqlite && { sqlite }) },
     supervision: new Supervision(replicas),
     baselineUrls: baseline.map(({ url }) => url),
     counted:

@@ -57,9 +57,9 @@ test("a fault strikes only a link that carried a connection of its replica", asy
   expect(await hear(used)).toBe("hello");
   for (const fault of ["latency", "link-down"] as const) {
     const fired = [0, 1].map(async (replica) => {
-      const powers = { link: links.get.bind(links) };
-      const { heal } = await inject({ fault, link: "database" }, { powers, replica, referenceOf: (name) => name });
-      return (await heal()).hasStruck;
+      const controls = { link: links.get.bind(links) };
+      const { heal } = await inject({ fault, link: "database" }, { controls, replica, referenceOf: (name) => name });
+      return (await heal()).hasFired;
     });
     expect(await Promise.all(fired)).toEqual([true, false]);
   }
@@ -94,9 +94,9 @@ test("under slow-close a server learns late that its client has closed", async (
     return performance.now() - from;
   };
   expect(await lateness()).toBeLessThan(SLOW_CLOSE_MS);
-  const powers = { link: links.get.bind(links) };
+  const controls = { link: links.get.bind(links) };
   const step = { fault: "slow-close", link: "processor" } as const;
-  const { heal } = await inject(step, { powers, replica: 0, referenceOf: (name) => name });
+  const { heal } = await inject(step, { controls, replica: 0, referenceOf: (name) => name });
   expect(await lateness()).toBeGreaterThanOrEqual(SLOW_CLOSE_MS);
   await heal();
   keeping.close();

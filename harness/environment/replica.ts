@@ -63,7 +63,7 @@ export interface ReplicaOptions extends CommandOptions {
   readonly logs: string;
   readonly hasHttp2: boolean;
   /** Any response to the ready path will do. */
-  readonly takesAnyAnswer?: boolean;
+  readonly takesAnyResponse?: boolean;
   /** What `${name}` stands for, beside the ports and the replica's number. */
   readonly names: Names;
   /** Names that stand for something else in one replica. */
@@ -152,7 +152,7 @@ class StartedReplica implements Replica {
 
   /** Throws while the ready path does not respond with a 2xx, or nothing listens on the second port. */
   async check(): Promise<void> {
-    const { start, secrets, isConsuming, takesAnyAnswer = false } = this.#options;
+    const { start, secrets, isConsuming, takesAnyResponse = false } = this.#options;
     const { ready } = start;
     if (ready === undefined) {
       if (isConsuming?.(this.#number)) return;
@@ -163,7 +163,7 @@ class StartedReplica implements Replica {
       throw new Error(`${ready} got ${lossInWords(outcome, READY_REQUEST_MS)}, expected a 2xx`);
     }
     const { status } = outcome;
-    if (!takesAnyAnswer && (status < 200 || status > 299)) {
+    if (!takesAnyResponse && (status < 200 || status > 299)) {
       const body = excerpt(redacted(outcome.body.text, secrets));
       throw new NotReadyResponse(`${ready} got ${status}, expected a 2xx${body && ` (body: ${JSON.stringify(body)})`}`);
     }

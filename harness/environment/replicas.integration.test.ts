@@ -213,7 +213,7 @@ describe.concurrent("a lab", () => {
     const { lab, logs } = await open({ start: { command, env, redeploy: { env: { OTHER: "on ${port}" } } } });
     await using _ = lab;
     const [url] = lab.target.urls;
-    const { stop, restart, redeployed } = lab.target.powers;
+    const { stop, restart, redeployed } = lab.target.controls;
     await stop?.(0);
     await expect(fetch(new URL("/health", url))).rejects.toThrow();
     // The test ended it.
@@ -233,7 +233,7 @@ describe.concurrent("a lab", () => {
   test("kills a replica that does not end when it is asked to", async () => {
     const { lab } = await open({ start: { command: misbehaving("ignores-sigterm") } });
     await using _ = lab;
-    await lab.target.powers.stop?.(0);
+    await lab.target.controls.stop?.(0);
     await expect(fetch(new URL("/health", lab.target.urls[0]))).rejects.toThrow();
   });
 

@@ -68,7 +68,7 @@ export async function withLinks(running: RunningTarget, servers: Servers): Promi
   return {
     ...linked,
     clientLinks: isPlain ? await Promise.all(running.urls.map(clientLink)) : [],
-    powers: { ...running.powers, link: (name, replica) => links.get(name, replica) },
+    controls: { ...running.controls, link: (name, replica) => links.get(name, replica) },
   };
 }
 

@@ -24,7 +24,7 @@ export interface RunningTarget {
   /** The URLs of the replicas through Toxiproxy. Empty when the client has no links. */
   readonly clientLinks: readonly URL[];
   /** One for each replica, between it and its stores. Empty: no statement can be held. */
-  readonly gates: readonly StoreProxy[];
+  readonly storeProxies: readonly StoreProxy[];
   /** The URLs of the environment's databases, by their names in the target file. */
   readonly databases: Readonly<Record<string, string>>;
   /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
@@ -43,7 +43,7 @@ export interface RunningTarget {
   readonly links: Readonly<Record<LinkName, LinkState>>;
   /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can be injected into a link yet. */
   readonly lateLinks?: LateLinks;
-  readonly powers: Controls;
+  readonly controls: Controls;
   /** Null: Idemproof did not start the target. */
   readonly supervision: Supervision | null;
   /** The CPU time that the first replica has used. Absent or null: it is not known. */
@@ -68,7 +68,7 @@ export function alreadyRunning(file: TargetFile): RunningTarget {
     baselineUrls: [],
     counted: null,
     clientLinks: [],
-    gates: [],
+    storeProxies: [],
     databases: {},
     names: {},
     lockWaits: async () => new LockWaits(),
@@ -77,7 +77,7 @@ export function alreadyRunning(file: TargetFile): RunningTarget {
     broker: null,
     statements: null,
     links: { client: "absent", database: "absent", processor: "absent" },
-    powers: {},
+    controls: {},
     supervision: null,
     ended: () => null,
     environmentEnded: () => null,

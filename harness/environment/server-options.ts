@@ -9,7 +9,7 @@ export interface ServerOptions extends Partial<Backends> {
   /** Some scenario injects faults into links, so the connections must lead through Toxiproxy. */
   readonly usesLinks: boolean;
   /** Some scenario holds statements, so each replica reaches PostgreSQL through a store proxy. */
-  readonly usesGate?: boolean;
+  readonly usesStoreProxy?: boolean;
   /**
    * The database keeps what it commits, as in production, and counts statements. A target file with a baseline gets a
    * second start.
@@ -18,7 +18,7 @@ export interface ServerOptions extends Partial<Backends> {
   /** The server has a change stream, which shows the rows that a request wrote. */
   readonly showsChanges?: boolean;
   /** A replica is ready when it gives any response, because no path that shows it is known yet. */
-  readonly takesAnyAnswer?: boolean;
+  readonly takesAnyResponse?: boolean;
   /** Shared by the environments of one run. */
   readonly template?: ClusterTemplate;
   readonly rabbitmq?: SharedRabbitmq;

@@ -18,7 +18,7 @@ export interface RunningServer {
   /** Says how the server ended, or null while it runs. Always null for a server that Idemproof did not start. */
   readonly ended: () => string | null;
   /** What faults can do to a database. Left out where they can do nothing. */
-  readonly powers?: DatabaseControls;
+  readonly controls?: DatabaseControls;
   /** Only for a server that Idemproof started. */
   readonly store?: StoreControls;
 }

@@ -50,7 +50,7 @@ test("a server whose port another one took first is started again on a port of i
     ...OPTIONS,
     start: async (free, tries) => {
       if (tries === 1) {
-        const other = createServer((_, answer) => answer.end("another"));
+        const other = createServer((_, response) => response.end("another"));
         await new Promise<void>((resolve) => other.listen(free, "127.0.0.1", resolve));
         others.push(other);
       }

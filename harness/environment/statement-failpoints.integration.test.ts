@@ -19,7 +19,7 @@ const LONG_MS = 500;
 
 let folder = "";
 let reaper: Reaper;
-let gate: StoreProxy;
+let proxy: StoreProxy;
 /** The connections of the target. */
 let pool: pg.Pool;
 let failpoints: StatementFailpoints;
@@ -29,9 +29,9 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-statement-failpoints-"));
   reaper = new Reaper();
   const url = new URL((await startPostgres(reaper, folder)).url);
-  gate = new StoreProxy();
+  proxy = new StoreProxy();
   url.port = String(
-    await gate.addListener({
+    await proxy.addListener({
       name: "postgres",
       dialect: PostgresDialect,
       upstream: { host: url.hostname, port: Number(url.port) },
@@ -40,7 +40,7 @@ beforeAll(async () => {
   pool = new pg.Pool({ connectionString: url.href });
   pool.on("error", () => undefined);
   await pool.query("create table keys (key text primary key); create table ledger (reference text)");
-  failpoints = new StatementFailpoints([gate]);
+  failpoints = new StatementFailpoints([proxy]);
   failpoints.slowDown(LONG_MS);
   const first = requestOf();
   const seen = await failpoints.statementsOf(first, () => place(first));
@@ -51,7 +51,7 @@ beforeEach(async () => {
 });
 afterAll(async () => {
   await pool.end();
-  await gate[Symbol.asyncDispose]();
+  await proxy[Symbol.asyncDispose]();
   await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });

@@ -4,7 +4,7 @@ import type { Controls, Cure, DatabaseControls, Injection, StoreControls } from 
 import type { RunningServer } from "./server.ts";
 
 export function controlsOverStores(servers: readonly RunningServer[]): Pick<Controls, "database" | "store"> {
-  const databases = servers.flatMap(({ powers }) => powers ?? []);
+  const databases = servers.flatMap(({ controls }) => controls ?? []);
   const stores = servers.flatMap(({ store }) => store ?? []);
   const [first] = databases;
   return {
@@ -47,7 +47,7 @@ async function injectAll(faults: readonly (() => Promise<Cure>)[]): Promise<Cure
 
 function combined(results: readonly Injection[]): Injection {
   return {
-    hasStruck: results.some(({ hasStruck }) => hasStruck),
+    hasFired: results.some(({ hasFired }) => hasFired),
     place: results.flatMap(({ place }) => place ?? []).join(" and "),
   };
 }

@@ -7,7 +7,7 @@ import type { Names } from "./target-command.ts";
 
 export interface ProxiedRoutes {
   /** One for each replica. Empty: the target uses no store that a store proxy can stand in front of. */
-  readonly gates: readonly StoreProxy[];
+  readonly storeProxies: readonly StoreProxy[];
   /** The names of servers by way of the store proxy, for each replica. */
   readonly routes: readonly Names[];
 }
@@ -22,7 +22,7 @@ export async function proxiedRoutes(
     Array.from({ length: replicas }, (_, replica) => proxiedRoute(databases, routes[replica] ?? {})),
   );
   return {
-    gates: proxied.flatMap(({ gate }) => gate ?? []),
+    storeProxies: proxied.flatMap(({ gate }) => gate ?? []),
     routes: proxied.map(({ names }, replica) => ({ ...routes[replica], ...names })),
   };
 }

@@ -1,6 +1,6 @@
 /**
  * The package testcontainers, where it is installed. It is an optional peer dependency: with its own dependencies it is
- * a sixth as large as everything else together, and only containers need it. This file declares the parts that the lab
+ * a sixth as large as everything else together, and only containers need it. This file declares the parts that Idemproof
  * uses, because the package may be missing when the project is built.
  */
 import { createRequire } from "node:module";
@@ -129,7 +129,7 @@ function resolved(place: string | URL): string | null {
   }
 }
 
-/** Throws when no engine answers. testcontainers tries DOCKER_HOST and the usual sockets. */
+/** Throws when no engine responds. testcontainers tries DOCKER_HOST and the usual sockets. */
 export async function engine(): Promise<Engine> {
   const { getContainerRuntimeClient } = await testcontainers();
   try {
@@ -137,7 +137,7 @@ export async function engine(): Promise<Engine> {
   } catch (error) {
     const place = process.env["DOCKER_HOST"] ?? "the usual sockets (DOCKER_HOST is not set)";
     throw new Error(
-      `found no Docker engine that answers at ${place}, expected a running one: start Docker, or set DOCKER_HOST`,
+      `found no Docker engine that responds at ${place}, expected a running one: start Docker, or set DOCKER_HOST`,
       { cause: error },
     );
   }

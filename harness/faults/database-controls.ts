@@ -3,7 +3,7 @@ import { Failure } from "../core/fail.ts";
 import type { DatabaseControls } from "../model/run/controls.ts";
 import type { Surroundings } from "../model/run/injection.ts";
 
-export function databaseControls({ powers: { database } }: Surroundings): DatabaseControls {
+export function databaseControls({ controls: { database } }: Surroundings): DatabaseControls {
   if (database === undefined) throw new Failure("usage", "the target does not use Idemproof's database (${postgres})");
   return database;
 }

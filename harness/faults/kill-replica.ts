@@ -6,7 +6,7 @@ import { type Fault, healedBy } from "../model/run/injection.ts";
 export const killReplica: Fault<StepOf<"kill-replica">> = {
   id: "kill-replica",
 
-  async inject(_step, { powers: { kill, restart }, replica }) {
+  async inject(_step, { controls: { kill, restart }, replica }) {
     if (kill === undefined || restart === undefined) {
       throw new Failure("usage", "only a target that Idemproof starts can be killed");
     }

@@ -21,12 +21,12 @@ export function networkFault<Name extends NetworkFault>(id: Name, toxic: Toxic |
 export function healedOn(link: FaultyLink, cure: Cure = async () => undefined): Injected["heal"] {
   return async () => {
     await cure();
-    return { hasStruck: link.hasCarried() };
+    return { hasFired: link.hasCarried() };
   };
 }
 
-export function faultyLink(name: LinkName, { powers, replica }: Surroundings): FaultyLink {
-  const link = powers.link?.(name, replica) ?? null;
+export function faultyLink(name: LinkName, { controls, replica }: Surroundings): FaultyLink {
+  const link = controls.link?.(name, replica) ?? null;
   if (link !== null) return link;
   throw new Failure("usage", `the ${name} link of replica ${replica} does not lead through Toxiproxy`);
 }

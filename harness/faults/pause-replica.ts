@@ -8,7 +8,7 @@ import { type Fault, healedBy } from "../model/run/injection.ts";
 export const pauseReplica: Fault<StepOf<"pause-replica">> = {
   id: "pause-replica",
 
-  async inject(_step, { powers: { pause, resume }, replica }) {
+  async inject(_step, { controls: { pause, resume }, replica }) {
     if (pause === undefined || resume === undefined) {
       throw new Failure("usage", "only a target that Idemproof starts can be paused");
     }

@@ -6,7 +6,7 @@ import type { Fault } from "../model/run/injection.ts";
 export const processor: Fault<StepOf<"processor">> = {
   id: "processor",
 
-  async inject({ operation, behaviours, call }, { powers: { instruct }, referenceOf }) {
+  async inject({ operation, behaviours, call }, { controls: { instruct }, referenceOf }) {
     if (instruct === undefined) {
       throw new Failure("usage", "the target does not use Idemproof's test processor (${processor})");
     }

@@ -7,12 +7,12 @@ import { restarting } from "./restarting.ts";
 export const redeploy: Fault<StepOf<"redeploy">> = {
   id: "redeploy",
 
-  async inject(_step, { powers, replica }) {
-    const { redeployed } = powers;
+  async inject(_step, { controls, replica }) {
+    const { redeployed } = controls;
     if (redeployed === undefined) {
       throw new Failure("usage", "the target file describes no other version (start.redeploy)");
     }
-    const { restartAs } = restarting(powers);
+    const { restartAs } = restarting(controls);
     await restartAs(replica, redeployed);
     return { isOver: true, heal: healedBy(() => restartAs(replica)) };
   },

@@ -15,10 +15,10 @@ const NOT_SEEN =
 export const skewedClock: Fault<StepOf<"skewed-clock">> = {
   id: "skewed-clock",
 
-  async inject(_step, { powers, replica }) {
-    const { skewedClock: clock } = powers;
+  async inject(_step, { controls, replica }) {
+    const { skewedClock: clock } = controls;
     if (clock === undefined) throw new Failure("usage", "this machine has no libfaketime");
-    const { restartAs } = restarting(powers);
+    const { restartAs } = restarting(controls);
     await restartAs(replica, clock.env);
     const isWrong = await clock.isWrong(replica);
     if (isWrong !== true) {

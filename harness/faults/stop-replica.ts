@@ -6,8 +6,8 @@ import { restarting } from "./restarting.ts";
 export const stopReplica: Fault<StepOf<"stop-replica">> = {
   id: "stop-replica",
 
-  async inject(_step, { powers, replica }) {
-    const { stop, restartAs } = restarting(powers);
+  async inject(_step, { controls, replica }) {
+    const { stop, restartAs } = restarting(controls);
     await stop(replica);
     return { heal: healedBy(() => restartAs(replica)) };
   },

@@ -6,7 +6,7 @@ import type { Fault } from "../model/run/injection.ts";
 export const storeEvicts: Fault<StepOf<"store-evicts">> = {
   id: "store-evicts",
 
-  async inject(_step, { powers: { store } }) {
+  async inject(_step, { controls: { store } }) {
     if (store?.evict === undefined) throw new Failure("usage", "only a Redis that Idemproof started can evict keys");
     const outcome = await store.evict();
     return { heal: async () => outcome };

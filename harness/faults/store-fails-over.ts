@@ -6,7 +6,7 @@ import { type Fault, healedBy } from "../model/run/injection.ts";
 export const storeFailsOver: Fault<StepOf<"store-fails-over">> = {
   id: "store-fails-over",
 
-  async inject(_step, { powers: { store } }) {
+  async inject(_step, { controls: { store } }) {
     if (store?.fallBehind === undefined)
       throw new Failure("usage", "only a Redis that Idemproof started can fail over");
     return { heal: healedBy(await store.fallBehind()) };

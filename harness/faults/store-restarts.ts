@@ -6,7 +6,7 @@ import { type Fault, healedBy } from "../model/run/injection.ts";
 export const storeRestarts: Fault<StepOf<"store-restarts">> = {
   id: "store-restarts",
 
-  async inject(_step, { powers: { store } }) {
+  async inject(_step, { controls: { store } }) {
     if (store?.restart === undefined) throw new Failure("usage", "only a store that Idemproof started can restart");
     await store.restart();
     return { heal: healedBy() };

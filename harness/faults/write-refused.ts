@@ -14,13 +14,13 @@ export const writeRefused: Fault<StepOf<"write-refused">> = {
   id: "write-refused",
 
   async prepare(_step, surroundings) {
-    if (surroundings.powers.sqlite !== undefined) return async () => undefined;
+    if (surroundings.controls.sqlite !== undefined) return async () => undefined;
     return databaseControls(surroundings).readyToFail(DISK_FULL, surroundings.ownWrites);
   },
 
   async inject({ moment, at }, surroundings) {
     // Several of these faults share one preparation, each for its own request.
     const own = at === undefined ? surroundings.ownWrites : undefined;
-    return { heal: await (surroundings.powers.sqlite ?? databaseControls(surroundings)).failOnce(moment, own) };
+    return { heal: await (surroundings.controls.sqlite ?? databaseControls(surroundings)).failOnce(moment, own) };
   },
 };

@@ -9,7 +9,7 @@ import { excerpt, withoutIds } from "../model/target/operation.ts";
 import { namesTheKey, saysInProgress } from "../model/target/retry-signal.ts";
 import { falseRefusals } from "./evidence/false-refusals.ts";
 import { refusalOf, validOperations } from "./evidence/final-refusal.ts";
-import { type Answered, hasResponse, isMarkedReplay, isSuccess } from "./evidence/responses.ts";
+import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "./evidence/responses.ts";
 
 /** The refusals that new operations got in a run, each without what differs from request to request. */
 export type Exhaustion = ReadonlySet<string>;
@@ -29,17 +29,17 @@ function meetsFault({ faults, otherFaults }: History, { invokedAt, completedAt }
   return [...faults, ...otherFaults].some(({ from, until }) => from <= completedAt && until >= invokedAt);
 }
 
-function mayBeAboutKey({ contract }: History, first: Answered): boolean {
+function mayBeAboutKey({ contract }: History, first: RecordedResponse): boolean {
   const { attempt, outcome } = first;
   if (!RANDOM_KEY.test(attempt.key ?? "") || isMarkedReplay(contract, first) === true) return true;
   return namesTheKey(outcome) || saysInProgress(outcome);
 }
 
-function signatureOf({ attempt, outcome }: Answered): string {
+function signatureOf({ attempt, outcome }: RecordedResponse): string {
   return `${outcome.status} ${excerpt(withoutIds(outcome.body.text.replaceAll(attempt.reference, "#")))}`;
 }
 
-export function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is Answered {
+export function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is RecordedResponse {
   return exhaustion.size > 0 && hasResponse(recorded) && exhaustion.has(signatureOf(recorded));
 }
 
@@ -66,6 +66,6 @@ export function exhaustionReasons(history: History, exhaustion: Exhaustion): rea
   return refusal === undefined ? [] : [reasonOf(refusal)];
 }
 
-function reasonOf(refusal: Answered): string {
+function reasonOf(refusal: RecordedResponse): string {
   return `the target refuses new valid requests too (${signatureOf(refusal)}). If a quota, a stock, or a balance is used up, start the target with a larger one`;
 }

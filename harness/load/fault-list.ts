@@ -35,14 +35,14 @@ const HAPPENS: Readonly<Record<keyof typeof LINKS, string>> = {
 };
 
 /** The ways to inject a fault at one replica. Empty: this target does not allow it. */
-export function waysOf(id: FaultId, { powers, links }: RunningTarget, replica: number): readonly LoadFault[] {
+export function waysOf(id: FaultId, { controls, links }: RunningTarget, replica: number): readonly LoadFault[] {
   switch (id) {
     case "kill-replica":
-      return powers.kill ? [{ step: { fault: id, replica }, label: `replica ${replica} is killed` }] : [];
+      return controls.kill ? [{ step: { fault: id, replica }, label: `replica ${replica} is killed` }] : [];
     case "pause-replica":
-      return powers.pause ? [{ step: { fault: id, replica }, label: `replica ${replica} is paused` }] : [];
+      return controls.pause ? [{ step: { fault: id, replica }, label: `replica ${replica} is paused` }] : [];
     case "sessions-ended":
-      return powers.database ? [{ step: { fault: id }, label: "the database ends all sessions" }] : [];
+      return controls.database ? [{ step: { fault: id }, label: "the database ends all sessions" }] : [];
     default:
       return LINKS[id]
         .filter((link) => links[link] === "there")

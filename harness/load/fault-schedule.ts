@@ -97,7 +97,7 @@ async function injectOne(
     replica: step.replica ?? null,
     ...("link" in step && { link: step.link }),
   } as const;
-  const { heal } = await inject(step, { powers: running.powers, replica: step.replica ?? 0, referenceOf: String });
+  const { heal } = await inject(step, { controls: running.controls, replica: step.replica ?? 0, referenceOf: String });
   let until = now();
   try {
     windows.recordFault({ ...facts, at: until, from, state: "injected" });
@@ -108,8 +108,8 @@ async function injectOne(
     await heal();
     throw error;
   }
-  const { hasStruck } = await heal();
+  const { hasFired } = await heal();
   windows.recordFault({ ...facts, at: now(), state: "healed" });
   const [atMs = 0, untilMs = 0] = [from, until].map((time) => Math.round((time - meter.began) / 1000));
-  return hasStruck ? { id: step.fault, label, atMs, untilMs, recovery: "unknown", recoveryMs: null } : null;
+  return hasFired ? { id: step.fault, label, atMs, untilMs, recovery: "unknown", recoveryMs: null } : null;
 }

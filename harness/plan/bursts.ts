@@ -4,8 +4,8 @@ import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
 
 /** The barriers take turns, so that a few rounds use each of them. */
-export function barrierOf({ gates }: PlanContext, round: number): Barrier {
-  return gates[round % gates.length] ?? gates[0];
+export function barrierOf({ barriers }: PlanContext, round: number): Barrier {
+  return barriers[round % barriers.length] ?? barriers[0];
 }
 
 /**

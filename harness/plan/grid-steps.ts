@@ -97,7 +97,7 @@ function firedOn(replica: number, injections: readonly Injection[]): readonly At
     ...attempt,
     replica,
     abortAfterMs: CLIENT_TIMEOUT_MS,
-    patientUntilStruck: true,
+    waitsUntilFired: true,
   }));
 }
 

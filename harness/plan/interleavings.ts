@@ -6,8 +6,8 @@ import { hasLongLease } from "../model/run/retry-policy.ts";
 import type {
   AttemptPlan,
   Endpoint,
+  InterleavingPair,
   Need,
-  OrderCase,
   Plan,
   PlanContext,
   Scenario,
@@ -49,7 +49,7 @@ export function interleavingsOf({
   return {
     ...facts,
     faulty: true,
-    usesGate: true,
+    usesStoreProxy: true,
     needs: [STORE_PROXY, ...needs],
     plan(context): Plan {
       const limits = limitsOf(context);
@@ -62,7 +62,11 @@ export function interleavingsOf({
       const { only } = limits;
       const cases = endpoints.flatMap((endpoint) =>
         starts.map(
-          (start): OrderCase => ({ start, isSymmetric, pair: pair(endpoint, `${endpoint.name}-${start}`, context) }),
+          (start): InterleavingPair => ({
+            start,
+            isSymmetric,
+            pair: pair(endpoint, `${endpoint.name}-${start}`, context),
+          }),
         ),
       );
       const hasFloor = isSymmetric && limits.floorMs !== undefined;

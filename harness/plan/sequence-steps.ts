@@ -56,7 +56,7 @@ function stepsOf(lane: Lane, step: SequenceStep, rest: readonly Step[]): readonl
       return [send(attemptOf(lane, step.request)), ...rest];
     case "send-at-once": {
       const attempts = step.requests.map((request) => attemptOf(lane, request));
-      return [{ do: "burst", attempts, gate: lane.context.gates[0], mayMiss: true }, ...rest];
+      return [{ do: "burst", attempts, gate: lane.context.barriers[0], mayMiss: true }, ...rest];
     }
     case "end-lease":
       return [wait(lane.sequence.leaseMs + AFTER_LEASE_MS), ...rest];
@@ -110,7 +110,7 @@ function placedSteps(
 ): Step[] {
   const attempt = attemptOf(lane, request);
   const at = { operation: attempt.operation, keyOwner: keyOwnerOf(lane, request), phase, pass: 1 };
-  const aborted = send({ ...attempt, abortAfterMs: 1, patientUntilStruck: true });
+  const aborted = send({ ...attempt, abortAfterMs: 1, waitsUntilFired: true });
   const { leaseMs } = lane.sequence;
   const slowMs = Math.min(SLOW_MS, leaseMs / 2);
   switch (kind) {

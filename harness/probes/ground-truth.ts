@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
 import type { Account } from "../model/run/account.ts";
-import type { Effect, GroundTruthReader, KeyRecord } from "../model/run/event.ts";
+import type { Effect, GroundTruthReading, KeyRecord } from "../model/run/event.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { readCommand } from "./command.ts";
@@ -84,7 +84,7 @@ export class GroundTruthProbe {
   }
 
   /** Reads the ground truth once. A failed reading is evidence too, so this rejects only when aborted. */
-  async read(withinMs = READ_MS): Promise<GroundTruthReader> {
+  async read(withinMs = READ_MS): Promise<GroundTruthReading> {
     const { signal, secrets } = this.#options;
     const timeoutMs = Math.max(1, Math.round(Math.min(withinMs, READ_MS)));
     try {
@@ -100,7 +100,7 @@ export class GroundTruthProbe {
    * Reads until two readings agree. `quiet` is false when none did within `withinMs`, or when the ground truth cannot
    * be read. Rejects when aborted.
    */
-  async readWhenQuiet(withinMs: number): Promise<GroundTruthReader> {
+  async readWhenQuiet(withinMs: number): Promise<GroundTruthReading> {
     const end = performance.now() + withinMs;
     let before = await this.read(withinMs);
     let failingSince = performance.now();
@@ -117,7 +117,7 @@ export class GroundTruthProbe {
   }
 
   /** The last reading of a run. Waits until the ground truth is quiet and has the acknowledged effects. */
-  async readAtTheEnd(withinMs: number): Promise<GroundTruthReader> {
+  async readAtTheEnd(withinMs: number): Promise<GroundTruthReading> {
     const end = performance.now() + EFFECT_WITHIN_MS;
     let last = await this.readWhenQuiet(withinMs);
     while (last.quiet && (this.#isLate || this.#lacks(last, this.#acknowledged)) && performance.now() < end) {
@@ -136,13 +136,13 @@ export class GroundTruthProbe {
     return stored.find((key) => key.length >= PART_MIN && key.length < sent.length && sent.includes(key)) ?? null;
   }
 
-  #lacks({ effects }: GroundTruthReader, references: ReadonlySet<string>): boolean {
+  #lacks({ effects }: GroundTruthReading, references: ReadonlySet<string>): boolean {
     if (effects === null || references.size === 0) return false;
     const there = new Set(effects.map(({ operation }) => operation));
     return [...references].some((reference) => !there.has(reference));
   }
 
-  async #own(timeoutMs: number): Promise<Pick<GroundTruthReader, ProbeName>> {
+  async #own(timeoutMs: number): Promise<Pick<GroundTruthReading, ProbeName>> {
     const { file, isOurs, isOurKey, secrets, ofOperations = (_, rows) => rows } = this.#options;
     const readings = await this.#readings(timeoutMs);
     const rowsOf = (name: ProbeName): readonly Row[] | null => {
@@ -237,8 +237,8 @@ function named<Value>(name: ProbeName, value: Promise<Value>): Promise<Value> {
  * A query without `order by` may return the same rows in another order. Completed records do not count, because the
  * target removes them when their retention ends.
  */
-function isEqual(one: GroundTruthReader, other: GroundTruthReader, completed: readonly string[]): boolean {
-  const unfinished = ({ records }: GroundTruthReader): readonly KeyRecord[] | null =>
+function isEqual(one: GroundTruthReading, other: GroundTruthReading, completed: readonly string[]): boolean {
+  const unfinished = ({ records }: GroundTruthReading): readonly KeyRecord[] | null =>
     records?.filter(({ state }) => !completed.includes(state)) ?? null;
   const sorted = (rows: readonly unknown[] | null): readonly string[] =>
     (rows ?? []).map((row) => JSON.stringify(row)).sort();

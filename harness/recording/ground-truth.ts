@@ -1,7 +1,7 @@
 /** What the last reading of an environment's ground truth showed, by marker and by key, or why it showed nothing. */
 
 import type { Account, Call, Charge } from "../model/run/account.ts";
-import type { Effect, GroundTruthReader, KeyRecord, RunFacts } from "../model/run/event.ts";
+import type { Effect, GroundTruthReading, KeyRecord, RunFacts } from "../model/run/event.ts";
 import type { Downstream, GroundTruth, History } from "../model/run/history.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -9,7 +9,7 @@ import { withOutbound } from "./outbound-truth.ts";
 
 export interface LastReading {
   readonly at: Micros;
-  readonly books: GroundTruthReader;
+  readonly books: GroundTruthReading;
 }
 
 export type Truths = Pick<
@@ -44,7 +44,7 @@ export function truthsIn(run: RunFacts, last: LastReading | null, outbound: Outb
 
 function groundTruth<Value>(
   hasGroundTruth: boolean,
-  final: GroundTruthReader | null,
+  final: GroundTruthReading | null,
   what: string,
   value: Value | null | undefined,
 ): GroundTruth<Value> {

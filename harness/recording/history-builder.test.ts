@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../dev/testing/history-builder.ts";
-import type { Event, GroundTruthReader } from "../model/run/event.ts";
+import type { Event, GroundTruthReading } from "../model/run/event.ts";
 import type { History } from "../model/run/history.ts";
 import type { Attempt } from "../model/target/operation.ts";
 import { historyOf } from "./history-builder.ts";
@@ -16,7 +16,7 @@ function withEvents(sketch: HistorySketch, ...others: readonly Event[]): readonl
   return events;
 }
 
-function finalGroundTruth(books: Partial<GroundTruthReader>): Event {
+function finalGroundTruth(books: Partial<GroundTruthReading>): Event {
   const plain = { effects: [], records: [], quiet: true, failure: null };
   return { type: "observed", at: 900_000, scenario: null, books: { ...plain, ...books } };
 }
@@ -170,7 +170,7 @@ describe("placed faults", () => {
       { ...armed, ...place, replica: 1, at: 9_000, state: "healed" },
     );
     expect(faults).toEqual([
-      { id: "f1", fault: "hang", replica: 1, link: null, ...place, from: 4_000, struckAt: 5_000, until: 9_000 },
+      { id: "f1", fault: "hang", replica: 1, link: null, ...place, from: 4_000, firedAt: 5_000, until: 9_000 },
     ]);
     expect(missedFaults).toEqual([]);
   });

@@ -1,6 +1,6 @@
 /** One scenario while its events are read, and the history that is made of them. */
 
-import type { Event, GroundTruthReader, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
+import type { Event, GroundTruthReading, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
 import type { Explored, History, InterleavingStep, RunInterleaving, ScenarioFacts } from "../model/run/history.ts";
 import type { RecoveryCheck } from "../model/run/recovery.ts";
 import type { Job } from "../model/target/job.ts";
@@ -18,7 +18,7 @@ export class ScenarioDraft {
   readonly recoveries: RecoveryCheck[] = [];
   readonly #orders: RunInterleaving[] = [];
   readonly #explored: Explored[] = [];
-  readonly #observations: { readonly from: Micros; readonly at: Micros; readonly books: GroundTruthReader }[] = [];
+  readonly #observations: { readonly from: Micros; readonly at: Micros; readonly books: GroundTruthReading }[] = [];
 
   constructor(id: string, attempts: ScenarioAttempts) {
     this.#attempts = attempts;

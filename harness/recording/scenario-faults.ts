@@ -74,8 +74,8 @@ export class ScenarioFaults {
 }
 
 function windowOf(id: string, event: FaultEvent): FaultWindow {
-  const { fault, replica, link = null, operation = null, phase = null, at: struckAt, from = struckAt } = event;
-  const window = { id, fault, replica, link, operation, phase, from, struckAt, until: Infinity };
+  const { fault, replica, link = null, operation = null, phase = null, at: firedAt, from = firedAt } = event;
+  const window = { id, fault, replica, link, operation, phase, from, firedAt, until: Infinity };
   return event.isLastTried ? { ...window, isLastTried: true } : window;
 }
 

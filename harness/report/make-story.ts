@@ -107,6 +107,6 @@ function requestOf(recorded: Recorded, { run }: History): StoryRequest {
   };
 }
 
-function faultOf({ fault, replica, link, phase, struckAt: from, until, struck }: FaultWindow): StoryFault {
+function faultOf({ fault, replica, link, phase, firedAt: from, until, struck }: FaultWindow): StoryFault {
   return { fault, replica, link, phase, from, until: Number.isFinite(until) ? until : null, struck: struck ?? null };
 }

@@ -151,7 +151,7 @@ export class AttemptBuilder {
       attempt,
       request,
       abortAfterMs: plan.abortAfterMs ?? null,
-      waitsUntilFired: plan.patientUntilStruck ?? false,
+      waitsUntilFired: plan.waitsUntilFired ?? false,
       isMessage,
       isThroughLink: plan.throughLink ?? false,
       token: this.#stage.sessions.tokenFor(plan.caller, plan.credential),

@@ -24,15 +24,15 @@ export class Budget {
 
   /** A scenario that is stopped still restarts the replica that it has killed. So the budget reserves that time. */
   timingRestarts(stage: Stage): Stage {
-    const { powers } = stage.running;
-    const { restart } = powers;
+    const { controls } = stage.running;
+    const { restart } = controls;
     if (restart === undefined || this.#endsAt === Infinity) return stage;
     const timed: typeof restart = async (...given) => {
       const from = performance.now();
       await restart(...given);
       this.#restartMs = performance.now() - from;
     };
-    return { ...stage, running: { ...stage.running, powers: { ...powers, restart: timed } } };
+    return { ...stage, running: { ...stage.running, controls: { ...controls, restart: timed } } };
   }
 
   #look(): void {

@@ -21,7 +21,7 @@ export const RENEWALS_MAX = 4;
 interface SessionOptions extends AskOptions {
   readonly target: Target;
   /** Set if the target's statements pass through store proxies. */
-  readonly running?: Pick<RunningTarget, "gates" | "urls" | "dependencies">;
+  readonly running?: Pick<RunningTarget, "storeProxies" | "urls" | "dependencies">;
 }
 
 export class CallerSessions {
@@ -51,9 +51,9 @@ export class CallerSessions {
     if (callers.every(([, { login, setup }]) => login === undefined && setup === undefined)) return;
     // The statements of a login belong to no operation. Those of `setup` may be the key layer's, which store proxies
     // must hold.
-    for (const proxy of running?.gates ?? []) proxy.learnBackground();
+    for (const proxy of running?.storeProxies ?? []) proxy.learnBackground();
     for (const [caller, { login }] of callers) if (login !== undefined) await this.#logIn(caller, login);
-    for (const proxy of running?.gates ?? []) proxy.stopLearning();
+    for (const proxy of running?.storeProxies ?? []) proxy.stopLearning();
     for (const [caller, { setup = {} }] of callers) {
       this.#values.set(caller, await this.setUp(caller, setup, { place: `callers.${caller}.setup` }));
     }
@@ -76,9 +76,9 @@ export class CallerSessions {
     });
     this.#logins.set(caller, own);
     await own.open();
-    const { gates = [], urls = [] } = this.#options.running ?? {};
+    const { storeProxies = [], urls = [] } = this.#options.running ?? {};
     // Each store proxy learns from its own replica.
-    for (const url of urls.slice(1, gates.length)) await own.renew(url);
+    for (const url of urls.slice(1, storeProxies.length)) await own.renew(url);
   }
 
   /** What the logins leave untested. */

@@ -9,10 +9,13 @@ const COUNT_EVERY_MS = 10;
  * Call it before the injection. The returned function ends the count and gives, for each replica, the most connections that
  * it had open. `only`: the fault reaches this replica alone.
  */
-export function countConnections({ urls, gates, databases }: RunningTarget, only: number | null): () => number[] {
+export function countConnections(
+  { urls, storeProxies, databases }: RunningTarget,
+  only: number | null,
+): () => number[] {
   const openAt = (replica: number): number => {
     if (only !== null && replica !== only) return 0;
-    const proxy = gates[replica];
+    const proxy = storeProxies[replica];
     return proxy?.storeCount === Object.keys(databases).length ? [...proxy.sessions].length : UNCOUNTED_CONNECTIONS;
   };
   let peaks = urls.map((_, replica) => openAt(replica));

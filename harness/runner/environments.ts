@@ -71,8 +71,8 @@ export async function openEnvironments(
   };
   const apart = scenarios.filter(({ faulty }) => faulty);
   const usesLinks = apart.some((scenario) => scenario.usesLinks);
-  const isAtBarrier = Object.values(target.file.operations).some(needsStatements);
-  const usesStoreProxy = isAtBarrier || apart.some((scenario) => scenario.usesGate);
+  const needsProxy = Object.values(target.file.operations).some(needsStatements);
+  const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
   const opening: Promise<readonly [StageName, Environment]>[] = [];
   for (const stage of stageNames(target, scenarios, size)) {
     // What is to run once before the replicas may not run twice at once.
@@ -85,7 +85,7 @@ export async function openEnvironments(
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
       // The store proxy slows the fault-free environment, so it is there only if needed.
-      usesGate: stage === "calm" ? isAtBarrier : usesStoreProxy,
+      usesStoreProxy: stage === "calm" ? needsProxy : usesStoreProxy,
     });
     opening.push(orFail(environment).then((opened) => [stage, opened]));
   }

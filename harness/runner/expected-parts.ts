@@ -34,7 +34,7 @@ export function expectedParts(file: TargetFile): EnvironmentParts {
     urls,
     http2Urls: file.http2 === undefined ? [] : urls,
     databases,
-    gates: stores.length === 0 ? [] : urls,
+    storeProxies: stores.length === 0 ? [] : urls,
     failpoints: names.has("failpoints") ? {} : null,
     statements: stores.length === 0 ? null : USUAL_STATEMENTS,
     links: {
@@ -43,7 +43,7 @@ export function expectedParts(file: TargetFile): EnvironmentParts {
       processor: names.has("processor") ? "there" : "absent",
     },
     ...(hasDependencies(file) && { dependencies: { plans: { of: () => usualCallPlan(file) } } }),
-    powers: expectedControls(file, stores),
+    controls: expectedControls(file, stores),
   };
 }
 

@@ -70,14 +70,14 @@ export class FaultyQueue {
  * requests that no earlier fault affects. Among the long ones, those with links come first, because only one
  * environment can run them.
  */
-export function rankOf({ usesGate, isLong, usesLinks, exercises }: Scenario): number {
-  if (usesGate) return 0;
+export function rankOf({ usesStoreProxy, isLong, usesLinks, exercises }: Scenario): number {
+  if (usesStoreProxy) return 0;
   if (!isLong || exercises.includes("unrelated-keys-are-unaffected")) return 1;
   return usesLinks ? 2 : 3;
 }
 
 /** The rank under a budget: the interleavings, the core's checks for double effects, and then the rest by harm. */
 export function urgencyOf(scenario: Scenario, isCore: boolean): number {
-  if (scenario.usesGate) return 0;
+  if (scenario.usesStoreProxy) return 0;
   return 1 + 2 * harmRankOf(scenario) + (isCore ? 0 : 1);
 }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { namesOfKey } from "../environment/key-names.ts";
 import { FLOOR_SWITCHES, type InterleavingLimits, type Side } from "../model/run/interleaving.ts";
 import { assumedLeaseMs, isToldToWait } from "../model/run/retry-policy.ts";
-import type { AttemptPlan, OrderCase } from "../model/run/scenario.ts";
+import type { AttemptPlan, InterleavingPair } from "../model/run/scenario.ts";
 import { type Interleaving, InterleavingSearch, levelOf } from "../store-proxy/interleaving-search.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import { InterleavingCoverage } from "./interleaving-coverage.ts";
@@ -28,7 +28,7 @@ export class InterleavingCase {
   readonly coverage: InterleavingCoverage;
   /** Null: it starts without a lost request. */
   readonly lost: LostRequests | null;
-  readonly #case: OrderCase;
+  readonly #case: InterleavingPair;
   readonly #limits: InterleavingLimits;
   readonly #tools: CaseTools;
   readonly #search: InterleavingSearch;
@@ -38,7 +38,7 @@ export class InterleavingCase {
   /** Requests that got a server error, or no response. */
   readonly #failed = new WeakSet<BuiltAttempt>();
 
-  constructor(given: OrderCase, limits: InterleavingLimits, tools: CaseTools) {
+  constructor(given: InterleavingPair, limits: InterleavingLimits, tools: CaseTools) {
     this.#case = given;
     this.#limits = limits;
     this.#tools = tools;
@@ -172,14 +172,18 @@ export class InterleavingCase {
     const { stage, recordFault } = this.#tools;
     const reached = pair.filter((built, side) => {
       const own = steps.filter((step) => step.side === side);
-      return !isHeldToEnd || stage.running.gates[side]?.hasLostSession || hasMetTimeLimit(own, this.#failed.has(built));
+      return (
+        !isHeldToEnd ||
+        stage.running.storeProxies[side]?.hasLostSession ||
+        hasMetTimeLimit(own, this.#failed.has(built))
+      );
     });
     for (const built of reached) recordFault("held-statement", built, from);
     if (reached.some((built) => this.#failed.has(built))) this.coverage.excused += 1;
   }
 
   #request(built: BuiltAttempt, side: Side): Request {
-    const gate = this.#tools.stage.running.gates[side];
+    const gate = this.#tools.stage.running.storeProxies[side];
     if (gate === undefined) throw new Error("an interleaving needs two replicas with a store proxy each");
     const { key } = built.attempt;
     const send = async (): Promise<void> => {

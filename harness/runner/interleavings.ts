@@ -30,8 +30,8 @@ export async function runInterleavings(
   await using waits = await running.lockWaits(signal);
   // Without a catalogue no interleavings are merged, which costs time and hides nothing.
   const catalogues = await waits.catalogues().catch(() => null);
-  const habits = knownHabits.get(running.gates) ?? new RequestHabits();
-  knownHabits.set(running.gates, habits);
+  const habits = knownHabits.get(running.storeProxies) ?? new RequestHabits();
+  knownHabits.set(running.storeProxies, habits);
   const catalogueOf = (database: string) =>
     catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
   const tools: CaseTools = { ...given, habits, catalogueOf, blockersOf: oneAtATime(waits.blockersOf) };

@@ -4,7 +4,7 @@
  */
 import { Failure } from "../core/fail.ts";
 import { grouped } from "../core/grouped.ts";
-import type { Effect, GroundTruthReader } from "../model/run/event.ts";
+import type { Effect, GroundTruthReading } from "../model/run/event.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
 import { type Setup, valueNamesOf } from "../model/target/setup.ts";
 import { EFFECT_WITHIN_MS, type GroundTruthProbe } from "../probes/ground-truth.ts";
@@ -54,7 +54,7 @@ async function learn(stage: Stage, endpoint: string, steps: Setup): Promise<Rule
   if (before.failure !== null || (await failureOfJob(stage, built.attempt, outcome)) !== null) return null;
   const { reference } = built.attempt;
   const names: Names = [[null, reference], ...Object.entries(stage.setups.valuesOf(reference) ?? {})];
-  const isShown = (after: GroundTruthReader): boolean =>
+  const isShown = (after: GroundTruthReading): boolean =>
     ROW_SOURCES.every((source) => file[source] === undefined || ruleOf(source, names, before, after) !== undefined);
   const after = await readUntil(probe, isShown);
   if (after.failure !== null) return null;
@@ -95,8 +95,8 @@ type Names = readonly (readonly [step: string | null, value: string | number])[]
 function ruleOf(
   source: RowSource,
   names: Names,
-  before: GroundTruthReader,
-  after: GroundTruthReader,
+  before: GroundTruthReading,
+  after: GroundTruthReading,
 ): RowRule | undefined {
   const [old, now] = [before, after].map((groundTruth) =>
     grouped(groundTruth[source] ?? [], ({ operation }) => operation),
@@ -114,15 +114,15 @@ function hasChanged(source: RowSource, before: readonly Effect[], after: readonl
 
 async function readUntil(
   probe: GroundTruthProbe,
-  isShown: (groundTruth: GroundTruthReader) => boolean,
-): Promise<GroundTruthReader> {
+  isShown: (groundTruth: GroundTruthReading) => boolean,
+): Promise<GroundTruthReading> {
   const end = performance.now() + EFFECT_WITHIN_MS;
   let groundTruth = await probe.read();
   while (!isShown(groundTruth) && performance.now() < end) groundTruth = await probe.readWhenQuiet(QUIET_WITHIN_MS);
   return groundTruth;
 }
 
-function noEffect(target: string, endpoint: string, names: Names, before: GroundTruthReader): Failure {
+function noEffect(target: string, endpoint: string, names: Names, before: GroundTruthReading): Failure {
   const all = names.map(([step]) => `\${${step ?? "operation"}}`).join(" or ");
   const advice = before.effects?.some(({ operation }) => names.some(([, value]) => `${value}` === operation))
     ? "It has such a row after `setup` alone. Add a condition that only the operation makes true, such as where status = 'captured'"

@@ -8,7 +8,7 @@ import type { Stage } from "./stage.ts";
 /** `name`: unique in the run. */
 export async function learnSqliteWrites(stage: Stage, name: string, steps: readonly Step[]): Promise<void> {
   const [fired] = attemptsIn(steps);
-  const { sqlite } = stage.running.powers;
+  const { sqlite } = stage.running.controls;
   if (sqlite === undefined || fired === undefined) return;
   const builder = new AttemptBuilder(stage, `sqlite-writes-${name}`);
   const plans = [1, 2].map((number) => ({ ...fired, operation: `plain-${number}` }));

@@ -124,7 +124,7 @@ class Lesson {
 
   async learnUses(): Promise<void> {
     const sightings = await this.#twoUses();
-    const ofTimers = this.#stage.running.gates.flatMap(({ backgroundWrites }) => [...backgroundWrites]);
+    const ofTimers = this.#stage.running.storeProxies.flatMap(({ backgroundWrites }) => [...backgroundWrites]);
     this.#statements.habits.set(this.#endpoint, habitsOf(sightings, ofTimers));
     this.#firstUse = recurringOf(sightings);
     const replay = sightings.replay.filter(isOwn);

@@ -102,7 +102,8 @@ export class LockWatch {
   }
 
   #holdersIn(database: string, waits: readonly LockWait[]): readonly Holder[] {
-    const replicaOf = (pid: number) => sessionsOf(this.#stage.running.gates, database, [pid])[0]?.replica ?? null;
+    const replicaOf = (pid: number) =>
+      sessionsOf(this.#stage.running.storeProxies, database, [pid])[0]?.replica ?? null;
     return [...new Map(waits.map(({ blocker, idleMark }) => [blocker, idleMark]))].map(([session, idleMark]) => {
       const holder = session === UNNAMED_SESSION ? `a ${database} session` : `${database} session ${session}`;
       const behind = waits.filter(({ blocker }) => blocker === session);

@@ -88,7 +88,7 @@ export class PlacedFault {
   }
 
   /** The fault is active, or about to be. */
-  get hasStruck(): boolean {
+  get hasFired(): boolean {
     return this.#injected !== null;
   }
 
@@ -114,7 +114,7 @@ export class PlacedFault {
   }
 
   async #heal(outcomes: readonly Outcome[]): Promise<boolean> {
-    if (!this.#options.mayMiss || this.hasStruck) await this.untilFired();
+    if (!this.#options.mayMiss || this.hasFired) await this.untilFired();
     this.#disarm();
     try {
       if (this.#injected !== null) return await this.#cure(await this.#injected, outcomes);
@@ -139,7 +139,7 @@ export class PlacedFault {
     const connections = this.#endWatch() ?? this.#cutByProxy();
     if (connections) this.#options.onCut(connections);
     this.#record("healed", { ...(struck !== undefined && { struck }), ...(connections && { connections }) });
-    const hasFired = injection.hasStruck && this.#isFelt(outcomes);
+    const hasFired = injection.hasFired && this.#isFelt(outcomes);
     if (!hasFired && !this.#options.mayMiss) this.#record("missed");
     return hasFired;
   }
@@ -203,7 +203,7 @@ export class PlacedFault {
   #surroundings(): Surroundings {
     const { stage, namesOf } = this.#options;
     return {
-      powers: stage.running.powers,
+      controls: stage.running.controls,
       ownWrites: this.#options.ownWrites,
       replica: this.#replica ?? 0,
       referenceOf: (operation) => namesOf(operation).reference,

@@ -1,7 +1,7 @@
 /** What one plain request adds to the totals: the baseline for operations that are delivered often. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../core/fail.ts";
-import type { GroundTruthReader, PlainTotals } from "../model/run/event.ts";
+import type { GroundTruthReading, PlainTotals } from "../model/run/event.ts";
 import { type Attempt, requestWithoutNames } from "../model/target/operation.ts";
 import { EFFECT_WITHIN_MS } from "../probes/ground-truth.ts";
 import type { Stage } from "./stage.ts";
@@ -49,7 +49,7 @@ async function untilKnown(stage: Stage, attempts: readonly Attempt[]): Promise<v
   }
 }
 
-function columnsOf({ totals }: GroundTruthReader, { reference }: Attempt): PlainTotals["columns"] | null {
+function columnsOf({ totals }: GroundTruthReading, { reference }: Attempt): PlainTotals["columns"] | null {
   return totals?.find(({ operation }) => operation === reference)?.columns ?? null;
 }
 

@@ -34,8 +34,9 @@ export interface RunSize extends LoadLimits {
 }
 
 /** What plans ask of a running target. A dry run describes these parts without starting them. */
-export interface EnvironmentParts extends Pick<RunningTarget, "urls" | "http2Urls" | "powers" | "links" | "databases"> {
-  readonly gates: { readonly length: number };
+export interface EnvironmentParts
+  extends Pick<RunningTarget, "urls" | "http2Urls" | "controls" | "links" | "databases"> {
+  readonly storeProxies: { readonly length: number };
   readonly failpoints: object | null;
   readonly dependencies?: { readonly plans: Pick<CallPlans, "of"> };
   readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail" | "habits"> | null;
@@ -51,8 +52,8 @@ export function planContextOf(
   scenario: Scenario,
 ): PlanContext {
   const { file, contract } = target;
-  const gates: [Barrier, ...Barrier[]] = ["last-body-byte", "last-header-byte"];
-  if (running.http2Urls.length > 0) gates.push("http2");
+  const barriers: [Barrier, ...Barrier[]] = ["last-body-byte", "last-header-byte"];
+  if (running.http2Urls.length > 0) barriers.push("http2");
   return {
     random: randomOf(size.seed).fork(scenario.id),
     rounds: size.rounds,
@@ -64,19 +65,19 @@ export function planContextOf(
     inFlightMax: size.inFlightMax,
     share: size.share,
     crowdMax: size.crowdMax,
-    gates,
+    barriers,
     replicas: running.urls.length,
-    canPause: running.powers.pause !== undefined,
-    canKill: running.powers.kill !== undefined,
-    canSkewClock: running.powers.skewedClock !== undefined,
-    canRedeploy: running.powers.redeployed !== undefined,
-    hasDatabase: running.powers.database !== undefined,
-    hasSqlite: running.powers.sqlite !== undefined,
-    canCrashDatabase: running.powers.database?.crash !== undefined,
-    canRestartStore: running.powers.store !== undefined,
-    canEvict: running.powers.store?.evict !== undefined,
-    canFailOver: running.powers.store?.fallBehind !== undefined,
-    hasProcessor: running.powers.instruct !== undefined,
+    canPause: running.controls.pause !== undefined,
+    canKill: running.controls.kill !== undefined,
+    canSkewClock: running.controls.skewedClock !== undefined,
+    canRedeploy: running.controls.redeployed !== undefined,
+    hasDatabase: running.controls.database !== undefined,
+    hasSqlite: running.controls.sqlite !== undefined,
+    canCrashDatabase: running.controls.database?.crash !== undefined,
+    canRestartStore: running.controls.store !== undefined,
+    canEvict: running.controls.store?.evict !== undefined,
+    canFailOver: running.controls.store?.fallBehind !== undefined,
+    hasProcessor: running.controls.instruct !== undefined,
     // A message from a queue does not pass the link from Idemproof to a replica.
     links: {
       ...running.links,
@@ -120,7 +121,11 @@ const INTERLEAVING_LIMITS = {
 const INTERLEAVINGS_SHARE = 0.1;
 const FLOOR_SHARE = 0.3;
 
-function ordersOf({ file }: Target, { gates, databases }: EnvironmentParts, size: RunSize): PlanContext["orders"] {
+function ordersOf(
+  { file }: Target,
+  { storeProxies, databases }: EnvironmentParts,
+  size: RunSize,
+): PlanContext["orders"] {
   if (file.start === undefined)
     return { skip: "Idemproof did not start the target, so it cannot hold the target's statements" };
   if (file.start.replicas < 2) return { skip: "interleavings need a second replica (start.replicas)" };
@@ -129,7 +134,7 @@ function ordersOf({ file }: Target, { gates, databases }: EnvironmentParts, size
       skip: "the target uses no store that Idemproof provides, such as ${postgres} in start.env, so no statement can be held",
     };
   }
-  if (gates.length < 2) {
+  if (storeProxies.length < 2) {
     return { skip: "the URL of the database asks for TLS, where no statement can be held" };
   }
   const kind = size.takesTurns ? "quick" : "usual";

@@ -8,7 +8,7 @@ import { unknownEncodingIn } from "../burst/content-encoding.ts";
 import { lossInWords } from "../burst/send-once.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { settleAll } from "../core/settle-all.ts";
-import type { Effect, GroundTruthReader, PlainTotals } from "../model/run/event.ts";
+import type { Effect, GroundTruthReading, PlainTotals } from "../model/run/event.ts";
 import { isToldToWait, retryAfterMs } from "../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
 import { type Attempt, excerpt, type Outcome } from "../model/target/operation.ts";
@@ -134,7 +134,7 @@ async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<
   if ((await failureOfJob(stage, attempt, outcome).catch(messageOf)) !== null) return false;
   if (outcome.kind !== "responded" || !operation.success.includes(outcome.status)) return false;
   if (file.effects === undefined) return true;
-  const isTwice = ({ effects }: GroundTruthReader): boolean =>
+  const isTwice = ({ effects }: GroundTruthReading): boolean =>
     (effects?.filter((effect) => effect.operation === attempt.reference).length ?? 0) > 1;
   return isTwice(await readUntil(stage, isTwice, EFFECT_WITHIN_MS));
 }
@@ -278,7 +278,7 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
 async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
   const { name, effects } = stage.target.file;
   if (effects === undefined) return null;
-  const isThere = (groundTruth: GroundTruthReader): boolean =>
+  const isThere = (groundTruth: GroundTruthReading): boolean =>
     groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
   const first = await stage.books.read();
   const last = isThere(first) ? first : await readUntil(stage, isThere, EFFECT_WITHIN_MS);
@@ -302,9 +302,9 @@ async function checkEffect(stage: Stage, endpoint: string, reference: string): P
 async function checkRecord(stage: Stage, endpoint: string, key: string | null): Promise<readonly string[]> {
   const { name, records } = stage.target.file;
   if (records === undefined || key === null) return [];
-  const statesIn = (groundTruth: GroundTruthReader): readonly string[] =>
+  const statesIn = (groundTruth: GroundTruthReading): readonly string[] =>
     groundTruth.records?.flatMap((record) => (record.key === key ? [record.state] : [])) ?? [];
-  const isFinished = (groundTruth: GroundTruthReader): boolean =>
+  const isFinished = (groundTruth: GroundTruthReading): boolean =>
     statesIn(groundTruth).some((state) => records.completed.includes(state));
   const last = await readUntil(stage, isFinished, RECORD_WITHIN_MS);
   if (isFinished(last)) return [];
@@ -330,9 +330,9 @@ async function checkRecord(stage: Stage, endpoint: string, key: string | null): 
 /** Reads the ground truth until it has the expected rows or the time is over. Returns the last reading. */
 async function readUntil(
   stage: Stage,
-  isThere: (groundTruth: GroundTruthReader) => boolean,
+  isThere: (groundTruth: GroundTruthReading) => boolean,
   withinMs: number,
-): Promise<GroundTruthReader> {
+): Promise<GroundTruthReading> {
   const end = performance.now() + withinMs;
   for (;;) {
     const groundTruth = await stage.books.read();

@@ -1,6 +1,6 @@
 /** Writes one interleaving and its statements into the history. */
 
-import type { OrderCase } from "../model/run/scenario.ts";
+import type { InterleavingPair } from "../model/run/scenario.ts";
 import { idsOf, sidesOf, switchesIn } from "../store-proxy/branches.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import type { InterleavingTools } from "./interleaving-tools.ts";
@@ -8,7 +8,7 @@ import type { Scheduled } from "./scheduler.ts";
 
 export function recordInterleaving(
   { stage: { journal, now }, scenario }: InterleavingTools,
-  { start, pair: [{ endpoint }] }: OrderCase,
+  { start, pair: [{ endpoint }] }: InterleavingPair,
   pair: readonly [BuiltAttempt, BuiltAttempt],
   { steps, moves, isCutShort, number }: Scheduled & { readonly number: number },
 ): void {

@@ -63,7 +63,7 @@ test("an attempt that fails on its way to the phase at which a fault waits for i
   });
   const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
   const [step] = STEPS as readonly [Extract<Step, { do: "during" }>];
-  const patient = { operation: "struck", endpoint: "create", caller: "alice", patientUntilStruck: true };
+  const patient = { operation: "struck", endpoint: "create", caller: "alice", waitsUntilFired: true };
   try {
     await using stage = await stageAt(target.url, failpoints, join(directory, "history.ndjson"));
     expect(await play(stage, SCENARIO, [{ ...step, steps: [{ do: "send", attempts: [patient] }] }])).toBeNull();

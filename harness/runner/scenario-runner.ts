@@ -246,10 +246,10 @@ class Runner {
     for (let tries = 1; ; tries += 1) {
       const built = this.#builder.build(plan);
       const [landed] = await this.#sender.send([built], "none");
-      if (!plan.patientUntilStruck || tries >= APPROACHES_MAX || this.#stage.signal.aborted) return;
+      if (!plan.waitsUntilFired || tries >= APPROACHES_MAX || this.#stage.signal.aborted) return;
       const hasFailed = landed !== undefined && isFailure(landed.outcome);
       const placed = this.#placedFaults.placedAt(built.attempt.operation);
-      if (!hasFailed || placed.length === 0 || placed.some(({ hasStruck }) => hasStruck)) return;
+      if (!hasFailed || placed.length === 0 || placed.some(({ hasFired }) => hasFired)) return;
       if (landed.outcome.kind !== "responded") await this.#awaitRestart();
     }
   }

@@ -19,26 +19,26 @@ async function environmentWithTwo(store: string) {
   const env = { PORT: "${port}", A: `\${${store}.a}`, B: `\${${store}.b}` };
   const command = `printf %s "$B" > url; ${misbehaving("none")}`;
   const target = await readTarget(await writeTargetFolder(folder, { start: { env, command } }));
-  const options = { stores: STORES, usesLinks: false, usesGate: true, logs: folder, secrets: [], signal };
+  const options = { stores: STORES, usesLinks: false, usesStoreProxy: true, logs: folder, secrets: [], signal };
   const environment = await Environment.open(target, { ...options, stage: "calm", onStep: () => undefined });
   onTestFinished(() => environment[Symbol.asyncDispose]());
   return { ...environment.target, file: target.file, proxied: await readFile(join(folder, "url"), "utf8") };
 }
 
 test("each Redis of a target evicts and restarts, as a dry run expects", { tags: "redis" }, async () => {
-  const { databases, powers, file } = await environmentWithTwo("redis");
+  const { databases, controls, file } = await environmentWithTwo("redis");
   const askBoth = (...commands: string[]) => Promise.all(Object.values(databases).map((url) => ask(url, commands)));
   const sizes = async () => (await askBoth("DBSIZE")).map((text) => Number.parseInt(text.slice(1), 10));
   await askBoth("SET kept 1", "SET expiring 1 EX 600");
-  await powers.store?.evict?.();
+  await controls.store?.evict?.();
   expect(await sizes()).toEqual([1, 1]);
-  await powers.store?.restart();
+  await controls.store?.restart();
   expect(await sizes()).toEqual([0, 0]);
-  expect(expectedParts(file).powers.store).toHaveProperty("evict");
+  expect(expectedParts(file).controls.store).toHaveProperty("evict");
 });
 
 test("each PostgreSQL of a target crashes, and is ready after the recovery", async () => {
-  const { databases, powers } = await environmentWithTwo("postgres");
+  const { databases, controls } = await environmentWithTwo("postgres");
   const countBoth = (sql: string) =>
     Promise.all(
       Object.values(databases).map(async (url) => {
@@ -47,14 +47,14 @@ test("each PostgreSQL of a target crashes, and is ready after the recovery", asy
       }),
     );
   expect(await countBoth("create unlogged table lost as select 1 as one")).toEqual([1, 1]);
-  const recovered = await powers.database?.crash?.();
+  const recovered = await controls.database?.crash?.();
   await recovered?.();
   expect(await countBoth("select from lost")).toEqual([0, 0]);
 });
 
 test("statements to a second database are held, and that database says what blocks them", async () => {
   const {
-    gates: [proxy],
+    storeProxies: [proxy],
     proxied,
     lockWaits,
   } = await environmentWithTwo("postgres");

@@ -36,7 +36,7 @@ export function operationRules(file: Json, operation: Json): readonly Mistake[] 
   ];
 }
 
-/** The books name an effect by the text that the request had as `${operation}`, or by a value from `setup`. */
+/** The database names an effect by the text that the request had as `${operation}`, or by a value from `setup`. */
 function reference(file: Json, operation: Json): readonly Mistake[] {
   const request = operation["request"];
   if (file["effects"] === undefined || !isMap(request) || operation["setup"] !== undefined) return [];

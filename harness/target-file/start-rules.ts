@@ -39,7 +39,7 @@ function ready(file: Json): readonly Mistake[] {
   const { start } = file;
   if (!isMap(start) || start["ready"] !== undefined || isConsumer(file)) return [];
   if (Object.keys(start).some((name) => nearestName(name, ["ready"]) !== undefined)) return [];
-  const problem = "found no `ready`, expected a request that a replica answers with a 2xx, such as GET /health";
+  const problem = "found no `ready`, expected a request that gets a 2xx from a replica, such as GET /health";
   return [{ path: ["start"], isName: true, problem }];
 }
 

@@ -60,6 +60,7 @@ operations:
       body: { amount: 1999, currency: usd, item: book, reference: "${operation}" }
     baseline: { path: /baseline/refunds }
 explore: { env: { WORK_MS: 0, CLEAN_UP_EVERY_MS: 3600000 } }
+load: { env: { RETENTION_MS: 600000 }, retentionMs: 600000 }
 contract: { extends: strict, retentionMs: 7000, leaseMs: 1000 }
 effects:
   sql: select ledger.id, reference as operation, amount, currency, item from ledger left join receipts using (charge)

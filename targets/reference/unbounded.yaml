@@ -90,6 +90,7 @@ operations:
         - replaying
         - reconciling
 explore: { env: { WORK_MS: 0, CLEAN_UP_EVERY_MS: 3600000 } }
+load: { env: { RETENTION_MS: 600000 }, retentionMs: 600000 }
 contract: { extends: strict, retentionMs: 7000, leaseMs: 1000, levels: { no-blind-reexecution: must } }
 effects:
   sql: select ledger.id, reference as operation, amount, currency, item from ledger left join receipts using (charge)

@@ -76,6 +76,6 @@ function leasesSeenIn({ contract, operations, faults }: History): readonly numbe
     const retries = attempts.filter(({ attempt }) => attempt.persistent);
     const hasWaited = retries.some(({ outcome }) => isToldToWait(contract, outcome));
     const final = retries.find(({ outcome }) => isFinal(contract, outcome));
-    return death && final && hasWaited ? [(final.invokedAt - death.struckAt) / 1000] : [];
+    return death && final && hasWaited ? [(final.invokedAt - death.firedAt) / 1000] : [];
   });
 }

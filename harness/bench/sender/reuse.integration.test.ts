@@ -62,8 +62,8 @@ test("a trailer does not become a header of the next answer", async () => {
 });
 
 test("a connection is not reused once the target may be about to close it", async () => {
-  const answer = "HTTP/1.1 200 OK\r\nkeep-alive: timeout=2\r\ncontent-length: 0\r\n\r\n";
-  await using server = await keepAliveServer(({ socket }) => socket.write(answer));
+  const response = "HTTP/1.1 200 OK\r\nkeep-alive: timeout=2\r\ncontent-length: 0\r\n\r\n";
+  await using server = await keepAliveServer(({ socket }) => socket.write(response));
   using sender = new Sender(TIMEOUT_MS);
   await sender.send(server.url, REQUEST);
   await sender.send(server.url, REQUEST);

@@ -22,8 +22,8 @@ export class Dialog implements Disposable {
   /** Some of a list that was printed with numbers from 1. */
   choose<Item>(all: readonly Item[], proposed: readonly Item[]): Promise<readonly Item[]> {
     const numbers = proposed.map((one) => all.indexOf(one) + 1).join(" ");
-    return this.#ask(`Which operations? [${numbers}]`, proposed, (answer) => {
-      const chosen = wordsOf(answer).map((word) => all[Number(word) - 1]);
+    return this.#ask(`Which operations? [${numbers}]`, proposed, (response) => {
+      const chosen = wordsOf(response).map((word) => all[Number(word) - 1]);
       if (chosen.every((one) => one !== undefined)) return chosen;
       throw new Failure("usage", `expected numbers from 1 to ${all.length}`);
     });
@@ -31,9 +31,9 @@ export class Dialog implements Disposable {
 
   body(candidate: Candidate): Promise<Candidate> {
     const [sample] = candidate.samples;
-    return this.#ask(`Body of ${candidate.line}? [${sample.body}]`, candidate, (answer) => ({
+    return this.#ask(`Body of ${candidate.line}? [${sample.body}]`, candidate, (response) => ({
       ...candidate,
-      samples: [withoutKey(withBody(sample, answer), candidate.key)],
+      samples: [withoutKey(withBody(sample, response), candidate.key)],
     }));
   }
 
@@ -44,8 +44,8 @@ export class Dialog implements Disposable {
     return this.#ask(
       `Which fields change the outcome of ${operation.line}? [${fields.join(" ")}]`,
       operation,
-      (answer) => {
-        const chosen = answer === "none" ? [] : wordsOf(answer);
+      (response) => {
+        const chosen = response === "none" ? [] : wordsOf(response);
         if (!chosen.every((field) => fields.includes(field)))
           throw new Failure("usage", "expected some of these fields, or none");
         const value = Object.fromEntries(chosen.map((field) => [field, outcome.value[field]]));
@@ -59,12 +59,12 @@ export class Dialog implements Disposable {
     if (!this.#isAccepted && this.#terminal === null)
       throw new Failure("usage", `${announcement}: add --yes if it may`);
     process.stderr.write(`${announcement}\n`);
-    const isAllowed = await this.#ask("Continue? [y/N]", this.#isAccepted, (answer) => /^y(es)?$/i.test(answer));
+    const isAllowed = await this.#ask("Continue? [y/N]", this.#isAccepted, (response) => /^y(es)?$/i.test(response));
     if (!isAllowed) throw new Failure("usage", "nothing was sent");
   }
 
   /** Asks again while `read` throws a `Failure`. */
-  async #ask<Value>(question: string, proposed: Value, read: (answer: string) => Value): Promise<Value> {
+  async #ask<Value>(question: string, proposed: Value, read: (response: string) => Value): Promise<Value> {
     while (this.#lines !== undefined) {
       process.stderr.write(`${oneLine(question)} `);
       const stop = (): void => this.#terminal?.close();
@@ -86,6 +86,6 @@ export class Dialog implements Disposable {
   }
 }
 
-function wordsOf(answer: string): readonly string[] {
-  return [...new Set(answer.split(/[\s,]+/))];
+function wordsOf(response: string): readonly string[] {
+  return [...new Set(response.split(/[\s,]+/))];
 }

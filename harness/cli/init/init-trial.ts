@@ -71,7 +71,7 @@ function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Fin
   const isReadyKnown = !isStarted || valueIn(given.place, ["start", "ready"]) !== undefined;
   const environment = {
     ...(isStarted && { database: databaseOf(options, true) }),
-    takesAnyAnswer: !isReadyKnown,
+    takesAnyResponse: !isReadyKnown,
     showsChanges: true,
   };
   const sinceMs = Date.now();

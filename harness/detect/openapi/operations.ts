@@ -130,9 +130,9 @@ export function successOf(
   { operation }: Write,
   levels = 1,
 ): { readonly status: number; readonly headers: readonly string[]; readonly fields: readonly Field[] } {
-  const [status = "200", answer] =
+  const [status = "200", response] =
     Object.entries(mapOf(operation["responses"])).find(([code]) => /^2\d\d$/.test(code)) ?? [];
-  const { content, headers } = mapOf(answer);
+  const { content, headers } = mapOf(response);
   const [media] = Object.values(mapOf(content));
   return {
     status: Number(status),

@@ -5,7 +5,7 @@ import type { Line, Proposal } from "./proposal.ts";
 import { effectsOf } from "./reference.ts";
 import type { TriedOperation } from "./tried-operation.ts";
 
-type GroundTruthReader = Pick<Proposal, "effects" | "records" | "totals">;
+type GroundTruthReading = Pick<Proposal, "effects" | "records" | "totals">;
 
 interface Booked {
   readonly operation: TriedOperation;
@@ -13,7 +13,7 @@ interface Booked {
 }
 
 /** Lines for the user to complete. */
-export function withoutGroundTruth(seen: string, on = "postgres://user@127.0.0.1:5432/shop"): GroundTruthReader {
+export function withoutGroundTruth(seen: string, on = "postgres://user@127.0.0.1:5432/shop"): GroundTruthReading {
   return {
     effects: { value: { sql: "select id, reference as operation from orders", on }, seen, isOff: true },
     records: {
@@ -29,7 +29,7 @@ export async function groundTruthOf(
   operations: readonly TriedOperation[],
   database: WatchedDatabase,
   on: string,
-): Promise<GroundTruthReader & { readonly kept: readonly TriedOperation[] }> {
+): Promise<GroundTruthReading & { readonly kept: readonly TriedOperation[] }> {
   let booked: readonly Booked[] = [];
   for (const operation of operations) booked = await withOperation(booked, operation, database);
   const blank = withoutGroundTruth(whyNoEffects(operations, database), on);
@@ -51,7 +51,7 @@ export async function groundTruthOf(
   };
 }
 
-function totalsOf(ledgers: readonly Ledger[], on: string): Pick<GroundTruthReader, "totals"> {
+function totalsOf(ledgers: readonly Ledger[], on: string): Pick<GroundTruthReading, "totals"> {
   const ledger = ledgers.find(({ total }) => total !== undefined);
   if (ledger?.total === undefined) return {};
   const seen = `a second effect raises ${ledger.total}, and adds no row`;

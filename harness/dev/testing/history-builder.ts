@@ -2,7 +2,7 @@
 
 import { strict } from "../../contracts/strict.ts";
 import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
-import type { Effect, Event, GroundTruthReader, KeyRecord, RaceReceipt, RunFacts } from "../../model/run/event.ts";
+import type { Effect, Event, GroundTruthReading, KeyRecord, RaceReceipt, RunFacts } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { type Attempt, fingerprintOf, type Headers, type Outcome, type Payload } from "../../model/target/operation.ts";
@@ -67,7 +67,7 @@ export class HistorySketch {
   #exercises: string[] = [];
   #groundTruth: RunFacts["books"] = { effects: true, records: true };
   #account: Account | null = null;
-  #last: GroundTruthReader | null = null;
+  #last: GroundTruthReading | null = null;
   #response: Readonly<Record<string, string>> | null = null;
   #slowMs: number | null = null;
   #plainTotals: Readonly<Record<string, string>> | null = null;

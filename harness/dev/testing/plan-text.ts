@@ -159,7 +159,7 @@ function aboutText(attempt: AttemptPlan, { endpoints, callers }: TargetFacts): s
     ...(attempt.afterJob ? ["after its job"] : []),
     ...(attempt.throughLink ? ["through link"] : []),
     ...(abortAfterMs === undefined ? [] : [`aborts after ${abortAfterMs} ms`]),
-    ...(attempt.patientUntilStruck ? ["once fired"] : []),
+    ...(attempt.waitsUntilFired ? ["once fired"] : []),
   ];
   return parts.length === 0 ? "" : ` (${parts.join(", ")})`;
 }

@@ -1,5 +1,5 @@
 /** Reads the ground truth of the simulated server as a real run does: effects and key records at the same time. */
-import type { GroundTruthReader } from "../../model/run/event.ts";
+import type { GroundTruthReading } from "../../model/run/event.ts";
 import type { SimulatedServer } from "./simulated-server.ts";
 import type { Process, VirtualTime } from "./virtual-time.ts";
 
@@ -18,7 +18,7 @@ export class SimulatedGroundTruth {
     this.#isOurKey = isOurKey;
   }
 
-  *read(): Process<GroundTruthReader> {
+  *read(): Process<GroundTruthReading> {
     const readings = [
       this.#time.start(this.#server.readEffects()),
       this.#time.start(this.#server.readRecords()),
@@ -28,7 +28,7 @@ export class SimulatedGroundTruth {
     return { effects, records: records.filter(({ key }) => this.#isOurKey(key)), quiet: false, failure: null };
   }
 
-  *readWhenQuiet(): Process<GroundTruthReader> {
+  *readWhenQuiet(): Process<GroundTruthReading> {
     const end = this.#time.now + QUIET_WITHIN_MS * 1000;
     let before = yield* this.read();
     for (;;) {

@@ -25,7 +25,7 @@ export interface ComposeStore {
   /** Throws while the server does not accept this URL. */
   check(url: string): Promise<void>;
   /** Called once when the server is ready. */
-  controls?(url: string, container: StoreContainer): Promise<Pick<RunningServer, "powers" | "store">>;
+  controls?(url: string, container: StoreContainer): Promise<Pick<RunningServer, "controls" | "store">>;
 }
 
 export interface StoreService {

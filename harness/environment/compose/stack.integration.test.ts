@@ -146,7 +146,7 @@ test.for([
   const options = { stores: STORES, stage: "calm", usesLinks: false, secrets: [], signal, onStep() {} } as const;
   const logs = await temporaryFiles();
   await using environment = await Environment.open(await readTarget(folder), { ...options, logs });
-  const { urls, databases, powers } = environment.target;
+  const { urls, databases, controls } = environment.target;
   const seen = async (): Promise<unknown> =>
     (await fetch(urls[1] ?? "", { signal: AbortSignal.timeout(2_000) })).json();
 
@@ -170,23 +170,23 @@ test.for([
   await session[Symbol.asyncDispose]();
   expect(rows[0]?.text).toHaveLength(9_000_000);
 
-  await (await powers.database?.crash?.())?.();
+  await (await controls.database?.crash?.())?.();
   expect(await readFile(join(logs, "service-db.log"), "utf8")).toContain("terminated by signal 9");
   const redis = databases["redis"] ?? "";
   await ask(redis, ["SET early 1 EX 600", "SELECT 2", "HSET other a b"]);
-  const failOver = await powers.store?.fallBehind?.();
+  const failOver = await controls.store?.fallBehind?.();
   await ask(redis, ["SET late 1", "DEL early"]);
   await failOver?.();
   expect(await ask(redis, ["KEYS *", "TTL early", "SELECT 2", "KEYS *"])).toMatch(
     /\*1\s+\$5\s+early\s+:\d{3}\s.*other/s,
   );
 
-  await powers.pause?.(1);
+  await controls.pause?.(1);
   await expect(seen()).rejects.toThrow(/timeout/);
-  await powers.resume?.(1);
-  await powers.kill?.(1);
+  await controls.resume?.(1);
+  await controls.kill?.(1);
   await expect(seen()).rejects.toThrow();
-  await powers.restart?.(1, { ADDED: "${replica}" });
+  await controls.restart?.(1, { ADDED: "${replica}" });
   expect(await seen()).toMatchObject({ added: "1" });
   expect(await readdir(folder, { recursive: true })).toEqual(files);
   expect(docker("run", "--rm", "--network=none", "--volume=developer-volume:/v", NODE, "ls", "/v")).toBe("mine");

@@ -49,7 +49,7 @@ export class CallFaults {
       while (instruction.place === undefined && performance.now() < end) await sleep(LOOK_EVERY_MS);
       this.#instructions.delete(instruction);
       const { place } = instruction;
-      return place === undefined ? { hasStruck: false } : { hasStruck: true, place };
+      return place === undefined ? { hasFired: false } : { hasFired: true, place };
     };
   }
 

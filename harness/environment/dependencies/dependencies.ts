@@ -25,7 +25,7 @@ export class Dependencies implements Disposable {
   readonly faults = new CallFaults(this.plans);
   readonly log: CallLog;
   /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
-  gates: readonly StoreProxy[] = [];
+  storeProxies: readonly StoreProxy[] = [];
   readonly #standIns: readonly StandIn[];
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
@@ -69,7 +69,7 @@ export class Dependencies implements Disposable {
   }
 
   #apiOf(standIn: StandIn, replica: number | null): Api {
-    return (request) => standIn.respond(request, replica, replica === null ? undefined : this.gates[replica]);
+    return (request) => standIn.respond(request, replica, replica === null ? undefined : this.storeProxies[replica]);
   }
 
   async #openStandIns(replica: number | null): Promise<Names> {

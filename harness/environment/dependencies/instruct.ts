@@ -13,7 +13,7 @@ export function instructAll(
     const ofDependency = dependencies?.faults.instruct(reference, behaviours, call);
     return async () => {
       const strikes = await Promise.all([ofProcessor?.(), ofDependency?.()]);
-      return strikes.find((inject) => inject?.hasStruck) ?? { hasStruck: false };
+      return strikes.find((inject) => inject?.hasFired) ?? { hasFired: false };
     };
   };
 }

@@ -14,7 +14,7 @@ import type { KeyedRequest } from "./keyed-request.ts";
 import { jsonReply, type Reply } from "./processor-server.ts";
 import { type ErrorCode, errorReply, replayOf, successReply, withHeader } from "./replies.ts";
 
-export interface Answered {
+export interface RecordedResponse {
   readonly reaction: Reply;
   readonly kind: ResponseKind;
   readonly hasEffect: boolean;
@@ -49,7 +49,7 @@ export class ContractApi {
   }
 
   /** `workMs`: how long a first use is in flight. */
-  async execute(request: KeyedRequest, workMs = 0): Promise<Answered> {
+  async execute(request: KeyedRequest, workMs = 0): Promise<RecordedResponse> {
     const { contract } = this.client;
     const refusal = keyRefusal(contract, request.key);
     if (refusal !== null) return this.refuse(request, "refusal", ...refusal);
@@ -80,7 +80,7 @@ export class ContractApi {
   }
 
   /** Responds without any effect. */
-  refuse(request: KeyedRequest, kind: ResponseKind, code: ErrorCode, pattern: ResponsePattern): Answered {
+  refuse(request: KeyedRequest, kind: ResponseKind, code: ErrorCode, pattern: ResponsePattern): RecordedResponse {
     this.#note(request, code === "key_reused" ? "mismatch" : kind === "refusal" ? "declined" : "failed");
     return { reaction: errorReply(this.client.file, code, pattern, request.key), kind, hasEffect: false };
   }
@@ -137,7 +137,7 @@ export class ContractApi {
     return reply;
   }
 
-  #replay(request: KeyedRequest, first: Reply): Answered {
+  #replay(request: KeyedRequest, first: Reply): RecordedResponse {
     const { statuses, marker } = this.client.contract.replay;
     const reply = first.status >= 400 ? first : replayOf(first, statuses[0] ?? first.status);
     this.#note(request, "replayed");

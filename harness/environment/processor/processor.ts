@@ -83,7 +83,7 @@ export class Processor {
   /** Says how to treat the next calls for a marker. The cure says whether there was such a call. */
   async instruct(reference: string, behaviours: readonly ProcessorBehaviour[]): Promise<() => Promise<Injection>> {
     await this.#tell({ reference, behaviours: [...behaviours] });
-    return async () => ({ hasStruck: (await this.#tell({ reference, behaviours: [] })).carriedOut > 0 });
+    return async () => ({ hasFired: (await this.#tell({ reference, behaviours: [] })).carriedOut > 0 });
   }
 
   account(): Promise<Account> {

@@ -1,12 +1,12 @@
 /** Injects a fault into one request of a client. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ResponseFault } from "../../model/client/response-fault.ts";
-import type { Answered, ContractApi } from "./contract-api.ts";
+import type { ContractApi, RecordedResponse } from "./contract-api.ts";
 import type { KeyedRequest } from "./keyed-request.ts";
 import type { Reaction } from "./processor-server.ts";
 import { errorReply, gatewayReply, withHeader } from "./replies.ts";
 
-export interface Treated extends Omit<Answered, "reaction"> {
+export interface Treated extends Omit<RecordedResponse, "reaction"> {
   readonly reaction: Reaction;
 }
 
@@ -53,6 +53,6 @@ export async function withResponseFault(
   }
 }
 
-function withWait(responded: Answered): Answered {
+function withWait(responded: RecordedResponse): RecordedResponse {
   return { ...responded, reaction: withHeader(responded.reaction, "retry-after", RETRY_AFTER_SECONDS) };
 }

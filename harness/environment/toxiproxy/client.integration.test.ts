@@ -40,10 +40,10 @@ class Target implements AsyncDisposable {
   readonly #server: Server;
 
   private constructor() {
-    this.#server = createServer((incoming, answer) => {
+    this.#server = createServer((incoming, response) => {
       incoming.resume().once("end", () => {
         this.seen.add(incoming.url ?? "");
-        answer.end(RESPONSE);
+        response.end(RESPONSE);
       });
     });
   }
@@ -92,13 +92,15 @@ async function ask(link: Link, giveUpMs = 5_000): Promise<Seen> {
 function outcomeOf(outgoing: ClientRequest): Promise<string> {
   return new Promise((resolve) => {
     outgoing.on("error", (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
-    outgoing.once("response", (answer) => {
+    outgoing.once("response", (response) => {
       let bytes = 0;
-      answer.on("data", (piece: Buffer) => {
+      response.on("data", (piece: Buffer) => {
         bytes += piece.length;
       });
-      answer.once("end", () => resolve(`${answer.statusCode} with ${bytes} bytes`));
-      answer.once("error", () => resolve(`truncated, less than ${RESPONSE.length} bytes: ${bytes < RESPONSE.length}`));
+      response.once("end", () => resolve(`${response.statusCode} with ${bytes} bytes`));
+      response.once("error", () =>
+        resolve(`truncated, less than ${RESPONSE.length} bytes: ${bytes < RESPONSE.length}`),
+      );
     });
     outgoing.end("y".repeat(100));
   });
@@ -249,13 +251,13 @@ test("a server that hangs is an error after the time limit", async () => {
   await using silent = await RawServer.start();
   const url = `http://127.0.0.1:${silent.port}`;
   await expect(versionAt(url, 100)).rejects.toThrow(
-    `Toxiproxy at 127.0.0.1:${silent.port} did not answer GET /version within 100 ms`,
+    `Toxiproxy at 127.0.0.1:${silent.port} did not respond to GET /version within 100 ms`,
   );
 });
 
 test("a server that hangs while it heals is an error, because the disturbance may remain", async () => {
-  const answer = JSON.stringify({ name: "t", listen: "127.0.0.1:1", upstream: "127.0.0.1:2", enabled: true });
-  const head = `HTTP/1.1 201 Created\r\ncontent-length: ${answer.length}\r\n\r\n${answer}`;
+  const response = JSON.stringify({ name: "t", listen: "127.0.0.1:1", upstream: "127.0.0.1:2", enabled: true });
+  const head = `HTTP/1.1 201 Created\r\ncontent-length: ${response.length}\r\n\r\n${response}`;
   await using server = await RawServer.start(({ socket }, piece) => {
     if (piece.toString("latin1").startsWith("POST")) socket.write(head);
   });
@@ -264,7 +266,7 @@ test("a server that hangs while it heals is an error, because the disturbance ma
   const link = await linksOf(there, 200).openLink({ name: "t", upstream: "127.0.0.1:2" });
   await expect(link.close()).rejects.toMatchObject({
     code: "target-lost",
-    message: expect.stringContaining("did not answer DELETE /proxies/t within 200 ms"),
+    message: expect.stringContaining("did not respond to DELETE /proxies/t within 200 ms"),
   });
 });
 
@@ -281,22 +283,22 @@ test("after the server has ended, healing succeeds and further disturbances are 
   await ending[Symbol.asyncDispose]();
   await expect(link.cut()).rejects.toMatchObject({
     code: "target-lost",
-    message: expect.stringMatching(/^Toxiproxy at 127\.0\.0\.1:\d+ does not answer POST .* \(connect ECONNREFUSED/),
+    message: expect.stringMatching(/^Toxiproxy at 127\.0\.0\.1:\d+ does not respond to POST .* \(connect ECONNREFUSED/),
   });
 });
 
 test("an answer of another server is an error", async () => {
   const port = target.upstream.split(":").at(-1);
   await expect(versionAt(`http://127.0.0.1:${port}`)).rejects.toThrow(
-    `what answers at 127.0.0.1:${port} is not Toxiproxy`,
+    `the server at 127.0.0.1:${port} is not Toxiproxy`,
   );
   await expect(versionAt(`http://127.0.0.1:${await freePort()}`)).rejects.toThrow("ECONNREFUSED");
 });
 
-test.each(["2.1.4", "2.5.0", '{"version": "2.6.0"}\\n'])("the answer %s is that of an old server", async (answer) => {
-  const head = `HTTP/1.1 200 OK\r\ncontent-length: ${answer.length}\r\n\r\n${answer}`;
+test.each(["2.1.4", "2.5.0", '{"version": "2.6.0"}\\n'])("the answer %s is that of an old server", async (response) => {
+  const head = `HTTP/1.1 200 OK\r\ncontent-length: ${response.length}\r\n\r\n${response}`;
   await using server = await RawServer.start(({ socket }) => void socket.write(head));
   await expect(versionAt(`http://127.0.0.1:${server.port}`)).rejects.toThrow(
-    /^what answers at \S+ is Toxiproxy 2\.\d\.\d, which is too old: expected 2\.7 or newer$/,
+    /^the server at \S+ is Toxiproxy 2\.\d\.\d, which is too old: expected 2\.7 or newer$/,
   );
 });

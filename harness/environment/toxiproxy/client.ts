@@ -82,8 +82,8 @@ export async function versionAt(url: string, callMs = CALL_MS): Promise<string> 
   if (version !== undefined) return version;
   // Up to 2.5 the response was plain text. That of 2.6 ends with a backslash and an n.
   const old = /^(?:\{"version": *")?([12]\.\d+\.\d+)(?:"\}\\n)?$/.exec(text)?.[1];
-  if (old !== undefined) throw new OldServer(`what answers at ${host}`, old);
-  throw new Failure("not-ready", `what answers at ${host} is not Toxiproxy`);
+  if (old !== undefined) throw new OldServer(`the server at ${host}`, old);
+  throw new Failure("not-ready", `the server at ${host} is not Toxiproxy`);
 }
 
 function linkOf(proxy: ServerProxy, host: string, closed: () => void): Link {
@@ -180,10 +180,10 @@ class LimitedHttpClient extends HttpClient {
       if (error instanceof Refusal) throw error;
       const call = `${method} ${pathname}`;
       if (limit.aborted) {
-        throw new Failure("target-lost", `Toxiproxy at ${host} did not answer ${call} within ${this.#callMs} ms`);
+        throw new Failure("target-lost", `Toxiproxy at ${host} did not respond to ${call} within ${this.#callMs} ms`);
       }
       const reason = messageOf(error instanceof Error && error.cause !== undefined ? error.cause : error);
-      throw new Unreachable("target-lost", `Toxiproxy at ${host} does not answer ${call} (${reason})`, {
+      throw new Unreachable("target-lost", `Toxiproxy at ${host} does not respond to ${call} (${reason})`, {
         cause: error,
       });
     }

@@ -231,9 +231,9 @@ class ReleaseServer implements AsyncDisposable {
   readonly #server: Server;
 
   private constructor(archive: Buffer) {
-    this.#server = createServer((incoming, answer) => {
+    this.#server = createServer((incoming, response) => {
       const isAsked = /^\/releases\/toxiproxy_2\.12\.0_[a-z]+_(amd|arm)64\.tar\.gz$/.test(incoming.url ?? "");
-      answer.writeHead(isAsked ? 200 : 404).end(isAsked ? archive : "");
+      response.writeHead(isAsked ? 200 : 404).end(isAsked ? archive : "");
     });
   }
 
@@ -387,7 +387,7 @@ test("a wrong URL is an error, and nothing else is tried", async () => {
   const url = `http://127.0.0.1:${await freePort()}`;
   await expect(machine.start(undefined, reaper, { IDEMPROOF_TOXIPROXY_URL: url })).rejects.toMatchObject({
     code: "not-ready",
-    message: expect.stringMatching(/^IDEMPROOF_TOXIPROXY_URL: Toxiproxy at 127\.0\.0\.1:\d+ does not answer GET/),
+    message: expect.stringMatching(/^IDEMPROOF_TOXIPROXY_URL: Toxiproxy at 127\.0\.0\.1:\d+ does not respond to GET/),
   });
   for (const choice of ["nowhere", "http://a:b@127.0.0.1:8474", ""]) {
     await expect(machine.start(choice)).rejects.toMatchObject({

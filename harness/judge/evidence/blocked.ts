@@ -51,7 +51,7 @@ export function retriesDuring({ operations }: History, freeze: FaultWindow): rea
   const isPaused = ({ attempt }: Recorded): boolean =>
     freeze.fault === "pause-replica" && attempt.replica === freeze.replica;
   const wasCaught = (one: Recorded): boolean =>
-    isPaused(one) && one.invokedAt <= freeze.struckAt && one.completedAt >= freeze.from;
+    isPaused(one) && one.invokedAt <= freeze.firedAt && one.completedAt >= freeze.from;
   return operations
     .filter(({ operation, attempts }) => operation === freeze.operation || attempts.some(wasCaught))
     .flatMap(({ attempts }) => attempts.slice(1))

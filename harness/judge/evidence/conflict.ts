@@ -6,12 +6,12 @@ import type { Contract } from "../../model/target/contract.ts";
 import { keyText, requestOf } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 import {
-  type Answered,
   isAlwaysNewAgain,
   isConflict,
   isMismatch,
   isSuccess,
   isValidationError,
+  type RecordedResponse,
   withinRetention,
 } from "./responses.ts";
 
@@ -25,7 +25,7 @@ export interface KeyUse {
   readonly attempts: readonly Recorded[];
   /** All attempts are the same request from one caller to one endpoint, so no response can mean a mismatch. */
   readonly standsForOne: boolean;
-  readonly conflicts: readonly Answered[];
+  readonly conflicts: readonly RecordedResponse[];
   readonly others: readonly Recorded[];
 }
 
@@ -71,7 +71,7 @@ function keyUse(history: History, key: string, groups: readonly KeyGroup[], atte
   const standsForOne = isOneRequest(history, groups);
   const isTold = standsForOne || tellsOtherRequests(history.contract, groups);
   const [first] = attempts;
-  const conflicts: Answered[] = [];
+  const conflicts: RecordedResponse[] = [];
   const others: Recorded[] = [];
   for (const recorded of attempts) {
     const isCertain =
@@ -114,7 +114,7 @@ function mayBeTurnedDownAsOld(contract: Contract, first: Recorded | undefined, r
 }
 
 /** Many APIs give one status several meanings. A response that can mean something else is not judged. */
-function isCertainConflict(history: History, standsForOne: boolean, recorded: Recorded): recorded is Answered {
+function isCertainConflict(history: History, standsForOne: boolean, recorded: Recorded): recorded is RecordedResponse {
   return (
     isConflict(history.contract, recorded) &&
     recorded.attempt.malformed === null &&

@@ -32,8 +32,7 @@ function excusedIn(environment: readonly History[]): ReadonlySet<string> {
     for (const { attempt, invokedAt, completedAt } of errors) {
       if (attempt.replica !== replica || completedAt >= workedAt) continue;
       const cut = dead.find(
-        ({ left, struckAt, until }) =>
-          left > 0 && struckAt < invokedAt && invokedAt <= until + DEAD_CONNECTION_MS * 1000,
+        ({ left, firedAt, until }) => left > 0 && firedAt < invokedAt && invokedAt <= until + DEAD_CONNECTION_MS * 1000,
       );
       if (cut === undefined) continue;
       cut.left -= 1;

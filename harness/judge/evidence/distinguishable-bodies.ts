@@ -2,7 +2,7 @@
 import type { History } from "../../model/run/history.ts";
 import { hasOrdinaryKey, ownerOf } from "./key-group.ts";
 import { plainText } from "./response-difference.ts";
-import { type Answered, isSuccess } from "./responses.ts";
+import { isSuccess, type RecordedResponse } from "./responses.ts";
 
 /**
  * Bodies distinguish executions if requests that differed only in key and marker all got different bodies. Key and
@@ -16,7 +16,7 @@ export class DistinguishableBodies {
     this.#history = history;
   }
 
-  tellsExecutionsApart(owner: Answered): boolean {
+  tellsExecutionsApart(owner: RecordedResponse): boolean {
     this.#byRequest ??= executionsByRequest(this.#history);
     const known = this.#byRequest.get(requestOf(owner));
     if (known === undefined || known.owners < 2 || known.bodies.size < known.owners) return false;
@@ -51,10 +51,10 @@ function executionsByRequest(history: History): ReadonlyMap<string, Executions> 
 }
 
 /** Groups with the same result differ only in their key. */
-function requestOf({ attempt: { caller, endpoint, query, payload } }: Answered): string {
+function requestOf({ attempt: { caller, endpoint, query, payload } }: RecordedResponse): string {
   return JSON.stringify([caller, endpoint, query, payload]);
 }
 
-function withoutEcho({ attempt: { key, reference }, outcome: { body } }: Answered): string {
+function withoutEcho({ attempt: { key, reference }, outcome: { body } }: RecordedResponse): string {
   return plainText(body.text.replaceAll(reference, "").replaceAll(key ?? "", ""));
 }

@@ -9,13 +9,13 @@ import { jobOf } from "./jobs.ts";
 import { isAfter } from "./key-group.ts";
 import { oncePerHistory } from "./once.ts";
 import type { ReferenceUse } from "./reference-use.ts";
-import { type Answered, firstSuccess, hasResponse, isServerError } from "./responses.ts";
+import { firstSuccess, hasResponse, isServerError, type RecordedResponse } from "./responses.ts";
 import { heldOf } from "./took-effect.ts";
 import { totalsOf } from "./totals.ts";
 
 export interface FalseRefusal {
   readonly reference: string;
-  readonly refusal: Answered;
+  readonly refusal: RecordedResponse;
   /** The attempt that succeeded or failed before. Null: there is none. */
   readonly earlier: Recorded | null;
   /** How much of the operation happened. `unknown`: the target file names no ground truth. */
@@ -34,9 +34,9 @@ export const falseRefusals = oncePerHistory((history): readonly FalseRefusal[] =
 });
 
 /** A refusal that came before the successful attempt was sent may have been true at its time. */
-function refusedBeside(history: History, use: ReferenceUse, success: Answered): FalseRefusal | null {
+function refusedBeside(history: History, use: ReferenceUse, success: RecordedResponse): FalseRefusal | null {
   const refusal = use.attempts.find(
-    (one): one is Answered =>
+    (one): one is RecordedResponse =>
       hasResponse(one) &&
       (isAfter(one, success) ? isLastWord(history, one) : isFinalRefusal(history, one)) &&
       one.completedAt > success.invokedAt &&
@@ -53,7 +53,7 @@ const FORBIDDEN = 403;
 const USED_UP = /quota|limit|funds|balance|credits?\b|stock|too.many/i;
 
 /** A later retry may use another credential, or one that has expired. */
-function mayLackRights({ outcome, invokedAt }: Answered, earlier: Recorded): boolean {
+function mayLackRights({ outcome, invokedAt }: RecordedResponse, earlier: Recorded): boolean {
   return outcome.status === FORBIDDEN && invokedAt > earlier.completedAt && !USED_UP.test(outcome.body.text);
 }
 
@@ -68,7 +68,7 @@ function refusedInTheEnd(history: History, use: ReferenceUse): FalseRefusal | nu
   return isTrue ? null : { reference, refusal, earlier, extent, found };
 }
 
-function isLastWord(history: History, last: Recorded): last is Answered {
+function isLastWord(history: History, last: Recorded): last is RecordedResponse {
   const signal = refusalOf(history, last);
   if (signal !== "unclear") return signal === "final";
   // With a documented lease, `every-key-resolves` knows how long a client must wait.

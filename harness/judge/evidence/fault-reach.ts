@@ -37,7 +37,7 @@ function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach
 
 /** True if the fault affects only the holders at the moment it fires, and no request that gets a key later. */
 function injectsOnce(fault: string): boolean {
-  return natureOf(fault)?.strikesOnce === true;
+  return natureOf(fault)?.firesOnce === true;
 }
 
 const known = new WeakMap<History, FaultReach>();
@@ -103,12 +103,12 @@ function atWork({ from, until }: FaultWindow): readonly Span[] {
 }
 
 /** A frozen transaction that waits for a lock becomes idle only when it gets the lock. Its lease begins then. */
-function takesHolders({ fault, from, struckAt, until, blocks = [] }: FaultWindow): readonly Span[] {
+function takesHolders({ fault, from, firedAt, until, blocks = [] }: FaultWindow): readonly Span[] {
   const firstEnd = Math.min(...blocks.map((block) => block.until));
   const handovers = blocks.flatMap((block) =>
     block.from > firstEnd && block.holder !== blocks[0]?.holder ? [block.from] : [],
   );
-  return [{ from, until: injectsOnce(fault) ? Math.max(struckAt, ...handovers) : until }];
+  return [{ from, until: injectsOnce(fault) ? Math.max(firedAt, ...handovers) : until }];
 }
 
 function spans(windows: readonly FaultWindow[], spanOf: SpanOf): Spans {
@@ -146,7 +146,7 @@ function arrangedWindows(history: History): FiredFault {
   }
   for (const { attempt, invokedAt, completedAt } of history.attempts) {
     const windows = fired.byReplica.get(attempt.replica) ?? [];
-    for (let next = countUntil(windows, invokedAt, ({ struckAt }) => struckAt); next < windows.length; next += 1) {
+    for (let next = countUntil(windows, invokedAt, ({ firedAt }) => firedAt); next < windows.length; next += 1) {
       const window = windows[next];
       if (window === undefined || window.from >= completedAt) break;
       add(fired.byHeld, subjectOf(history, attempt), window);
@@ -180,7 +180,7 @@ const ENDINGS: readonly string[] = ["kill-replica", "replica-ended"] satisfies r
 /** The moment at which the attempt's process was killed, or null. Whatever the attempt did was done by then. */
 export function killedAt(history: History, { attempt, invokedAt }: Recorded): Micros | null {
   const kills = killsOf(history).get(attempt.replica) ?? [];
-  return kills[countUntil(kills, invokedAt, ({ struckAt }) => struckAt)]?.struckAt ?? null;
+  return kills[countUntil(kills, invokedAt, ({ firedAt }) => firedAt)]?.firedAt ?? null;
 }
 
 const kills = new WeakMap<History, ReadonlyMap<number, readonly FaultWindow[]>>();
@@ -192,7 +192,7 @@ function killsOf(history: History): ReadonlyMap<number, readonly FaultWindow[]> 
   for (const window of history.faults) {
     if (ENDINGS.includes(window.fault) && window.replica !== null) add(byReplica, window.replica, window);
   }
-  for (const windows of byReplica.values()) windows.sort((one, other) => one.struckAt - other.struckAt);
+  for (const windows of byReplica.values()) windows.sort((one, other) => one.firedAt - other.firedAt);
   kills.set(history, byReplica);
   return byReplica;
 }

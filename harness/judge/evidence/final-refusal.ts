@@ -6,7 +6,7 @@ import { refusesExpiredSignature } from "./expired-signature.ts";
 import { groupsWithOwnKey } from "./key-group.ts";
 import { oncePerHistory } from "./once.ts";
 import { type ReferenceUse, rememberedReferences } from "./reference-use.ts";
-import { type Answered, isRejected, isTurnedAway } from "./responses.ts";
+import { isRejected, isTurnedAway, type RecordedResponse } from "./responses.ts";
 
 /** Operations that give the target no reason for a refusal: the plain request, with a key and a marker of their own. */
 export const validOperations = oncePerHistory((history): readonly ReferenceUse[] => {
@@ -25,7 +25,7 @@ function plainOperationOf({ kinds }: KeyGroup): string | undefined {
   return isPlain ? operation : undefined;
 }
 
-export function isFinalRefusal(history: History, recorded: Recorded): recorded is Answered {
+export function isFinalRefusal(history: History, recorded: Recorded): recorded is RecordedResponse {
   return refusalOf(history, recorded) === "final";
 }
 

@@ -10,13 +10,13 @@ import type { Attempt } from "../../model/target/operation.ts";
 import { faultReach } from "./fault-reach.ts";
 import { keyText } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
-import { type Answered, firstSuccess, hasResponse, withinRetention } from "./responses.ts";
+import { firstSuccess, hasResponse, type RecordedResponse, withinRetention } from "./responses.ts";
 
 /**
  * The owner of a key: the attempt whose success was received first, within retention. From then on the key belongs to
  * its request.
  */
-export function ownerOf(history: History, group: KeyGroup): Answered | null {
+export function ownerOf(history: History, group: KeyGroup): RecordedResponse | null {
   const owners = ownersIn(history);
   const known = owners.get(group);
   if (known !== undefined) return known;
@@ -25,7 +25,7 @@ export function ownerOf(history: History, group: KeyGroup): Answered | null {
   return owner;
 }
 
-const ownersIn = oncePerHistory((): Map<KeyGroup, Answered | null> => new Map());
+const ownersIn = oncePerHistory((): Map<KeyGroup, RecordedResponse | null> => new Map());
 
 /** True if it was sent after the owner's response arrived. Equal times prove no order. */
 export function isAfter(recorded: Recorded, owner: Recorded): boolean {
@@ -36,7 +36,7 @@ export function isAfter(recorded: Recorded, owner: Recorded): boolean {
  * The group's first attempt, if no other attempt can explain its response: it finished before the second was sent and
  * before its lease ended. Under a fault the result is null, because the target may have retried and found its own work.
  */
-export function loneFirst(history: History, { attempts: [first, second] }: KeyGroup): Answered | null {
+export function loneFirst(history: History, { attempts: [first, second] }: KeyGroup): RecordedResponse | null {
   if (first === undefined || !hasResponse(first) || hasOutlivedLease(history.contract, first)) return null;
   if (faultReach(history).lastTouching(first) !== null) return null;
   return second === undefined || isAfter(second, first) ? first : null;

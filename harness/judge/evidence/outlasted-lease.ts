@@ -81,7 +81,7 @@ function shownLocks(history: History, freeze: FaultWindow): readonly LongLock[] 
       freeze,
       waiter,
       holder: null,
-      ms: (Math.min(waiter.completedAt, freeze.until) - freeze.struckAt) / 1000,
+      ms: (Math.min(waiter.completedAt, freeze.until) - freeze.firedAt) / 1000,
     }));
 }
 

@@ -2,7 +2,7 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { carries } from "./key-group.ts";
 import { saySame } from "./response-difference.ts";
-import { type Answered, isSuccess } from "./responses.ts";
+import { isSuccess, type RecordedResponse } from "./responses.ts";
 
 /** Operations that share a marker need one effect each. False without ground truth. */
 export function hasOwnEffect(history: History, { attempt: { reference } }: Recorded): boolean {
@@ -17,7 +17,7 @@ export function hasOwnEffect(history: History, { attempt: { reference } }: Recor
  * Is this the response to the operation with that marker? A cart lists earlier items, so the marker alone proves it only if
  * the request left no effect of its own. Otherwise the body must be that operation's, and name no third one.
  */
-export function showsResponseOf(history: History, responded: Answered, reference: string): boolean {
+export function showsResponseOf(history: History, responded: RecordedResponse, reference: string): boolean {
   const { attempt, outcome } = responded;
   const { text } = outcome.body;
   if (!text.includes(reference) || carries(attempt, reference) || text.includes(attempt.reference)) return false;

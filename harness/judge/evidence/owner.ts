@@ -7,19 +7,19 @@ import { ownerOf } from "./key-group.ts";
 import { requestOf } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 import { otherResponse } from "./response-difference.ts";
-import { type Answered, isSuccess, withinRetention } from "./responses.ts";
+import { isSuccess, type RecordedResponse, withinRetention } from "./responses.ts";
 
 /** A key whose request was acknowledged. */
 export interface OwnedKey {
   readonly group: KeyGroup;
   /** The success that was received first. */
-  readonly owner: Answered;
+  readonly owner: RecordedResponse;
   /**
    * Attempts of the same request that were sent after the owner's response and within retention, and whose response is
    * about the key. Leaves out attempts that Idemproof made fail: no contract says whether the failure or the replay
    * comes first.
    */
-  readonly later: readonly Answered[];
+  readonly later: readonly RecordedResponse[];
 }
 
 export function ownedKey(history: History, group: KeyGroup): OwnedKey | null {
@@ -40,7 +40,7 @@ function workedOut(history: History, group: KeyGroup): OwnedKey | null {
   if (owner === null) return null;
   const request = requestOf(contract, owner.attempt);
   const later = attempts.filter(
-    (one): one is Answered =>
+    (one): one is RecordedResponse =>
       one.invokedAt > owner.completedAt &&
       one.attempt.condition !== "fails" &&
       requestOf(contract, one.attempt) === request &&
@@ -50,7 +50,7 @@ function workedOut(history: History, group: KeyGroup): OwnedKey | null {
 }
 
 /** Server errors, rate limits, and refused credentials say nothing about the state of the key. */
-export function isAboutItsKey(history: History, recorded: Recorded): recorded is Answered {
+export function isAboutItsKey(history: History, recorded: Recorded): recorded is RecordedResponse {
   const { outcome } = recorded;
   return (
     outcome.kind === "responded" &&
@@ -63,8 +63,8 @@ export function isAboutItsKey(history: History, recorded: Recorded): recorded is
 /** How a later response differs from the owner's, or null. */
 export function deviation(
   history: History,
-  owner: Answered,
-  later: Answered,
+  owner: RecordedResponse,
+  later: RecordedResponse,
 ): { readonly what: string; readonly expected: string; readonly actual: string } | null {
   const isAcknowledged: boolean = isSuccess(history, later);
   if (isAcknowledged) return otherResponse(owner.outcome, later.outcome, history.contract);

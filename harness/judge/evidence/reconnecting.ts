@@ -28,7 +28,7 @@ function errorsOfOutages(history: History): ReadonlySet<string> {
     const own = attempts.filter(({ attempt }) => attempt.replica === replica);
     for (const cut of cuts.filter((one) => connectionsOf(one, replica) > 0)) {
       // A fault of one request explains no other errors by itself. Its outage begins at once.
-      const from = natureOf(cut.fault)?.reach === "operation" ? cut.struckAt : cut.until + AFTERMATH_MS * 1000;
+      const from = natureOf(cut.fault)?.reach === "operation" ? cut.firedAt : cut.until + AFTERMATH_MS * 1000;
       const later = own.filter(({ invokedAt }) => invokedAt > from);
       const backAt = later.find((one) => isSuccess(history, one))?.completedAt ?? -Infinity;
       const end = Math.min(backAt, cut.until + recoversWithinMs(run.patienceMs) * 1000);

@@ -130,8 +130,8 @@ function endOf(history: History, recorded: Recorded): Micros {
 
 function isPlaced({ faults }: History, { attempt, invokedAt }: Recorded): boolean {
   return faults.some(
-    ({ fault, operation, phase, struckAt }) =>
-      fault === "kill-replica" && phase !== null && operation === attempt.operation && struckAt > invokedAt,
+    ({ fault, operation, phase, firedAt }) =>
+      fault === "kill-replica" && phase !== null && operation === attempt.operation && firedAt > invokedAt,
   );
 }
 

@@ -12,9 +12,9 @@ import { type Meaning, meaningOf } from "../../model/target/meaning.ts";
 import { describe, type Responded } from "../../model/target/operation.ts";
 
 /** A recorded attempt that got a response. */
-export type Answered = Recorded & { readonly outcome: Responded };
+export type RecordedResponse = Recorded & { readonly outcome: Responded };
 
-export function hasResponse(recorded: Recorded): recorded is Answered {
+export function hasResponse(recorded: Recorded): recorded is RecordedResponse {
   return recorded.outcome.kind === "responded";
 }
 
@@ -25,12 +25,12 @@ export function endpointOf(history: History, recorded: Recorded): EndpointFacts 
 }
 
 /** What the attempt's response means. An attempt without a response means nothing. */
-function meaningIn(history: History, recorded: Answered): Meaning {
+function meaningIn(history: History, recorded: RecordedResponse): Meaning {
   return meaningOf(history.contract, endpointOf(history, recorded), recorded.outcome);
 }
 
 /** Did the target acknowledge the operation? */
-export function isSuccess(history: History, recorded: Recorded): recorded is Answered {
+export function isSuccess(history: History, recorded: Recorded): recorded is RecordedResponse {
   return recorded.succeededIn?.(history, meansSuccess) ?? meansSuccess(history, recorded);
 }
 
@@ -39,16 +39,16 @@ function meansSuccess(history: History, recorded: Recorded): boolean {
 }
 
 /** Was the attempt told that its duplicate is in flight? */
-export function isConflict(contract: Contract, recorded: Recorded): recorded is Answered {
+export function isConflict(contract: Contract, recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && matchesPromise(contract, contract.inFlight.answers, recorded.outcome);
 }
 
 /** Was the attempt told that its key belongs to another payload? */
-export function isMismatch(contract: Contract, recorded: Recorded): recorded is Answered {
+export function isMismatch(contract: Contract, recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && matchesPromise(contract, contract.mismatch, recorded.outcome);
 }
 
-export function isServerError(recorded: Recorded): recorded is Answered {
+export function isServerError(recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && recorded.outcome.status >= 500;
 }
 
@@ -69,12 +69,12 @@ function isPromisedBy(answers: Contract["key"]["missing"], outcome: Responded): 
 const TURNED_AWAY: readonly number[] = [401, 429, 502, 503, 504];
 
 /** Was it refused before its key was checked? */
-export function isTurnedAway(recorded: Recorded): recorded is Answered {
+export function isTurnedAway(recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && TURNED_AWAY.includes(recorded.outcome.status);
 }
 
 /** Was it refused, either by its status or by an error body with a success status? */
-export function isRejected(history: History, recorded: Recorded): recorded is Answered {
+export function isRejected(history: History, recorded: Recorded): recorded is RecordedResponse {
   const hasSucceeded: boolean = isSuccess(history, recorded);
   if (!hasResponse(recorded) || hasSucceeded) return false;
   const { status } = recorded.outcome;
@@ -84,20 +84,20 @@ export function isRejected(history: History, recorded: Recorded): recorded is An
 }
 
 /** Was the request refused for its content? */
-export function isValidationError(history: History, recorded: Recorded): recorded is Answered {
+export function isValidationError(history: History, recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && meaningIn(history, recorded).refused;
 }
 
 /** Is the response marked as a replay? Null if the contract names no replay header. */
-export function isMarkedReplay(contract: Contract, responded: Answered): boolean | null {
+export function isMarkedReplay(contract: Contract, responded: RecordedResponse): boolean | null {
   const { marker } = contract.replay;
   if (marker === null) return null;
   return responded.outcome.headers[marker.header.toLowerCase()]?.toLowerCase() === marker.value.toLowerCase();
 }
 
 /** The earliest acknowledged response of a group, by the time it was received. */
-export function firstSuccess(history: History, attempts: readonly Recorded[]): Answered | null {
-  let first: Answered | null = null;
+export function firstSuccess(history: History, attempts: readonly Recorded[]): RecordedResponse | null {
+  let first: RecordedResponse | null = null;
   for (const recorded of attempts) {
     if (isSuccess(history, recorded) && (first === null || recorded.completedAt < first.completedAt)) first = recorded;
   }

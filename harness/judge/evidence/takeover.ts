@@ -7,7 +7,7 @@ import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { ownGroups, requestOf } from "./key-scope.ts";
-import { type Answered, isConflict, isMismatch, isSuccess, withinRetention } from "./responses.ts";
+import { isConflict, isMismatch, isSuccess, type RecordedResponse, withinRetention } from "./responses.ts";
 import { countUntil } from "./spans.ts";
 
 export interface Takeover {
@@ -17,9 +17,9 @@ export interface Takeover {
   /** The attempts that the fault hit in flight. One of them held the key. */
   readonly holders: readonly Recorded[];
   /** The first success that another attempt got meanwhile. */
-  readonly taker: Answered;
+  readonly taker: RecordedResponse;
   /** All successes of the taker's request meanwhile, the taker's first. */
-  readonly successes: readonly Answered[];
+  readonly successes: readonly RecordedResponse[];
   /** The last reading of the effects during a pause and after the taker's response. */
   readonly observed: Reading | null;
 }
@@ -134,7 +134,7 @@ function takeoverIn(
   const during = attempts
     .filter(({ completedAt }) => window.from < completedAt && completedAt < until)
     .sort((one, other) => one.completedAt - other.completedAt);
-  const taker = during.find((one): one is Answered => isSuccess(history, one));
+  const taker = during.find((one): one is RecordedResponse => isSuccess(history, one));
   if (taker === undefined || isHeldUp(window, kind, taker)) return null;
   const request = requestOf(contract, taker.attempt);
   const isSame = ({ attempt }: Recorded): boolean => requestOf(contract, attempt) === request;
@@ -150,7 +150,7 @@ function takeoverIn(
     (isOne || !isMismatch(contract, one));
   if (holders.length === 0 || !during.some(isEvidence)) return null;
   const successes = during.filter(
-    (one): one is Answered => isSame(one) && isSuccess(history, one) && !isHeldUp(window, kind, one),
+    (one): one is RecordedResponse => isSame(one) && isSuccess(history, one) && !isHeldUp(window, kind, one),
   );
   const observed = kind === "paused" ? lastObserved(readings, taker, window) : null;
   return { group, window, kind, holders, taker, successes, observed };
@@ -173,7 +173,7 @@ function wasStopped({ replica, operation, fault, from }: FaultWindow, one: Recor
   );
 }
 
-function lastObserved(readings: readonly Reading[], taker: Answered, { until }: FaultWindow): Reading | null {
+function lastObserved(readings: readonly Reading[], taker: RecordedResponse, { until }: FaultWindow): Reading | null {
   const last = readings[countUntil(readings, until, ({ at }) => at) - 1];
   return last !== undefined && last.at > taker.completedAt ? last : null;
 }

@@ -5,7 +5,7 @@ import { type Invariant, type Violation, verdictOf, violation } from "../../mode
 import { ROUNDING_SECONDS } from "../../model/run/tolerances.ts";
 import { type Contract, matchesAny } from "../../model/target/contract.ts";
 import { type KeyUse, keyUses, withoutConflicts } from "../evidence/conflict.ts";
-import { type Answered, name } from "../evidence/responses.ts";
+import { name, type RecordedResponse } from "../evidence/responses.ts";
 
 export const conflictInvitesRetry = {
   id: "conflict-invites-retry",
@@ -29,12 +29,16 @@ export const conflictInvitesRetry = {
 } as const satisfies Invariant;
 
 /** A request with a different payload needs no Retry-After, even while the first one is in flight. */
-function mayMeanOtherPayload({ mismatchInFlight }: Contract, { standsForOne }: KeyUse, conflict: Answered): boolean {
+function mayMeanOtherPayload(
+  { mismatchInFlight }: Contract,
+  { standsForOne }: KeyUse,
+  conflict: RecordedResponse,
+): boolean {
   if (standsForOne) return false;
   return mismatchInFlight === "undocumented" || matchesAny(mismatchInFlight, conflict.outcome);
 }
 
-function firstFault(contract: Contract, conflicts: readonly Answered[]): Violation | null {
+function firstFault(contract: Contract, conflicts: readonly RecordedResponse[]): Violation | null {
   for (const conflict of conflicts) {
     const value = conflict.outcome.headers["retry-after"];
     const expected = value === undefined ? missing(contract) : fault(contract, value);

@@ -10,7 +10,14 @@ import { isRefusedAsInvalid, type KeyUse, keyUses, withoutConflicts } from "../e
 import { explanationOf } from "../evidence/explanation.ts";
 import { faultReach, killedAt } from "../evidence/fault-reach.ts";
 import { requestOf } from "../evidence/key-scope.ts";
-import { type Answered, endpointOf, isMismatch, isServerError, isSuccess, name } from "../evidence/responses.ts";
+import {
+  endpointOf,
+  isMismatch,
+  isServerError,
+  isSuccess,
+  name,
+  type RecordedResponse,
+} from "../evidence/responses.ts";
 import { delayMicros, mayHaveMissedProcessor } from "../evidence/slow-machine.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
 
@@ -45,7 +52,7 @@ export const conflictOnlyWhileInFlight = {
 } as const satisfies Invariant;
 
 /** Fast path: usually the first attempt was running during all of the conflicts. */
-function isExplainedAtOnce(history: History, use: KeyUse, conflicts: readonly Answered[]): boolean {
+function isExplainedAtOnce(history: History, use: KeyUse, conflicts: readonly RecordedResponse[]): boolean {
   const [first] = use.others;
   const execution = first === undefined ? null : executionOf(history, use, first);
   return execution !== null && conflicts.every((conflict) => lastTouching([execution], conflict) !== null);
@@ -55,17 +62,17 @@ function isExplainedAtOnce(history: History, use: KeyUse, conflicts: readonly An
  * An attempt can hold the key and still get a conflict in two cases. It outlived its lease, so another attempt may have
  * taken the key. Or a fault lost the acknowledgement of its claim, and the target retried and found that claim.
  */
-function mayBeHolder(history: History, use: KeyUse, conflict: Answered): boolean {
+function mayBeHolder(history: History, use: KeyUse, conflict: RecordedResponse): boolean {
   return hasOutlivedLease(history.contract, conflict) || mayHaveMetItself(history, use, conflict);
 }
 
-function mayHaveMetItself(history: History, { attempts }: KeyUse, conflict: Answered): boolean {
+function mayHaveMetItself(history: History, { attempts }: KeyUse, conflict: RecordedResponse): boolean {
   const first = attempts.find(({ outcome }) => outcome.kind !== "refused");
   return conflict === first && explanationOf(history, conflict, ["fault"]) !== null;
 }
 
 /** The history does not show the new holder. If a call may be open, a process of the target can hold the key for long. */
-function holdOf(history: History, holder: Answered): Span {
+function holdOf(history: History, holder: RecordedResponse): Span {
   const { invokedAt: from, completedAt } = holder;
   if (endpointOf(history, holder).isDownstream) return { from, until: Infinity };
   const isLeftHeld = !hasOutlivedLease(history.contract, holder);
@@ -124,7 +131,7 @@ function leaseMicros({ leaseMs }: Contract): number {
   return leaseMs === "undocumented" ? Infinity : (leaseMs + LEASE_MARGIN_MS) * 1000;
 }
 
-function accuse(contract: Contract, use: KeyUse, conflict: Answered): Violation {
+function accuse(contract: Contract, use: KeyUse, conflict: RecordedResponse): Violation {
   const { key, attempts } = use;
   const { mismatch } = contract;
   const before = mismatch === "undocumented" ? undefined : otherRequest(contract, use, conflict);
@@ -154,7 +161,7 @@ function accuse(contract: Contract, use: KeyUse, conflict: Answered): Violation 
 }
 
 /** The key's first request from the same caller to the same endpoint, if its payload differs from this one. */
-function otherRequest(contract: Contract, { attempts }: KeyUse, { attempt }: Answered): Recorded | undefined {
+function otherRequest(contract: Contract, { attempts }: KeyUse, { attempt }: RecordedResponse): Recorded | undefined {
   const [first] = attempts.filter(
     ({ attempt: { caller, endpoint, query } }) =>
       caller === attempt.caller && endpoint === attempt.endpoint && query === attempt.query,

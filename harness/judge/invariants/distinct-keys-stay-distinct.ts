@@ -8,7 +8,6 @@ import { carries, groupsWithOwnKey, loneFirst } from "../evidence/key-group.ts";
 import { showsResponseOf } from "../evidence/own-effect.ts";
 import { saySame } from "../evidence/response-difference.ts";
 import {
-  type Answered,
   hasResponse,
   isConflict,
   isMarkedReplay,
@@ -16,6 +15,7 @@ import {
   isSuccess,
   isValidationError,
   name,
+  type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
 
@@ -116,7 +116,7 @@ function sentWith({ operations }: History, reference: string): string {
 }
 
 /** Names the other key that got the same response, if there is exactly one. */
-function ofOtherKey(history: History, group: KeyGroup, { outcome }: Answered): string {
+function ofOtherKey(history: History, group: KeyGroup, { outcome }: RecordedResponse): string {
   const others = history.groups.filter(
     (other) =>
       other !== group &&

@@ -39,7 +39,7 @@ test("server errors and hangs of one key are one violation with a few witnesses"
     violations: [
       {
         message:
-          "7 attempts of key key failed, and no fault explains it: a2 (no answer: timeout), a3 (500), a4 (500), a5 (500), a6 (500) and 2 more",
+          "7 attempts of key key failed, and no fault explains it: a2 (no response: timeout), a3 (500), a4 (500), a5 (500), a6 (500) and 2 more",
         expected: "a status below 500",
         actual: expect.stringMatching(/^6 server errors, 1 timed out; the first error was 500 \{/),
         key: "key",

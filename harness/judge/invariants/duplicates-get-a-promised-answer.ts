@@ -6,13 +6,13 @@ import { type Contract, patternsText } from "../../model/target/contract.ts";
 import { ABOUT_THE_CALLER, type Explanation, explanationOf } from "../evidence/explanation.ts";
 import { ownGroups, requestOf } from "../evidence/key-scope.ts";
 import {
-  type Answered,
   endpointOf,
   hasResponse,
   isConflict,
   isServerError,
   isSuccess,
   name,
+  type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
 
@@ -79,11 +79,11 @@ function isRefusal(recorded: Recorded): boolean {
   return hasResponse(recorded) && recorded.outcome.status >= 400 && !isServerError(recorded);
 }
 
-function duplicatesOf(contract: Contract, group: KeyGroup): readonly Answered[] {
+function duplicatesOf(contract: Contract, group: KeyGroup): readonly RecordedResponse[] {
   const { attempts } = group;
   const [first, second] = attempts;
   const startedAlone = first !== undefined && (second === undefined || second.invokedAt > first.completedAt);
-  return withinRetention(contract, group).filter((one): one is Answered => {
+  return withinRetention(contract, group).filter((one): one is RecordedResponse => {
     const { payload, condition, forged } = one.attempt;
     const isPlain = payload.kind === "original" || payload.kind === "spelling";
     const isJudged = isPlain && condition !== "fails" && !forged && !(startedAlone && one === first);
@@ -95,7 +95,7 @@ function isPromised(history: History, recorded: Recorded): boolean {
   return isSuccess(history, recorded) || isConflict(history.contract, recorded);
 }
 
-function accuse(history: History, { key, attempts }: KeyGroup, unpromised: Answered): Violation {
+function accuse(history: History, { key, attempts }: KeyGroup, unpromised: RecordedResponse): Violation {
   const { contract } = history;
   const successes = patternsText([...endpointOf(history, unpromised).success, ...contract.replay.statuses]);
   return violation([unpromised], {
@@ -108,7 +108,7 @@ function accuse(history: History, { key, attempts }: KeyGroup, unpromised: Answe
 }
 
 /** Many APIs respond with 201 to a creation and with 200 to its replay. The target file must allow that. */
-function adviceOn({ outcome: { status } }: Answered): string {
+function adviceOn({ outcome: { status } }: RecordedResponse): string {
   return status < 300 ? "; to accept this status as a success, add it to contract.replay.statuses" : "";
 }
 

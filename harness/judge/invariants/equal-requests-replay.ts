@@ -6,13 +6,13 @@ import { describe, type Payload } from "../../model/target/operation.ts";
 import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
 import { otherResponse } from "../evidence/response-difference.ts";
 import {
-  type Answered,
   hasResponse,
   isConflict,
   isServerError,
   isSuccess,
   isTurnedAway,
   name,
+  type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
 
@@ -48,7 +48,7 @@ export const equalRequestsReplay = {
 function judged(
   history: History,
   group: KeyGroup,
-  owner: Answered,
+  owner: RecordedResponse,
 ): { readonly checked: number; readonly violation: Violation | null } {
   let checked = 0;
   for (const later of withinRetention(history.contract, group)) {
@@ -63,7 +63,7 @@ function judged(
   return { checked, violation: null };
 }
 
-function faultOf(history: History, owner: Answered, later: Recorded): Parameters<typeof violation>[1] | null {
+function faultOf(history: History, owner: RecordedResponse, later: Recorded): Parameters<typeof violation>[1] | null {
   const sentence =
     `${name(later)} repeated the request of ${name(owner)} with a different serialization ` +
     `("${spellingOf(later.attempt.payload)}")`;

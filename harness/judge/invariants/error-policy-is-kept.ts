@@ -18,13 +18,13 @@ import { ownGroups, requestOf } from "../evidence/key-scope.ts";
 import { isAboutItsKey } from "../evidence/owner.ts";
 import { difference } from "../evidence/response-difference.ts";
 import {
-  type Answered,
   firstSuccess,
   isConflict,
   isMismatch,
   isServerError,
   isSuccess,
   name,
+  type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
@@ -76,10 +76,10 @@ interface Policies {
 
 /** An error, the attempts after it, and a test of whether an attempt got what the contract promises. */
 interface Trial {
-  readonly error: Answered;
-  readonly judged: readonly Answered[];
+  readonly error: RecordedResponse;
+  readonly judged: readonly RecordedResponse[];
   readonly expected: string;
-  keeps(later: Answered): boolean;
+  keeps(later: RecordedResponse): boolean;
 }
 
 /** Null if the contract says nothing or allows both. Then every response is correct. */
@@ -147,9 +147,9 @@ function afterInvalid(history: History, group: KeyGroup, policy: Policy | null):
   // invalid.
   if (policy === null || !group.kinds.some(({ payload }) => payload.kind === "invalid" && !payload.item)) return null;
   const attempts = withinRetention(contract, group);
-  const error = firstCompleted(attempts, (one): one is Answered => isInvalidResponse(history, one));
+  const error = firstCompleted(attempts, (one): one is RecordedResponse => isInvalidResponse(history, one));
   if (error === null || !ownsItsKey(contract, group, error)) return null;
-  const later = attempts.filter((one): one is Answered => isLater(one, error) && isAboutItsKey(history, one));
+  const later = attempts.filter((one): one is RecordedResponse => isLater(one, error) && isAboutItsKey(history, one));
   const isSame = (one: Recorded): boolean => asksTheSame(contract, one, error);
   if (policy === "released") return executed(history, group, error, later.filter(isCorrected));
   return {
@@ -161,12 +161,12 @@ function afterInvalid(history: History, group: KeyGroup, policy: Policy | null):
 }
 
 /** A validation error that cannot be a conflict as well. */
-function isInvalidResponse(history: History, recorded: Recorded): recorded is Answered {
+function isInvalidResponse(history: History, recorded: Recorded): recorded is RecordedResponse {
   return isRefusedAsInvalid(history, recorded) && !isConflict(history.contract, recorded);
 }
 
 /** True if no different request had used the key by then. So the error was about the request, not about the key. */
-function ownsItsKey(contract: Contract, { attempts }: KeyGroup, error: Answered): boolean {
+function ownsItsKey(contract: Contract, { attempts }: KeyGroup, error: RecordedResponse): boolean {
   return attempts.every((one) => one.invokedAt > error.completedAt || asksTheSame(contract, one, error));
 }
 
@@ -174,7 +174,12 @@ function ownsItsKey(contract: Contract, { attempts }: KeyGroup, error: Answered)
  * The key was released, so the corrected request must succeed unless other requests competed for the key. Retries after
  * that success are not checked here, because the success proves the release.
  */
-function executed(history: History, group: KeyGroup, error: Answered, corrected: readonly Answered[]): Trial | null {
+function executed(
+  history: History,
+  group: KeyGroup,
+  error: RecordedResponse,
+  corrected: readonly RecordedResponse[],
+): Trial | null {
   const { contract } = history;
   const [first] = corrected;
   if (first === undefined) return null;
@@ -182,7 +187,7 @@ function executed(history: History, group: KeyGroup, error: Answered, corrected:
   const rivals = group.attempts.filter((one) => !asksTheSame(contract, one, first));
   const taken = spansOf(rivals.flatMap((rival) => claimOf(history, rival, error)));
   const servedAt = firstSuccess(history, same)?.completedAt ?? Infinity;
-  const isOpen = (one: Answered): boolean => one.invokedAt <= servedAt && lastTouching(taken, one) === null;
+  const isOpen = (one: RecordedResponse): boolean => one.invokedAt <= servedAt && lastTouching(taken, one) === null;
   return {
     error,
     judged: same.filter((one) => !isConflict(contract, one) && isOpen(one)),
@@ -192,7 +197,7 @@ function executed(history: History, group: KeyGroup, error: Answered, corrected:
 }
 
 /** How long a competing request may hold the key. The invalid request releases it; any other may keep it. */
-function claimOf(history: History, rival: Recorded, error: Answered): readonly Span[] {
+function claimOf(history: History, rival: Recorded, error: RecordedResponse): readonly Span[] {
   if (rival.outcome.kind === "refused") return [];
   const leavesItFree = asksTheSame(history.contract, rival, error) && isInvalidResponse(history, rival);
   return [{ from: rival.invokedAt, until: leavesItFree ? rival.completedAt : Infinity }];
@@ -202,10 +207,10 @@ function afterFailure(history: History, group: KeyGroup, policy: Policy | null):
   const { contract } = history;
   if (policy === null || !group.kinds.some(({ condition }) => condition === "fails")) return null;
   const attempts = withinRetention(contract, group);
-  const error = firstCompleted(attempts, (one): one is Answered => wasToFail(one) && isServerError(one));
+  const error = firstCompleted(attempts, (one): one is RecordedResponse => wasToFail(one) && isServerError(one));
   if (error === null) return null;
   const later = attempts.filter(
-    (one): one is Answered =>
+    (one): one is RecordedResponse =>
       isLater(one, error) &&
       asksTheSame(contract, one, error) &&
       (isServerError(one) || isAboutItsKey(history, one)) &&
@@ -215,7 +220,12 @@ function afterFailure(history: History, group: KeyGroup, policy: Policy | null):
 }
 
 /** Policy `stored`: retries must get the same failure, if it was the key's first attempt and no other overlapped it. */
-function repeated(contract: Contract, group: KeyGroup, error: Answered, later: readonly Answered[]): Trial | null {
+function repeated(
+  contract: Contract,
+  group: KeyGroup,
+  error: RecordedResponse,
+  later: readonly RecordedResponse[],
+): Trial | null {
   const [first, second] = group.attempts;
   if (first !== error || (second !== undefined && second.invokedAt <= error.completedAt)) return null;
   return {
@@ -227,7 +237,12 @@ function repeated(contract: Contract, group: KeyGroup, error: Answered, later: r
 }
 
 /** Policy `released`: retries must not fail, unless they overlap another attempt that Idemproof made fail. */
-function released(history: History, group: KeyGroup, error: Answered, later: readonly Answered[]): Trial {
+function released(
+  history: History,
+  group: KeyGroup,
+  error: RecordedResponse,
+  later: readonly RecordedResponse[],
+): Trial {
   const failing = spansOf(group.attempts.filter(wasToFail).map(atMost));
   return {
     error,
@@ -249,12 +264,13 @@ function afterDecline(history: History, group: KeyGroup, policy: Policy | null):
     return null;
   }
   const attempts = withinRetention(contract, group);
-  const error = firstCompleted(attempts, (one): one is Answered => isDeclineResponse(history, one));
+  const error = firstCompleted(attempts, (one): one is RecordedResponse => isDeclineResponse(history, one));
   if (error === null || !ownsItsKey(contract, group, error)) return null;
   return {
     error,
     judged: attempts.filter(
-      (one): one is Answered => isLater(one, error) && asksTheSame(contract, one, error) && isAboutItsKey(history, one),
+      (one): one is RecordedResponse =>
+        isLater(one, error) && asksTheSame(contract, one, error) && isAboutItsKey(history, one),
     ),
     expected: `the stored ${describe(error.outcome)} again, because the processor's decline is final`,
     keeps: (one) => isEqual(contract, error, one),
@@ -268,7 +284,7 @@ function wasDeclined({ downstream }: History, reference: string): boolean {
   return calls.find(({ result }) => result === "charged" || result === "declined")?.result === "declined";
 }
 
-function isDeclineResponse(history: History, one: Recorded): one is Answered {
+function isDeclineResponse(history: History, one: Recorded): one is RecordedResponse {
   const { contract } = history;
   return (
     isAboutItsKey(history, one) &&
@@ -293,7 +309,7 @@ function isCorrected({ attempt: { payload } }: Recorded): boolean {
   return payload.kind === "original" || payload.kind === "spelling";
 }
 
-function isLater(one: Recorded, error: Answered): boolean {
+function isLater(one: Recorded, error: RecordedResponse): boolean {
   return one.invokedAt > error.completedAt && !wasToFail(one);
 }
 
@@ -301,22 +317,22 @@ function asksTheSame(contract: Contract, one: Recorded, other: Recorded): boolea
   return requestOf(contract, one.attempt) === requestOf(contract, other.attempt);
 }
 
-function isEqual(contract: Contract, error: Answered, later: Answered): boolean {
+function isEqual(contract: Contract, error: RecordedResponse, later: RecordedResponse): boolean {
   return difference(error.outcome, later.outcome, contract, []) === null;
 }
 
 function firstCompleted(
   attempts: readonly Recorded[],
-  isWanted: (recorded: Recorded) => recorded is Answered,
-): Answered | null {
-  let first: Answered | null = null;
+  isWanted: (recorded: Recorded) => recorded is RecordedResponse,
+): RecordedResponse | null {
+  let first: RecordedResponse | null = null;
   for (const one of attempts) {
     if (isWanted(one) && (first === null || one.completedAt < first.completedAt)) first = one;
   }
   return first;
 }
 
-function accuse(contract: Contract, { error, expected }: Trial, broken: Answered): Violation {
+function accuse(contract: Contract, { error, expected }: Trial, broken: RecordedResponse): Violation {
   const found =
     error.outcome.status === broken.outcome.status ? difference(error.outcome, broken.outcome, contract, []) : null;
   return violation([error, broken], {

@@ -16,12 +16,12 @@ import { patternsText, type ResponsePattern } from "../../model/target/contract.
 import { excerpt, type Payload } from "../../model/target/operation.ts";
 import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
 import {
-  type Answered,
   hasResponse,
   isMismatch,
   isSuccess,
   isValidationError,
   name,
+  type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
 import { isToldApart, isVariation } from "../evidence/told-apart.ts";
@@ -117,7 +117,7 @@ function variationBetween(first: Payload, second: Payload): Change | null {
 function count(
   history: History,
   tries: Tries,
-  owner: Answered,
+  owner: RecordedResponse,
   later: Recorded,
   mismatch: readonly ResponsePattern[],
 ): void {

@@ -6,7 +6,7 @@ import { type Contract, matchesAny, patternsText, type ResponsePattern } from ".
 import type { Attempt } from "../../model/target/operation.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "../evidence/explanation.ts";
 import { attemptsOfKind } from "../evidence/kind.ts";
-import { type Answered, hasResponse, isTurnedAway, name } from "../evidence/responses.ts";
+import { hasResponse, isTurnedAway, name, type RecordedResponse } from "../evidence/responses.ts";
 
 type Malformed = NonNullable<Attempt["malformed"]>;
 
@@ -56,7 +56,7 @@ function allowedFor(
 }
 
 /** Refused by a rate limit, by a gateway, or because the request is also invalid for another reason. */
-function isOtherwiseRefused(history: History, responded: Answered): boolean {
+function isOtherwiseRefused(history: History, responded: RecordedResponse): boolean {
   if (responded.attempt.payload.kind === "invalid" || isTurnedAway(responded)) return true;
   return explanationOf(history, responded, ABOUT_THE_CALLER) !== null;
 }

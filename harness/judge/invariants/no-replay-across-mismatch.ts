@@ -15,7 +15,6 @@ import { DistinguishableBodies } from "../evidence/distinguishable-bodies.ts";
 import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/key-group.ts";
 import { saySame } from "../evidence/response-difference.ts";
 import {
-  type Answered,
   hasResponse,
   isConflict,
   isMarkedReplay,
@@ -25,6 +24,7 @@ import {
   isTurnedAway,
   isValidationError,
   name,
+  type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
 import { isToldApart } from "../evidence/told-apart.ts";
@@ -60,7 +60,7 @@ export const noReplayAcrossMismatch = {
 function judged(
   history: History,
   group: KeyGroup,
-  owner: Answered,
+  owner: RecordedResponse,
   bodies: DistinguishableBodies,
 ): { readonly checked: number; readonly violation: Violation | null } {
   let checked = 0;
@@ -75,7 +75,7 @@ function judged(
 }
 
 /** Finds an error response that shows the owner's marker, although its own request did not contain it. */
-function leak(history: History, owner: Answered, other: Answered): Proof | null {
+function leak(history: History, owner: RecordedResponse, other: RecordedResponse): Proof | null {
   const { reference } = owner.attempt;
   const { text } = other.outcome.body;
   if (history.contract.mismatch === "undocumented") return null;
@@ -91,8 +91,8 @@ function leak(history: History, owner: Answered, other: Answered): Proof | null 
 
 function treatment(
   history: History,
-  owner: Answered,
-  other: Answered,
+  owner: RecordedResponse,
+  other: RecordedResponse,
   bodies: DistinguishableBodies,
 ): "right" | "unjudged" | Proof {
   const { contract } = history;
@@ -109,13 +109,18 @@ function treatment(
 }
 
 /** Did the other payload get the first one's response instead of its own? */
-function isOwnersResponse(history: History, owner: Answered, other: Answered, bodies: DistinguishableBodies): boolean {
+function isOwnersResponse(
+  history: History,
+  owner: RecordedResponse,
+  other: RecordedResponse,
+  bodies: DistinguishableBodies,
+): boolean {
   if (!isAfter(other, owner)) return false;
   if (isMarkedReplay(history.contract, other) === true) return true;
   return bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, other.outcome.body);
 }
 
-function wrongResponse(owner: Answered, other: Answered): Proof {
+function wrongResponse(owner: RecordedResponse, other: RecordedResponse): Proof {
   return {
     harm: "wrong-answer",
     permit: "contract.fingerprint: none",
@@ -132,12 +137,16 @@ function mayBeTheSame({ fingerprint }: Contract, ...both: readonly Recorded[]): 
   return fingerprint === "undocumented" && both.every(({ attempt: { payload } }) => payload.kind !== "other");
 }
 
-function treatmentAfter(history: History, owner: Answered, other: Answered): "unjudged" | Proof {
+function treatmentAfter(history: History, owner: RecordedResponse, other: RecordedResponse): "unjudged" | Proof {
   if (isConflict(history.contract, other) || saysNothing(history, other)) return "unjudged";
   return notRefused(history, owner, other, "was not refused as a mismatch");
 }
 
-function treatmentInFlight(history: History, owner: Answered, other: Answered): "right" | "unjudged" | Proof {
+function treatmentInFlight(
+  history: History,
+  owner: RecordedResponse,
+  other: RecordedResponse,
+): "right" | "unjudged" | Proof {
   const { contract } = history;
   const { mismatchInFlight } = contract;
   if (mismatchInFlight !== "undocumented" && matchesAny(mismatchInFlight, other.outcome)) return "right";
@@ -156,7 +165,7 @@ function isAccepted(history: History, responded: Recorded): boolean {
   return isSuccess(history, responded) && !isMismatch(history.contract, responded);
 }
 
-function notRefused({ contract }: History, owner: Answered, other: Answered, what: string): Proof {
+function notRefused({ contract }: History, owner: RecordedResponse, other: RecordedResponse, what: string): Proof {
   const { mismatch, mismatchInFlight } = contract;
   const patterns = [
     ...(mismatch === "undocumented" ? [] : mismatch),

@@ -5,7 +5,7 @@ import { type Invariant, type Violation, verdictOf, violation } from "../../mode
 import { ownGroups } from "../evidence/key-scope.ts";
 import { withoutPromisedRejection } from "../evidence/other-payload.ts";
 import { deviation, type OwnedKey, ownedKey } from "../evidence/owner.ts";
-import { type Answered, isRejected, name, withinRetention } from "../evidence/responses.ts";
+import { isRejected, name, type RecordedResponse, withinRetention } from "../evidence/responses.ts";
 
 export const originalSurvivesRejection = {
   id: "original-survives-rejection",
@@ -35,8 +35,8 @@ export const originalSurvivesRejection = {
 /**
  * The earliest rejection that can have met the owner's request. An attempt after any rejection is also after this one.
  */
-function firstRejection(history: History, { group, owner }: OwnedKey): Answered | null {
-  let first: Answered | null = null;
+function firstRejection(history: History, { group, owner }: OwnedKey): RecordedResponse | null {
+  let first: RecordedResponse | null = null;
   for (const recorded of withinRetention(history.contract, group)) {
     if (!isRejected(history, recorded) || recorded.completedAt < owner.invokedAt) continue;
     if (first === null || recorded.completedAt < first.completedAt) first = recorded;
@@ -44,7 +44,12 @@ function firstRejection(history: History, { group, owner }: OwnedKey): Answered 
   return first;
 }
 
-function accuse(history: History, owner: Answered, rejection: Answered, lost: Answered): Violation {
+function accuse(
+  history: History,
+  owner: RecordedResponse,
+  rejection: RecordedResponse,
+  lost: RecordedResponse,
+): Violation {
   const found = deviation(history, owner, lost);
   return violation([owner, rejection, lost], {
     message:

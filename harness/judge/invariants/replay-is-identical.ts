@@ -8,13 +8,13 @@ import { ownerOf } from "../evidence/key-group.ts";
 import { requestOf } from "../evidence/key-scope.ts";
 import { type Difference, difference } from "../evidence/response-difference.ts";
 import {
-  type Answered,
   endpointOf,
   hasResponse,
   isConflict,
   isMismatch,
   isSuccess,
   name,
+  type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
 import { withoutLongResponses } from "../evidence/told-apart.ts";
@@ -62,7 +62,7 @@ export const replayIsIdentical = {
  * Accepts any 2xx, because a status that differs from the first is what this invariant looks for. But while the first
  * request was running, an API may use a 2xx to say "in progress".
  */
-function isDone(history: History, first: Answered, recorded: Recorded): recorded is Answered {
+function isDone(history: History, first: RecordedResponse, recorded: Recorded): recorded is RecordedResponse {
   if (isSuccess(history, recorded)) return true;
   if (recorded.invokedAt <= first.completedAt) return false;
   const isOfThatKind = hasResponse(recorded) && recorded.outcome.status >= 200 && recorded.outcome.status < 300;
@@ -70,7 +70,7 @@ function isDone(history: History, first: Answered, recorded: Recorded): recorded
 }
 
 /** Even if a replay may show the current state, it must be the state of the same job. */
-function otherJob(history: History, first: Answered, later: Answered): Difference | null {
+function otherJob(history: History, first: RecordedResponse, later: RecordedResponse): Difference | null {
   const [one, other] = [jobOf(history, first), jobOf(history, later)];
   return areTwoJobs(one, other)
     ? { what: "job", expected: `the job ${one?.path}`, actual: `the job ${other?.path}` }
@@ -78,10 +78,10 @@ function otherJob(history: History, first: Answered, later: Answered): Differenc
 }
 
 /** The link to a job may name the replica that responds, so the jobs are compared instead of the links. */
-function headersToCompare(history: History, first: Answered, later: Answered): readonly string[] {
+function headersToCompare(history: History, first: RecordedResponse, later: RecordedResponse): readonly string[] {
   const { headers } = history.contract.replay;
   const { pending } = endpointOf(history, first);
-  const isKnown = (one: Answered): boolean =>
+  const isKnown = (one: RecordedResponse): boolean =>
     Boolean(jobOf(history, one)?.path) || one.outcome.status !== pending?.status;
   if (pending === undefined || !jobOf(history, first) || !isKnown(first) || !isKnown(later)) return headers;
   const place = linkPlace(pending);
@@ -89,7 +89,12 @@ function headersToCompare(history: History, first: Answered, later: Answered): r
 }
 
 /** Many APIs respond to a retry with the current state of its job. */
-function permitOf(history: History, first: Answered, later: Answered, { what }: Difference): Pick<Violation, "permit"> {
+function permitOf(
+  history: History,
+  first: RecordedResponse,
+  later: RecordedResponse,
+  { what }: Difference,
+): Pick<Violation, "permit"> {
   if (jobOf(history, first) === undefined || !/^(status|body)/.test(what)) return {};
   const statuses = what === "status" ? `, statuses: [${later.outcome.status}]` : "";
   return { permit: `contract.replay: { body: current-state${statuses} }` };

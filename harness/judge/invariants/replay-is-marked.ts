@@ -5,7 +5,7 @@ import { type Invariant, unnamed, type Violation, verdictOf, violation } from ".
 import { loneFirst } from "../evidence/key-group.ts";
 import { ownGroups } from "../evidence/key-scope.ts";
 import { deviation, ownedKey } from "../evidence/owner.ts";
-import { type Answered, isMarkedReplay, isSuccess, name } from "../evidence/responses.ts";
+import { isMarkedReplay, isSuccess, name, type RecordedResponse } from "../evidence/responses.ts";
 
 export const replayIsMarked = {
   id: "replay-is-marked",
@@ -34,11 +34,11 @@ export const replayIsMarked = {
 } as const satisfies Invariant;
 
 /** A different response is not a replay: the request was executed again, which other invariants report. */
-function isReplay(history: History, owner: Answered, later: Answered): boolean {
+function isReplay(history: History, owner: RecordedResponse, later: RecordedResponse): boolean {
   return isSuccess(history, later) && deviation(history, owner, later) === null;
 }
 
-function notMarked({ contract }: History, owner: Answered, replay: Answered): Violation {
+function notMarked({ contract }: History, owner: RecordedResponse, replay: RecordedResponse): Violation {
   return violation([owner, replay], {
     message: `${name(replay)} repeats the response of ${name(owner)} but is not marked as a replay`,
     expected: markerText(contract.replay.marker),
@@ -46,7 +46,7 @@ function notMarked({ contract }: History, owner: Answered, replay: Answered): Vi
   });
 }
 
-function wronglyMarked({ contract }: History, owner: Answered): Violation {
+function wronglyMarked({ contract }: History, owner: RecordedResponse): Violation {
   return violation([owner], {
     message: `${name(owner)} was the first request with its key but is marked as a replay`,
     expected: `not ${markerText(contract.replay.marker)}`,
@@ -60,7 +60,7 @@ function markerText(marker: Marker): string {
   return marker === null ? "no marker" : `${marker.header}: ${marker.value}`;
 }
 
-function foundText(marker: Marker, { outcome }: Answered): string {
+function foundText(marker: Marker, { outcome }: RecordedResponse): string {
   const value = marker === null ? undefined : outcome.headers[marker.header.toLowerCase()];
   return value === undefined ? "no such header" : `${marker?.header}: ${value}`;
 }

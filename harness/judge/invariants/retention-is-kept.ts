@@ -11,7 +11,14 @@ import { excerptAround, type Micros } from "../../model/target/operation.ts";
 import { ownGroups, requestOf } from "../evidence/key-scope.ts";
 import { deviation, isAboutItsKey } from "../evidence/owner.ts";
 import { saySame } from "../evidence/response-difference.ts";
-import { type Answered, firstSuccess, isMarkedReplay, isMismatch, isSuccess, name } from "../evidence/responses.ts";
+import {
+  firstSuccess,
+  isMarkedReplay,
+  isMismatch,
+  isSuccess,
+  name,
+  type RecordedResponse,
+} from "../evidence/responses.ts";
 import { lastTouching, type Spans, spansOf } from "../evidence/spans.ts";
 
 export const retentionIsKept = {
@@ -48,14 +55,14 @@ export const retentionIsKept = {
 function lateRetries(
   history: History,
   { attempts }: KeyGroup,
-  original: Answered,
+  original: RecordedResponse,
   retention: Micros,
-): readonly Answered[] {
+): readonly RecordedResponse[] {
   const start = attempts[0]?.invokedAt ?? 0;
   if ((attempts.at(-1)?.invokedAt ?? 0) <= start + retention / 2 || !wasAlone(attempts, original)) return [];
   const request = requestOf(history.contract, original.attempt);
   const same = attempts.filter(
-    (one): one is Answered =>
+    (one): one is RecordedResponse =>
       one.invokedAt > original.completedAt &&
       one.attempt.condition !== "fails" &&
       requestOf(history.contract, one.attempt) === request &&
@@ -73,7 +80,7 @@ function lateRetries(
 }
 
 /** No fault was active between the two attempts. A fault would explain a lost response better than expiry does. */
-function isFaultFree(faults: Spans, { invokedAt }: Answered, { completedAt }: Answered): boolean {
+function isFaultFree(faults: Spans, { invokedAt }: RecordedResponse, { completedAt }: RecordedResponse): boolean {
   return lastTouching(faults, { invokedAt, completedAt }) === null;
 }
 
@@ -86,19 +93,19 @@ function firstOtherRequest({ contract }: History, attempts: readonly Recorded[],
 }
 
 /** True if no other attempt used the key before the original got its response. */
-function wasAlone(attempts: readonly Recorded[], original: Answered): boolean {
+function wasAlone(attempts: readonly Recorded[], original: RecordedResponse): boolean {
   return attempts.every(
     (one) => one === original || one.invokedAt > original.completedAt || one.outcome.kind === "refused",
   );
 }
 
 /** When a different response first arrived. */
-function lossOf(history: History, original: Answered, same: readonly Answered[]): Micros {
+function lossOf(history: History, original: RecordedResponse, same: readonly RecordedResponse[]): Micros {
   const others = same.filter((one) => deviation(history, original, one) !== null);
   return others.reduce((earliest, { completedAt }) => Math.min(earliest, completedAt), Infinity);
 }
 
-function firstLost(history: History, original: Answered, late: readonly Answered[]): Violation | null {
+function firstLost(history: History, original: RecordedResponse, late: readonly RecordedResponse[]): Violation | null {
   for (const one of late) {
     const found = deviation(history, original, one);
     if (found === null) continue;
@@ -115,7 +122,7 @@ function firstLost(history: History, original: Answered, late: readonly Answered
 
 /** The first response of an operation that used a key after it had been idle for a whole retention. */
 interface LaterOperation {
-  readonly response: Answered;
+  readonly response: RecordedResponse;
   /** It is the operation's first attempt and no other was in flight, so nothing else explains the response. */
   readonly isAlone: boolean;
 }
@@ -123,7 +130,7 @@ interface LaterOperation {
 function laterOperations(
   history: History,
   group: KeyGroup,
-  original: Answered,
+  original: RecordedResponse,
   retention: Micros,
 ): readonly LaterOperation[] {
   if (history.contract.afterRetention === "undocumented") return [];
@@ -183,7 +190,11 @@ function firstResponse(history: History, first: Recorded, uses: readonly Recorde
   return isAlone || isSuccess(history, response) ? { response, isAlone } : null;
 }
 
-function firstWronglyTreated(history: History, original: Answered, later: readonly LaterOperation[]): Violation | null {
+function firstWronglyTreated(
+  history: History,
+  original: RecordedResponse,
+  later: readonly LaterOperation[],
+): Violation | null {
   for (const { response, isAlone } of later) {
     const isOld = isOldResponse(history, original, response, isAlone);
     if (isPromised(history, response, isOld)) continue;
@@ -200,7 +211,7 @@ function firstWronglyTreated(history: History, original: Answered, later: readon
   return null;
 }
 
-function isPromised(history: History, response: Answered, isOld: boolean): boolean {
+function isPromised(history: History, response: RecordedResponse, isOld: boolean): boolean {
   const { afterRetention, mismatch } = history.contract;
   const { status } = response.outcome;
   if (isSuccess(history, response)) return afterRetention.includes(isOld ? "kept" : "new");
@@ -213,7 +224,12 @@ function isPromised(history: History, response: Answered, isOld: boolean): boole
 /**
  * True if the response is marked as a replay although it is the operation's first, or if it shows the first operation.
  */
-function isOldResponse({ contract }: History, original: Answered, response: Answered, isAlone: boolean): boolean {
+function isOldResponse(
+  { contract }: History,
+  original: RecordedResponse,
+  response: RecordedResponse,
+  isAlone: boolean,
+): boolean {
   if (isAlone && isMarkedReplay(contract, response) === true) return true;
   const { reference } = original.attempt;
   const { body } = response.outcome;

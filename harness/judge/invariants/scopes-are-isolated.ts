@@ -20,7 +20,6 @@ import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evi
 import { hasOwnEffect, showsResponseOf } from "../evidence/own-effect.ts";
 import { saySame } from "../evidence/response-difference.ts";
 import {
-  type Answered,
   hasResponse,
   isConflict,
   isMarkedReplay,
@@ -29,6 +28,7 @@ import {
   isSuccess,
   isTurnedAway,
   name,
+  type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
 
@@ -75,13 +75,13 @@ function dimensionsTried(uses: readonly (readonly KeyGroup[])[]): readonly Dimen
   );
 }
 
-function ordinaryOwnerOf(history: History, group: KeyGroup): Answered | null {
+function ordinaryOwnerOf(history: History, group: KeyGroup): RecordedResponse | null {
   return hasOrdinaryKey(group) ? ownerOf(history, group) : null;
 }
 
 /** A key's first owner, and another group that uses the same key. */
 interface Pair {
-  readonly owner: Answered;
+  readonly owner: RecordedResponse;
   readonly first: KeyGroup;
   readonly other: KeyGroup;
   readonly dimension: Dimension;
@@ -198,14 +198,14 @@ function judged(
  * True if the first attempt of a scope got "in progress" after the other scope's request was sent. Only that request
  * can have caused it. An earlier conflict comes from another key and says nothing about scopes.
  */
-function hasMetOtherScope({ contract }: History, { allowed, first, lone }: Pair, responded: Answered): boolean {
+function hasMetOtherScope({ contract }: History, { allowed, first, lone }: Pair, responded: RecordedResponse): boolean {
   const [earliest] = first.attempts;
   if (earliest === undefined || earliest.invokedAt > responded.completedAt) return false;
   return responded === lone && allowed.every((one) => one === "separate") && isConflict(contract, responded);
 }
 
 /** Server errors, rate limits, and missing permissions say nothing about scopes. */
-function saysNothing(responded: Answered): boolean {
+function saysNothing(responded: RecordedResponse): boolean {
   const { status } = responded.outcome;
   return isServerError(responded) || isTurnedAway(responded) || status === 401 || status === 403;
 }
@@ -220,7 +220,7 @@ type Fault = Pick<Proof, "message" | "actual" | "harm" | "permit">;
 function successFault(
   history: History,
   pair: Pair,
-  responded: Answered,
+  responded: RecordedResponse,
   bodies: DistinguishableBodies,
 ): "right" | Fault {
   if (pair.allowed.includes("shared")) return "right";
@@ -238,7 +238,7 @@ function successFault(
 function signOfReplay(
   history: History,
   { owner, lone, ...groups }: Pair,
-  responded: Answered,
+  responded: RecordedResponse,
   bodies: DistinguishableBodies,
 ): string | null {
   const { reference } = owner.attempt;
@@ -260,7 +260,7 @@ function signOfReplay(
   return null;
 }
 
-function errorFault(history: History, pair: Pair, responded: Answered): "right" | "unjudged" | Fault {
+function errorFault(history: History, pair: Pair, responded: RecordedResponse): "right" | "unjudged" | Fault {
   const { contract } = history;
   const { allowed, dimension, owner, lone } = pair;
   const mayMismatch =
@@ -275,7 +275,7 @@ function errorFault(history: History, pair: Pair, responded: Answered): "right" 
   return { message: `${sentenceOf(pair, responded)} and was refused`, actual };
 }
 
-function sentenceOf({ owner, first, other, dimension }: Pair, responded: Answered): string {
+function sentenceOf({ owner, first, other, dimension }: Pair, responded: RecordedResponse): string {
   if (isOnTwoResources({ first, other }))
     return `${name(responded)} used the key of ${name(owner)} on another resource`;
   const what = dimension === "query" && other.query === "" ? "no query" : `${dimension} ${other[dimension]}`;

@@ -5,7 +5,7 @@ import { type Invariant, undocumented, type Violation, verdictOf, violation } fr
 import { withoutConflicts } from "../evidence/conflict.ts";
 import { referenceUses } from "../evidence/reference-use.ts";
 import { bodyDifference, sayOther } from "../evidence/response-difference.ts";
-import { type Answered, hasResponse, isMarkedReplay, name } from "../evidence/responses.ts";
+import { hasResponse, isMarkedReplay, name, type RecordedResponse } from "../evidence/responses.ts";
 import { isRemembered, leaveNothing, type Takeover, takeoversOf } from "../evidence/takeover.ts";
 
 export const singleTakeover = {
@@ -101,7 +101,13 @@ function hasMarkedReplay({ contract, attempts }: History): boolean {
   return attempts.some((one) => hasResponse(one) && isMarkedReplay(contract, one) === true);
 }
 
-function accuse(kind: Takeover["kind"], one: Answered, other: Answered, expected: string, actual: string): Violation {
+function accuse(
+  kind: Takeover["kind"],
+  one: RecordedResponse,
+  other: RecordedResponse,
+  expected: string,
+  actual: string,
+): Violation {
   const message =
     `while the request that held their key was ${kind}, ${name(one)} and ` + `${name(other)} were both executed`;
   return violation([one, other], { message, expected, actual });

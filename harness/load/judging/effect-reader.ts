@@ -3,7 +3,7 @@
  * be millions. So the database selects the rows by the start of their marker, where the query allows that.
  */
 import { accountAt } from "../../environment/processor/processor.ts";
-import type { Effect, GroundTruthReader } from "../../model/run/event.ts";
+import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { GroundTruthProbe } from "../../probes/ground-truth.ts";
 import { sqlAt } from "../../stores/list.ts";
@@ -56,7 +56,7 @@ export class EffectReader {
   }
 
   /** One reading for each window. */
-  async readWindows(windows: readonly number[]): Promise<ReadonlyMap<number, GroundTruthReader>> {
+  async readWindows(windows: readonly number[]): Promise<ReadonlyMap<number, GroundTruthReading>> {
     const { runId } = this.#sources;
     const prefixes = windows.map((window) => windowPrefix(runId, window));
     const wanted = new Set(windows);
@@ -73,7 +73,7 @@ export class EffectReader {
     const [effects, totals] = [byOperation(whole.effects), byOperation(whole.totals)];
     const calls = whole.account && split(whole.account.calls, (call) => call.reference);
     const charges = whole.account && split(whole.account.charges, (charge) => charge.reference);
-    const partOf = (window: number): GroundTruthReader => ({
+    const partOf = (window: number): GroundTruthReading => ({
       effects: effects?.(window) ?? null,
       records: null,
       ...(totals && { totals: totals(window) }),
@@ -105,7 +105,7 @@ export class EffectReader {
     isWanted: (marker: string) => boolean,
     hasAccount = true,
     columns = "*",
-  ): Promise<GroundTruthReader> {
+  ): Promise<GroundTruthReading> {
     const { file, runId, urls, directory, names, processorUrl } = this.#sources;
     const selected = (source: TargetFile["effects"]): TargetFile["effects"] =>
       this.#canSelect && source !== undefined && "sql" in source

@@ -1,7 +1,7 @@
 /** The file of one window, with the verdict on its latest reading of the ground truth. */
 import { appendFile, rm, stat, truncate } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { Event, GroundTruthReader, StageName } from "../../model/run/event.ts";
+import type { Event, GroundTruthReading, StageName } from "../../model/run/event.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { effectsByReference } from "../../recording/ground-truth.ts";
@@ -10,7 +10,7 @@ import type { Findings } from "./findings.ts";
 import { verdictOfWindow } from "./window-verdict.ts";
 
 export interface Observed {
-  readonly reading: GroundTruthReader;
+  readonly reading: GroundTruthReading;
   readonly at: Micros;
   readonly stage: StageName;
   readonly clockSetMs: number;
@@ -73,12 +73,12 @@ export class JudgedWindow {
   }
 }
 
-export function rowsIn({ effects, totals }: GroundTruthReader): number {
+export function rowsIn({ effects, totals }: GroundTruthReading): number {
   return (effects?.length ?? 0) + (totals?.length ?? 0);
 }
 
 /** Equal for the same rows in any order. Other columns of an effect may go on changing, such as its status. */
-function digestOf({ effects, totals = [], account }: GroundTruthReader): string {
+function digestOf({ effects, totals = [], account }: GroundTruthReading): string {
   const texts = [
     ...(effects ?? []).map(({ operation }) => operation),
     ...totals.map((total) => JSON.stringify(total)),

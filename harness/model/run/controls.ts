@@ -52,7 +52,7 @@ export type Cure = () => Promise<void>;
 
 /** Whether a fault fired. `place` says what it hit, such as "an insert into orders". */
 export interface Injection {
-  readonly hasStruck: boolean;
+  readonly hasFired: boolean;
   readonly place?: string;
 }
 

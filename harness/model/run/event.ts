@@ -125,7 +125,7 @@ export interface RaceReceipt {
 }
 
 /** What one reading of the ground truth showed. */
-export interface GroundTruthReader {
+export interface GroundTruthReading {
   /** Null: the target has no such source. */
   readonly effects: readonly Effect[] | null;
   readonly records: readonly KeyRecord[] | null;
@@ -305,7 +305,7 @@ export type Event =
       /** Null: the last reading of `stage`, which is `calm` by default. */
       readonly scenario: string | null;
       readonly stage?: StageName;
-      readonly books: GroundTruthReader;
+      readonly books: GroundTruthReading;
     }
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
   | {

@@ -16,7 +16,7 @@ export interface FaultNature {
    */
   readonly reach: "operation" | "replica" | "everybody";
   /** It fires at one moment. It affects later requests only through the keys that it left behind. */
-  readonly strikesOnce: boolean;
+  readonly firesOnce: boolean;
   /** The client can be left without a response, although the request was executed. */
   readonly losesResponses: boolean;
   /** The request that holds a key is gone or paused, so the key stays claimed until its lease ends. */
@@ -29,7 +29,7 @@ export interface FaultNature {
 
 const OPERATION: FaultNature = {
   reach: "operation",
-  strikesOnce: true,
+  firesOnce: true,
   losesResponses: false,
   removesHolder: true,
   cutsConnections: false,
@@ -38,7 +38,7 @@ const OPERATION: FaultNature = {
 const REPLICA: FaultNature = { ...OPERATION, reach: "replica", losesResponses: true, keepsLocks: false };
 const DATABASE: FaultNature = {
   reach: "everybody",
-  strikesOnce: false,
+  firesOnce: false,
   losesResponses: false,
   removesHolder: true,
   cutsConnections: false,
@@ -52,7 +52,7 @@ export const FAULT_NATURES: Readonly<Record<FaultName, FaultNature>> = {
   delay: OPERATION,
   throw: { ...OPERATION, removesHolder: false, keepsLocks: false },
   hang: OPERATION,
-  processor: { ...OPERATION, strikesOnce: false, removesHolder: false },
+  processor: { ...OPERATION, firesOnce: false, removesHolder: false },
   "lost-holder": { ...OPERATION, cutsConnections: true },
   "held-statement": { ...OPERATION, removesHolder: false },
   "pause-replica": { ...REPLICA, keepsLocks: true },

@@ -64,7 +64,7 @@ export interface FaultWindow {
   /** Before this time the fault was not active. */
   readonly from: Micros;
   /** From this time on the fault was certainly active. */
-  readonly struckAt: Micros;
+  readonly firedAt: Micros;
   readonly until: Micros;
   /** A description of what it hit, if it fires once and that is known. */
   readonly struck?: string;

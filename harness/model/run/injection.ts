@@ -11,7 +11,7 @@ export interface Fault<Step extends FaultStep = FaultStep> {
 }
 
 export interface Surroundings {
-  readonly powers: Controls;
+  readonly controls: Controls;
   readonly replica: number;
   /** Of the request that the fault is for. Default: every write counts. */
   readonly ownWrites?: OwnWrites | undefined;
@@ -38,6 +38,6 @@ export type Directive =
 export function healedBy(cure: Cure = async () => undefined): Injected["heal"] {
   return async () => {
     await cure();
-    return { hasStruck: true };
+    return { hasFired: true };
   };
 }

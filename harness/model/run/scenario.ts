@@ -40,7 +40,7 @@ export interface Scenario {
   /** Some of its faults act on a link. Only for scenarios that are `faulty`. */
   readonly usesLinks?: boolean;
   /** It holds statements at the store proxy. Only for scenarios that are `faulty`. */
-  readonly usesGate?: boolean;
+  readonly usesStoreProxy?: boolean;
   /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
   readonly needs?: readonly Need[];
   /** Only for `fuzz`: the generated sequences that the plan is made of. */
@@ -80,7 +80,7 @@ export interface PlanContext extends LoadLimits {
   /** Sizes of bursts, ascending. */
   readonly bursts: readonly [number, ...number[]];
   /** Barriers that can release a burst at this target, the simplest one first. */
-  readonly gates: readonly [Barrier, ...Barrier[]];
+  readonly barriers: readonly [Barrier, ...Barrier[]];
   readonly replicas: number;
   /** Idemproof can freeze the target's processes and resume them. */
   readonly canPause: boolean;
@@ -210,7 +210,7 @@ export type Step =
   /** Runs the lanes at the same time, and waits for all. `join` and `until-struck` see every lane. */
   | { readonly do: "together"; readonly lanes: readonly (readonly Step[])[] }
   /** Runs the interleavings of the statements of two requests, those with the fewest switches first. */
-  | { readonly do: "orders"; readonly cases: readonly OrderCase[]; readonly limits: InterleavingLimits }
+  | { readonly do: "orders"; readonly cases: readonly InterleavingPair[]; readonly limits: InterleavingLimits }
   /** Clients that retry until they have a final response and obey Retry-After, all at the same time. */
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   | During
@@ -229,7 +229,7 @@ export type Step =
   | { readonly do: "observe" };
 
 /** Two requests whose statements run in every interleaving. */
-export interface OrderCase {
+export interface InterleavingPair {
   readonly start: InterleavingStart;
   /**
    * Sent to the first and to the second replica. Their names are those of the first interleaving; each interleaving
@@ -277,7 +277,7 @@ export interface AttemptPlan {
   /** The client hangs up this many milliseconds after its request was released. */
   readonly abortAfterMs?: number;
   /** `abortAfterMs` counts from the moment when the fault at this operation fires. */
-  readonly patientUntilStruck?: boolean;
+  readonly waitsUntilFired?: boolean;
   /** The request goes through the link on which faults of the client's network are injected. */
   readonly throughLink?: boolean;
 }

@@ -24,12 +24,12 @@ const coded = z.strictObject({
 });
 
 /** One allowed response. */
-const answer = z.union([status.transform((status) => ({ status })), coded]);
+const response = z.union([status.transform((status) => ({ status })), coded]);
 /** The same where histories store a status as a number. */
 export const statuses = z
   .array(z.union([status, coded]).meta({ title: "a status from 100 to 599" }))
   .meta({ title: "a list of statuses" });
-export const answers = z.array(answer).min(1).meta({ title: "a list of responses such as [409]" });
+export const answers = z.array(response).min(1).meta({ title: "a list of responses such as [409]" });
 
 /** What becomes of a key that another caller, endpoint or query uses. */
 const treatment = z.union([
@@ -107,7 +107,7 @@ const replay = z
 const inFlight = z
   .strictObject({
     answers: z
-      .union([undocumented, z.array(answer).meta({ title: "a list of responses such as [409]" })])
+      .union([undocumented, z.array(response).meta({ title: "a list of responses such as [409]" })])
       .describe(
         "The response to a duplicate. For a status that can also be a final refusal, such as 400, name the error code too. `[]`: the target holds the duplicate back until the first response is there",
       ),
@@ -191,7 +191,7 @@ export const contractSchema = z.strictObject({
 });
 
 export type Contract = z.output<typeof contractSchema>;
-export type ResponsePattern = z.output<typeof answer>;
+export type ResponsePattern = z.output<typeof response>;
 export type Statuses = readonly (number | ResponsePattern)[];
 export type Treatment = z.output<typeof treatment>;
 export type Storage = z.output<typeof storage>;

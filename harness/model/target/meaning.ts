@@ -48,26 +48,26 @@ interface Known {
 /** Equal responses of a long history are one object, so each is read once. */
 const known = new WeakMap<Responded, Known>();
 
-export function meaningOf(contract: Contract, rules: ResponseRules, answer: Responded): Meaning {
-  const before = known.get(answer);
+export function meaningOf(contract: Contract, rules: ResponseRules, response: Responded): Meaning {
+  const before = known.get(response);
   if (before?.contract === contract && before.rules === rules) return before.meaning;
-  const meaning = read(contract, rules, answer);
-  known.set(answer, { contract, rules, meaning });
+  const meaning = read(contract, rules, response);
+  known.set(response, { contract, rules, meaning });
   return meaning;
 }
 
-function read(contract: Contract, rules: ResponseRules, answer: Responded): Meaning {
-  const { status } = answer;
-  const conflict = matchesPromise(contract, contract.inFlight.answers, answer);
-  const mismatch = matchesPromise(contract, contract.mismatch, answer);
-  const hasStatusOfSuccess = rules.success.includes(status) || matchesAny(contract.replay.statuses, answer);
-  const isRefusedByBody = refusesByBody(rules, answer) && !matchesByCode(contract.replay.statuses, answer);
+function read(contract: Contract, rules: ResponseRules, response: Responded): Meaning {
+  const { status } = response;
+  const conflict = matchesPromise(contract, contract.inFlight.answers, response);
+  const mismatch = matchesPromise(contract, contract.mismatch, response);
+  const hasStatusOfSuccess = rules.success.includes(status) || matchesAny(contract.replay.statuses, response);
+  const isRefusedByBody = refusesByBody(rules, response) && !matchesByCode(contract.replay.statuses, response);
   const isPromised = conflict || mismatch;
   return {
-    success: hasStatusOfSuccess && !isRefusedByBody && !namesByBody(contract, answer),
+    success: hasStatusOfSuccess && !isRefusedByBody && !namesByBody(contract, response),
     conflict,
     mismatch,
-    refused: matchesAny(rules.invalidStatus, answer) || (isRefusedByBody && !isPromised),
+    refused: matchesAny(rules.invalidStatus, response) || (isRefusedByBody && !isPromised),
     throttled: status === 429 && !isPromised,
     unauthenticated: (status === 401 || status === 403) && !isPromised,
     error: status >= 500,
@@ -75,12 +75,12 @@ function read(contract: Contract, rules: ResponseRules, answer: Responded): Mean
 }
 
 /** Some publishers respond to a conflict or a mismatch with the status of a success; only the body tells them apart. */
-function namesByBody({ inFlight, mismatch, key }: Contract, answer: Responded): boolean {
-  return [inFlight.answers, mismatch, key.missing, key.malformed].some((patterns) => matchesByCode(patterns, answer));
+function namesByBody({ inFlight, mismatch, key }: Contract, response: Responded): boolean {
+  return [inFlight.answers, mismatch, key.missing, key.malformed].some((patterns) => matchesByCode(patterns, response));
 }
 
-function refusesByBody({ refused = [] }: ResponseRules, answer: Responded): boolean {
-  return matchesAny(refused, answer) || hasOnlyErrors(answer);
+function refusesByBody({ refused = [] }: ResponseRules, response: Responded): boolean {
+  return matchesAny(refused, response) || hasOnlyErrors(response);
 }
 
 /**

@@ -144,7 +144,7 @@ export function describe(outcome: Outcome): string {
     case "refused":
       return `refused: ${outcome.reason}`;
     case "indeterminate":
-      return `no answer: ${outcome.reason}`;
+      return `no response: ${outcome.reason}`;
   }
 }
 

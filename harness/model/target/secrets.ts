@@ -37,8 +37,8 @@ function hostsIn(value: string): readonly string[] {
 }
 
 /** `answer`: that of the login, which may have further secrets, such as a refresh token. */
-export function keepToken(token: string, answer = ""): void {
-  const found = [token, ...secretFields(parseJson(answer))].filter(isLongEnough);
+export function keepToken(token: string, response = ""): void {
+  const found = [token, ...secretFields(parseJson(response))].filter(isLongEnough);
   for (const one of new Set(found.flatMap(spellings))) noteTokenNews({ token: one });
 }
 

@@ -49,7 +49,7 @@ export const operation = z.strictObject({
   success: z.array(status).min(1).default([200, 201, 202, 204]).describe("Statuses that acknowledge the operation"),
   pending: pending
     .optional()
-    .describe("For an operation that finishes after its answer: how to find its job, and when the job has ended"),
+    .describe("For an operation that finishes after its response: how to find its job, and when the job has ended"),
   outcome: z
     .union([z.array(field), z.record(field, json)])
     .meta({ title: "a list of JSON pointers such as /amount, or a map of them" })

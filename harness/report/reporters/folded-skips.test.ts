@@ -16,7 +16,7 @@ test("skipped scenarios are one line, with the entries that would enable most of
   const scenarios = [
     skipped("a", "the target file names no way to make a handler slow (operations.<name>.slow)"),
     skipped("b", "the target file names no way to make a handler slow (operations.<name>.slow)"),
-    skipped("c", "the target does not use the lab's database (${postgres})"),
+    skipped("c", "the target does not use the database that Idemproof starts (${postgres})"),
     skipped("d", "only a target that the harness starts can be killed (start)"),
   ];
   expect(foldedSkips({ ...report, scenarios })).toEqual([

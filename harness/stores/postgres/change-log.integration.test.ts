@@ -46,7 +46,7 @@ test("on a user's server the log survives the end of all sessions, and leaves no
   {
     await using log = await opened(false);
     await run("update stock set items = 9");
-    await server.powers?.endSessions?.();
+    await server.controls?.endSessions?.();
     await run("update stock set items = 8");
     expect(await changesIn(log)).toEqual([
       ["stock", null, { id: "1", items: "9" }],
@@ -64,7 +64,7 @@ test("on the run's own server the log has each commit once, across a crash", asy
   const text = "it's n[integer]:5";
   expect(await changesIn(log)).toEqual([["Odd Name", { 'a "b"': null, n: "1" }, { 'a "b"': text, n: "1" }]]);
   await run(`delete from "Odd Name"`);
-  await (await server.powers?.crash?.())?.();
+  await (await server.controls?.crash?.())?.();
   await expect.poll(() => log.position()).toBeGreaterThan(0n);
   expect(await changesIn(log)).toEqual([["Odd Name", { 'a "b"': text, n: "1" }, null]]);
 });

@@ -47,7 +47,7 @@ export const postgresService: ComposeStore = {
 
   async controls(url, container) {
     if (await enableChangeStream(maintenanceUrl(url))) await container.restart("SIGINT");
-    return { powers: databaseControls({ url, mayBeKilled: true }, container.kill) };
+    return { controls: databaseControls({ url, mayBeKilled: true }, container.kill) };
   },
 };
 

@@ -56,7 +56,7 @@ test.each(errors)("%s hits the next write, once, and its transaction has no effe
   const heal = await controls.failOnce();
   await expect(write("struck")).rejects.toMatchObject({ code: error.sqlState, message: error.message });
   await write("after");
-  expect(await heal()).toEqual({ hasStruck: true, place: expect.stringMatching(/^(an insert|a commit)/) });
+  expect(await heal()).toEqual({ hasFired: true, place: expect.stringMatching(/^(an insert|a commit)/) });
   await takeBack();
   expect(await namesIn('"Orders"')).toEqual(["after", "before"]);
 });
@@ -70,7 +70,7 @@ test("a transaction can fail at its commit, after all of its writes", async () =
   const heal = await controls.failOnce();
   await expect(client.query("commit")).rejects.toMatchObject({ code: CONFLICT.sqlState });
   client.release();
-  expect(await heal()).toEqual({ hasStruck: true, place: expect.stringMatching(/^(an insert|a commit)/) });
+  expect(await heal()).toEqual({ hasFired: true, place: expect.stringMatching(/^(an insert|a commit)/) });
   await takeBack();
   expect(await namesIn('"Orders"')).toEqual([]);
 });
@@ -82,7 +82,7 @@ test("one of many writers at once fails, in tables and in partitions", async () 
   const writers = Array.from({ length: 20 }, (_, number) => write(`${number}`, number % 2 ? "keys" : '"Orders"'));
   const settled = await Promise.allSettled(writers);
   expect(settled.filter(({ status }) => status === "rejected")).toHaveLength(1);
-  expect(await heal()).toEqual({ hasStruck: true, place: expect.stringMatching(/^(an insert|a commit)/) });
+  expect(await heal()).toEqual({ hasFired: true, place: expect.stringMatching(/^(an insert|a commit)/) });
   await takeBack();
   expect([...(await namesIn("keys")), ...(await namesIn('"Orders"'))]).toHaveLength(19);
 });
@@ -91,7 +91,7 @@ test("an error that never fired says so, does not fire later, and leaves no trig
   const takeBack = await controls.readyToFail(CONFLICT);
   const heal = await controls.failOnce();
   await pool.query('select from "Orders"');
-  expect(await heal()).toEqual({ hasStruck: false });
+  expect(await heal()).toEqual({ hasFired: false });
   await write("later");
   await takeBack();
   await write("much later");
@@ -131,7 +131,7 @@ test.each(MOMENTS)(
     const takeBack = await controls.readyToFail(CONFLICT);
     const heal = await controls.failOnce(moment);
     await expect(operate("of")).rejects.toMatchObject({ code: CONFLICT.sqlState });
-    expect(await heal()).toEqual({ hasStruck: true, place: place });
+    expect(await heal()).toEqual({ hasFired: true, place: place });
     expect([await namesIn("keys"), await namesIn('"Orders"')]).toEqual([keys, []]);
     await pool.query("truncate keys");
     await operate("of");
@@ -147,7 +147,7 @@ test("an operation has no further moments, and a delete is not one", async () =>
   const heal = await controls.failOnce(MOMENTS.length + 1);
   await operate("of");
   await pool.query("delete from keys");
-  expect(await heal()).toEqual({ hasStruck: false });
+  expect(await heal()).toEqual({ hasFired: false });
   await takeBack();
 });
 
@@ -157,7 +157,7 @@ test("a write a moment after the response fails too", async () => {
   const healed = heal();
   await new Promise((resolve) => setTimeout(resolve, 20));
   await expect(write("late")).rejects.toMatchObject({ code: CONFLICT.sqlState });
-  expect(await healed).toEqual({ hasStruck: true, place: 'an insert into "Orders"' });
+  expect(await healed).toEqual({ hasFired: true, place: 'an insert into "Orders"' });
   await takeBack();
 });
 
@@ -197,7 +197,7 @@ test("a table that becomes a partition while it has triggers can still be writte
   await pool.query("alter table keys attach partition early for values in ('early')");
   const heal = await controls.failOnce();
   await expect(write("early", "keys")).rejects.toMatchObject({ code: CONFLICT.sqlState });
-  expect(await heal()).toEqual({ hasStruck: true, place: "an insert into early" });
+  expect(await heal()).toEqual({ hasFired: true, place: "an insert into early" });
   await takeBack();
   await write("early", "keys");
   expect(await leftBehind()).toEqual([]);
@@ -224,7 +224,7 @@ test("statements wait while the tables are locked, and continue afterwards", asy
   });
   await new Promise((resolve) => setTimeout(resolve, 200));
   expect(isDone).toBe(false);
-  expect(await heal()).toEqual({ hasStruck: true });
+  expect(await heal()).toEqual({ hasFired: true });
   await waiting;
   expect(await namesIn('"Orders"')).toContain("waited");
 });
@@ -232,6 +232,6 @@ test("statements wait while the tables are locked, and continue afterwards", asy
 test("a lock that no statement waited for says so", async () => {
   const heal = await controls.lockTables();
   await pool.query("select 1");
-  expect(await heal()).toEqual({ hasStruck: false });
+  expect(await heal()).toEqual({ hasFired: false });
   await write("free");
 });

@@ -150,9 +150,9 @@ async function failedWrite(url: string): Promise<Injection> {
   await using session = await PostgresSession.open(url);
   await waitForInjection(session, performance.now() + AFTER_RESPONSE_MS);
   const { rows } = await session.query<{ struck: boolean }>(DISARM);
-  if (!rows[0]?.struck) return { hasStruck: false };
+  if (!rows[0]?.struck) return { hasFired: false };
   const found = await session.query<{ place: string }>(PLACE);
-  return { hasStruck: true, place: found.rows[0]?.place ?? "a write" };
+  return { hasFired: true, place: found.rows[0]?.place ?? "a write" };
 }
 
 async function waitForInjection(session: PostgresSession, end: number): Promise<void> {

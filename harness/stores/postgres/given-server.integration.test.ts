@@ -118,5 +118,5 @@ test("locked tables are freed although no further connection is available", asyn
   const free = await databaseControls({ url, mayBeKilled: false }).lockTables();
   await using admin = await PostgresSession.open(ofSuperuser);
   await admin.query(`alter database ${new URL(url).pathname.slice(1)} connection limit 1`);
-  expect(await free()).toEqual({ hasStruck: false });
+  expect(await free()).toEqual({ hasFired: false });
 });

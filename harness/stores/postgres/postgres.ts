@@ -30,7 +30,7 @@ const OPTIONS: PostgresOptions = { secrets: [], signal: new AbortController().si
 /** `logs` is the folder for the server's log. */
 export async function startPostgres(reaper: Reaper, logs: string, options = OPTIONS): Promise<PostgresServer> {
   const server = await startServer(reaper, logs, options);
-  return { ...server, powers: databaseControls(server) };
+  return { ...server, controls: databaseControls(server) };
 }
 
 function startServer(reaper: Reaper, logs: string, options: PostgresOptions): Promise<PostgresServer> {

@@ -41,8 +41,8 @@ async function freeTables(holder: PostgresSession): Promise<Injection> {
   const end = performance.now() + FIRST_WAITER_MS;
   for (;;) {
     const { rows } = await session.query<{ has_waiters: boolean }>(HAS_WAITERS);
-    const hasStruck = rows[0]?.has_waiters ?? false;
-    if (hasStruck || performance.now() > end) return { hasStruck };
+    const hasFired = rows[0]?.has_waiters ?? false;
+    if (hasFired || performance.now() > end) return { hasFired };
     await sleep(BETWEEN_LOOKS_MS);
   }
 }

@@ -23,7 +23,7 @@ async function evictAll(url: string): Promise<Injection> {
     await ask(url, ["CONFIG SET maxmemory-policy volatile-ttl", "CONFIG SET maxmemory 1", "CONFIG SET maxmemory 0"]);
   }
   const evicted = (await evictedKeys(url)) - before;
-  return { hasStruck: evicted > 0, place: `${evicted} keys` };
+  return { hasFired: evicted > 0, place: `${evicted} keys` };
 }
 
 async function evictedKeys(url: string): Promise<number> {

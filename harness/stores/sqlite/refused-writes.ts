@@ -26,11 +26,11 @@ export function sqliteControls(path: string): SqliteControls {
     },
     async failOnce(moment = 1) {
       const write = writes[moment - 1];
-      if (write === undefined) return async () => ({ hasStruck: false });
+      if (write === undefined) return async () => ({ hasFired: false });
       await run(path, [trigger(REFUSAL, "before", write, "select raise(fail, 'database or disk is full')")]);
       return async () => {
         await run(path, [`drop trigger if exists ${REFUSAL}`]);
-        return { hasStruck: true, place: `${WORDS[write.verb]} ${write.table}` };
+        return { hasFired: true, place: `${WORDS[write.verb]} ${write.table}` };
       };
     },
   };

@@ -48,7 +48,7 @@ export const expireClaims: Repair = {
       successes.some((one) => isBefore(one, last))
     )
       return null;
-    const isOverdue = contract.leaseMs !== "undocumented" && last.invokedAt - fault.struckAt > contract.leaseMs * 1_000;
+    const isOverdue = contract.leaseMs !== "undocumented" && last.invokedAt - fault.firedAt > contract.leaseMs * 1_000;
     if (!isOverdue && violation.harm === undefined) return null;
     return { facts: [`${name(first)} was hit by ${faultWords(fault)}.`, waitFact(incident)], attempts: [first, last] };
   },

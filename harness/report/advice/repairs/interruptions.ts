@@ -167,8 +167,7 @@ function failedAndSkipped(incident: Incident): Evidence | null {
   if (retry === undefined || !hasFailed || effects?.length !== 0 || mayFinishLater(incident)) return null;
   // The retry may have done the work and lost it to a fault of its own.
   const hasOwnFault = faults.some(
-    (one) =>
-      isDuring(one, retry) && (one.struckAt > retry.invokedAt || (one.operation === null && !destroysState(one))),
+    (one) => isDuring(one, retry) && (one.firedAt > retry.invokedAt || (one.operation === null && !destroysState(one))),
   );
   return hasOwnFault ? null : { facts: [retryFact([first, retry]), effectsFact(incident)], attempts: [first, retry] };
 }

@@ -33,8 +33,8 @@ export function latencyAxis(valuesMs: readonly number[]): Axis {
   const [fastest, slowest] = [-largest(positive.map((ms) => -ms)), largest(positive)];
   if (positive.length === 0 || slowest / fastest < LOG_RATIO_MIN) return linearAxis(positive, durationText);
   const [low, high] = [Math.floor(Math.log10(fastest)), Math.log10(slowest * 1.25)];
-  const powers = Array.from({ length: Math.floor(high) - low + 1 }, (_, index) => 10 ** (low + index));
-  return { min: 10 ** low, max: 10 ** high, isLog: true, ticks: () => powers, text: durationText };
+  const controls = Array.from({ length: Math.floor(high) - low + 1 }, (_, index) => 10 ** (low + index));
+  return { min: 10 ** low, max: 10 ** high, isLog: true, ticks: () => controls, text: durationText };
 }
 
 const STEPS_SECONDS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600];

@@ -4,7 +4,7 @@ import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { counted } from "../counted.ts";
 import { Exchanges } from "./exchanges.tsx";
-import { GroundTruthReader } from "./ground-truth.tsx";
+import { GroundTruthReading } from "./ground-truth.tsx";
 import { Statements } from "./statements.tsx";
 
 export function Evidence({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
@@ -17,7 +17,7 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
         <details>
           <summary>The requests, their responses, and the database</summary>
           <Exchanges story={story} />
-          <GroundTruthReader violation={violation} story={story} />
+          <GroundTruthReading violation={violation} story={story} />
         </details>
       )}
       {commands.length > 0 && (

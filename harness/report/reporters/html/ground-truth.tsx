@@ -7,7 +7,7 @@ import { letterOf } from "./words.ts";
 
 const ROWS_MAX = 20;
 
-export function GroundTruthReader({
+export function GroundTruthReading({
   violation: { key },
   story,
 }: {
