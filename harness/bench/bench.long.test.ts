@@ -321,7 +321,7 @@ describe("the command", () => {
 
   test.each([
     [["--threshold", "first.p50 < 1ms"], "found the unknown class first"],
-    [["--operation", "fly"], "--operation: found fly, expected one of reference: create-order"],
+    [["--operation", "fly"], "--operation: found fly, expected an operation of the target file: create-order"],
     [["--rate", "1", "--duration", "1"], "--rate and --duration: expected at least"],
     [["no-such.yaml"], "no-such.yaml: the target file cannot be read"],
     [["--duration", "0"], "Expected a number of seconds"],

@@ -40,7 +40,10 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
   const name = chosen ?? names[0] ?? "";
   const operation = file.operations[name];
   if (operation === undefined) {
-    throw new Failure("usage", `--operation: found ${name}, expected one of ${file.name}: ${names.join(", ")}`);
+    throw new Failure(
+      "usage",
+      `--operation: found ${name}, expected an operation of the target file: ${names.join(", ")}`,
+    );
   }
   if (operation.pending !== undefined) {
     throw new Failure(

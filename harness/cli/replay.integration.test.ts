@@ -124,7 +124,7 @@ describe("is a usage error in plain words:", () => {
     [
       "a report without a recipe",
       () => reportWith("bare", { recipe: null }),
-      "does not say how its run is played again",
+      "the report has no settings for a replay",
     ],
     [
       "a target file that no longer exists",

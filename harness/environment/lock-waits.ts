@@ -42,7 +42,7 @@ export class LockWaits implements AsyncDisposable {
   }
 }
 
-/** The sessions with these ids. `gates` has one for each replica. Two databases can use the same id. */
+/** The sessions with these ids. `storeProxies` has one for each replica. Two databases can use the same id. */
 export function sessionsOf(
   storeProxies: readonly StoreProxy[],
   database: string,

@@ -116,6 +116,12 @@ describe("merged shards", () => {
     expect([fast.result, slow.result, mergedLoad([fast, slow], []).result]).toEqual(["missed", "missed", "pass"]);
   });
 
+  test("leave the thresholds to the merge", () => {
+    const shard = concluded([stepOf(995)], thresholds, { shard: { index: 1, count: 2 } });
+    expect(shard).toMatchObject({ result: "pass", thresholds: [{ result: "unknown" }, { result: "unknown" }] });
+    expect(mergedLoad([shard, shard], []).thresholds).toMatchObject([{ result: "met" }, { result: "met" }]);
+  });
+
   test("fail if one fails, also with a missing one", () => {
     const failed = concluded([stepOf(8)], thresholds, DUPLICATE);
     expect(mergedLoad([fast, failed], ["shard 3 is missing"])).toMatchObject({

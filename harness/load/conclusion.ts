@@ -27,11 +27,17 @@ export function conclude(
     held !== undefined && (load.mode === "search" || load.mode === "connections") ? ofHeld : measured.total;
   const behind = generatorDoubt(measured, steps, held);
   const isFound = load.mode !== "search" || held !== undefined;
+  const isPart = (measured.shard?.count ?? 1) > 1;
+  const untrusted = [
+    behind !== null && "the generator fell behind",
+    isPart && "only the merge of all shards decides",
+    gaps.length > 0 && "a part of the load is missing",
+  ].find((reason) => reason !== false);
   const thresholds = (load.mode === "search" ? withUsualLimits(given) : given).map((threshold) =>
-    judgeLoadThreshold(threshold, figures, disruptions, behind === null ? null : "the generator fell behind"),
+    judgeLoadThreshold(threshold, figures, disruptions, untrusted ?? null),
   );
   const ofThresholds = (result: string): string[] =>
-    thresholds.filter((one) => one.result === result).map(({ text, reason }) => `${text}: ${reason}`);
+    thresholds.filter((one) => one.result === result && !isPart).map(({ text, reason }) => `${text}: ${reason}`);
   const doubts = [...gaps, ...endingReasons(measured), ...measured.judged.gaps, ...(behind === null ? [] : [behind])];
   if (measured.total.completed === 0 && doubts.length === 0) doubts.push("no operation succeeded during the load");
   const missed = [
@@ -56,7 +62,7 @@ export function conclude(
   const report = {
     ...measured,
     result: lists.find(([, reasons]) => reasons.length > 0)?.[0] ?? ("pass" as const),
-    reasons: [...harms, ...doubts, ...missed, ...(behind === null ? unknown : [])],
+    reasons: [...harms, ...doubts, ...missed, ...(untrusted === undefined ? unknown : [])],
     steps,
     held: held === undefined ? null : steps.indexOf(held),
     figures,

@@ -47,6 +47,7 @@ export function measuredLoad(
     seed: plan.seed,
     startedAt: new Date(origin + beganMs).toISOString(),
     ...end,
+    ...(options.shard && { shard: options.shard }),
     machine: machineFacts(),
     load: {
       mode: shape.mode,
@@ -79,7 +80,7 @@ function blindSpots({ measured, meter }: RunningLoad, { operations, gaps, tellsR
   const reasons = [
     measured.target.contract.replay.body !== "verbatim" && "the contract lets a replay differ from the first response",
     tellsReplays === false && "all responses are alike",
-    meter.unanswered > 0 && `${countText(meter.unanswered)} requests got no response`,
+    meter.uncertain > 0 && `${countText(meter.uncertain)} requests got a 5xx or no response`,
     operations === 0 && gaps.length === 0 && "no responses could be compared",
   ];
   const reason = reasons.find((one) => one !== false);

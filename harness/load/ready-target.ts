@@ -7,6 +7,7 @@ import { type Backends, urlOf } from "../environment/backend.ts";
 import { Environment } from "../environment/environment.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { RunFacts } from "../model/run/event.ts";
+import type { ShardStart } from "../model/run/shard.ts";
 import { secretsOf } from "../model/target/secrets.ts";
 import { Journal } from "../recording/journal.ts";
 import { makeLogs } from "../recording/report-directory.ts";
@@ -30,6 +31,7 @@ export interface LoadOptions {
   readonly directory: string;
   readonly version: string;
   readonly command: string;
+  readonly shard: ShardStart | undefined;
   readonly signal: AbortSignal;
   readonly progress: Progress;
 }
@@ -88,7 +90,7 @@ export async function readyTarget(given: MeasuredOperation, options: LoadOptions
       signal: starting.signal,
       timeoutMs: Math.max(PLAIN_TIMEOUT_MS, plan.timeoutMs),
     });
-    progress.step("sending plain requests");
+    progress.step("checking that the target works");
     const checked = await checkedTarget(given, stage, options);
     signal.removeEventListener("abort", abort);
     const origin = performance.timeOrigin + began;

@@ -77,12 +77,12 @@ export function isHeld(step: MeasuredStep, thresholds: readonly LoadThreshold[])
   });
 }
 
-/** `doubt`: why the figures cannot be trusted, or null. */
+/** `untrusted`: why the figures cannot be trusted, or null. */
 export function judgeLoadThreshold(
   threshold: LoadThreshold,
   figures: LoadFigures,
   disruptions: readonly Disruption[],
-  doubt: string | null,
+  untrusted: string | null,
 ): LoadReport["thresholds"][number] {
   const { text, figure } = threshold;
   const value = figureIn(figures, disruptions, figure);
@@ -91,7 +91,7 @@ export function judgeLoadThreshold(
     return { text, result: "unknown", reason };
   }
   const found = value === Infinity ? "the service did not recover" : `measured ${inWords(figure, value)}`;
-  if (doubt !== null) return { text, result: "unknown", reason: `${found}, but ${doubt}` };
+  if (untrusted !== null) return { text, result: "unknown", reason: `${found}, but ${untrusted}` };
   return { text, result: isKept(threshold, value) ? "met" : "missed", reason: found };
 }
 

@@ -48,6 +48,10 @@ export function planOf(choices: LoadChoices): LoadPlan {
   const share = mix.duplicates + mix.retries + mix.mismatches;
   if (share > 100) throw new Failure("usage", `--mix: found shares that add up to ${share} %, expected at most 100 %`);
   checkStart(choices, shape);
+  const thresholds = (choices.thresholds ?? []).map(loadThresholdOf);
+  if (thresholds.some(({ figure }) => figure === "recovery") && shape.mode !== "search" && !hasFaults(choices)) {
+    throw new Failure("usage", "found a threshold for the recovery, and nothing to recover from. Add --faults");
+  }
   return {
     shape,
     pace: choices.pace ?? "constant",
@@ -55,7 +59,7 @@ export function planOf(choices: LoadChoices): LoadPlan {
     seed: choices.seed ?? (shard !== undefined && startAt !== undefined ? startAt % SEED_MAX : randomInt(SEED_MAX)),
     timeoutMs: choices.timeoutMs ?? DEFAULTS.timeoutMs,
     lateMicrosMax: (choices.latenessMs ?? DEFAULTS.latenessMs) * 1000,
-    thresholds: (choices.thresholds ?? []).map(loadThresholdOf),
+    thresholds,
     faults: faults === true ? "all" : faults || [],
     shard: shard ?? { index: 1, count: 1 },
     startAt: startAt ?? null,
@@ -63,7 +67,12 @@ export function planOf(choices: LoadChoices): LoadPlan {
   };
 }
 
-function shapeOf({ rate, stages, connections, durationMs, faults }: LoadChoices): Shape {
+function hasFaults({ faults }: LoadChoices): boolean {
+  return faults === true || (faults || []).length > 0;
+}
+
+function shapeOf(choices: LoadChoices): Shape {
+  const { rate, stages, connections, durationMs } = choices;
   const given = Object.entries({ rate, stages, connections }).flatMap(([name, value]) => (value ? `--${name}` : []));
   if (given.length > 1) throw new Failure("usage", `found ${given.join(" and ")}, expected only one of them`);
   if (stages !== undefined) {
@@ -74,16 +83,18 @@ function shapeOf({ rate, stages, connections, durationMs, faults }: LoadChoices)
     );
   }
   const usual = DEFAULTS.durationMs;
-  const hasFaults = faults === true || (faults || []).length > 0;
   if (connections !== undefined) {
     return {
       mode: "connections",
       connections,
-      durationMs: durationMs ?? (hasFaults ? usual.faults : usual.connections),
+      durationMs: durationMs ?? (hasFaults(choices) ? usual.faults : usual.connections),
     };
   }
   if (rate === undefined) return { mode: "search", durationMs: durationMs ?? usual.search };
-  return { mode: "rate", stages: [{ rate, durationMs: durationMs ?? (hasFaults ? usual.faults : usual.rate) }] };
+  return {
+    mode: "rate",
+    stages: [{ rate, durationMs: durationMs ?? (hasFaults(choices) ? usual.faults : usual.rate) }],
+  };
 }
 
 function checkedStages(stages: readonly LoadStage[]): readonly LoadStage[] {
@@ -141,8 +152,8 @@ export function flagsOf(choices: LoadChoices): Readonly<Record<string, readonly 
     "--operation": operation,
     "--threshold": thresholds,
     "--fault": typeof faults === "object" ? faults : undefined,
-    "--timeout": timeoutMs,
-    "--lateness": latenessMs,
+    "--timeout": timeoutMs && `${timeoutMs}ms`,
+    "--lateness": latenessMs && `${latenessMs}ms`,
   };
   return Object.fromEntries(
     Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [[flag, [value].flat().map(String)]])),

@@ -54,10 +54,11 @@ export async function loadTarget(
     directory,
     version,
     command,
+    shard,
     signal,
     progress,
   });
-  const report = await withEvidencePage({ ...found, ...(shard && { shard }) }, directory);
+  const report = await withEvidencePage(found, directory);
   onConcluded?.(report, directory);
   await saveLoad(report, directory);
   return report;

@@ -85,7 +85,8 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
   });
 
   test.each([
-    ["verbatim", { SHEDS: "yes" }, 0],
+    ["verbatim", {}, 0],
+    ["verbatim", { SHEDS: "yes" }, 3],
     ["verbatim", { DEFECT: "lease-ends" }, 1],
     ["current-state", { DEFECT: "lease-ends" }, 3],
   ])("without effects, passes only if the responses would show a duplicate (%s, %o)", async (body, env, exitCode) => {

@@ -165,11 +165,11 @@ test("a build that fails leaves no file, and the error has its last lines", asyn
 
 /** Runs in a process of its own, which can be killed. */
 const RUN = `
-  import { Keeper } from ${JSON.stringify(import.meta.resolve("../process/reaper.js"))};
+  import { Reaper } from ${JSON.stringify(import.meta.resolve("../process/reaper.js"))};
   import { startToxiproxy } from ${JSON.stringify(import.meta.resolve("./toxiproxy.js"))};
   const options = { secrets: [], signal: new AbortController().signal, onStep: () => undefined };
   const [logs, env] = [process.argv[1], JSON.parse(process.argv[2])];
-  const { url } = await startToxiproxy(new Keeper(), logs, options, { env, releases: ${JSON.stringify(NO_RELEASES)} });
+  const { url } = await startToxiproxy(new Reaper(), logs, options, { env, releases: ${JSON.stringify(NO_RELEASES)} });
   console.error(url);
 `;
 

@@ -21,8 +21,8 @@ export class Meter {
   began: Micros = 0;
   /** Requests without an outcome so far. */
   inFlight = 0;
-  /** Requests that may have been executed, and got no response. */
-  unanswered = 0;
+  /** Requests that may have taken effect without a success: they got no response, or a 5xx. */
+  uncertain = 0;
   recovery: RecoveryWatch | null = null;
   generatorFailure: string | null = null;
   #live = new Tally(2);

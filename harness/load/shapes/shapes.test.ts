@@ -36,14 +36,14 @@ describe("the search", () => {
 test("the first stage is flat, a later one ramps, and one without time jumps", () => {
   const stages = [
     { durationMs: 2_000, rate: 100 },
-    { durationMs: 6_000, rate: 300 },
+    { durationMs: 4_000, rate: 300 },
     { durationMs: 0, rate: 50 },
     { durationMs: 1_000, rate: 50 },
   ];
   expect(stepsOf(stages, 0).map(({ from, rates }) => [from / 1_000_000, ...rates])).toEqual([
     [0, 100, 100],
     [2, 100, 200],
-    [5, 200, 300],
-    [8, 50, 50],
+    [4, 200, 300],
+    [6, 50, 50],
   ]);
 });

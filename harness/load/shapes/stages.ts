@@ -4,7 +4,8 @@ import type { LoadStage } from "../load-plan.ts";
 import { type OpenStep, runOpenStep } from "./open-step.ts";
 import type { RunningLoad } from "./running-load.ts";
 
-const PART_MS_MIN = 3_000;
+/** A long ramp has longer parts. */
+const PART_MS_MAX = 2_000;
 const PARTS_MAX = 20;
 
 export async function runStages(load: RunningLoad, stages: readonly LoadStage[], from: Micros): Promise<void> {
@@ -16,7 +17,7 @@ export function stepsOf(stages: readonly LoadStage[], from: Micros): readonly Op
   let at = from;
   for (const [index, { durationMs, rate }] of stages.entries()) {
     const before = stages[index - 1]?.rate ?? rate;
-    const parts = before === rate ? 1 : Math.min(PARTS_MAX, Math.max(1, Math.floor(durationMs / PART_MS_MIN)));
+    const parts = before === rate ? 1 : Math.min(PARTS_MAX, Math.max(1, Math.ceil(durationMs / PART_MS_MAX)));
     const rateAt = (part: number): number => before + ((rate - before) * part) / parts;
     for (let part = 0; part < parts && durationMs > 0; part += 1) {
       const start = at + Math.round((durationMs * 1000 * part) / parts);

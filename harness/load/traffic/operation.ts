@@ -78,7 +78,7 @@ export class Operation {
     if (this.step !== null && result !== "aborted") {
       const isError = result === "shed" || result === "failed" || (result === "refused" && kind !== "mismatch");
       meter.countRequest(this.step, at, latency, isError, result === "shed");
-      if (outcome.kind === "indeterminate") meter.unanswered += 1;
+      if (outcome.kind === "responded" ? outcome.status >= 500 : outcome.kind !== "refused") meter.uncertain += 1;
       if (outcome.kind === "refused") meter.noteRefusal(outcome.reason);
     }
     if (result === "success" && kind !== "mismatch" && !this.hasSucceeded) {

@@ -5,23 +5,25 @@ import { countText, percentText, rateText, timeText } from "./load-words.ts";
 /** A longer table shows only the steps that decide. */
 const STEPS_MAX = 12;
 
-export function stepTable({ steps, held, load, total }: LoadReport): readonly (readonly string[])[] {
+export function stepTable({ steps, held, load, total, violations }: LoadReport): readonly (readonly string[])[] {
   const every = Math.ceil(steps.length / STEPS_MAX);
   const broke = steps
     .filter((step) => step.kind === "search" && !step.isHeld)
     .toSorted((a, b) => a.offeredRate - b.offeredRate)[0];
+  const harmAtMs = violations[0]?.atMs ?? -Infinity;
+  const isHarmed = ({ atMs, durationMs }: LoadStep): boolean => atMs <= harmAtMs + 1 && harmAtMs < atMs + durationMs;
   const isShown = (step: LoadStep, index: number): boolean => {
-    if (step.kind === "search") return index === held || step === broke;
+    if (step.kind === "search") return index === held || step === broke || isHarmed(step);
     return step.kind === "rate"
       ? index % every === 0 || index === held || index === steps.length - 1
-      : step.kind !== "warm-up";
+      : step.kind !== "warm-up" && step.kind !== "recovery";
   };
   const heldText = (step: LoadStep): string => {
-    if (load.mode === "connections" || step.kind === "recovery" || step.kind === "faults") return "";
-    return step.isHeld ? "held" : "not held";
+    if (load.mode === "connections" || step.kind === "faults") return "";
+    return step.isHeld ? "held" : step.keepsUp ? "beyond a limit" : "did not keep up";
   };
   return [
-    ["", "offered/s", "done/s", "requests/s", "p50", "p99", "errors", "shed", ""],
+    ["", "offered/s", "achieved/s", "requests/s", "p50", "p99", "errors", "shed", ""],
     ...steps.filter(isShown).map((step) => [nameOf(step), ...cellsOf(step), heldText(step)]),
     ...(load.mode === "stages" && steps.length > 1 ? [["total", ...cellsOf(total), ""]] : []),
   ];

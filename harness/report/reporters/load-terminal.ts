@@ -42,6 +42,9 @@ export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: s
     notes.map((note) => colors.dim(`note: ${note}`)),
     [
       ...(result === "pass" ? [] : [`again: ${report.command}`]),
+      ...(report.shard
+        ? [`shard ${report.shard.index}/${report.shard.count}: \`idemproof merge\` gives the result of the whole load`]
+        : []),
       `report: ${pathOf("load.html")}`,
       `${colors.bold(paint(STATES[result], colors)(result.toUpperCase()))}  ${summaryText(report)}`,
     ],

@@ -1,7 +1,7 @@
 /** The repair for work that is repeated while the service has more requests than it can serve. */
 import { counted } from "../../../core/counted.ts";
 import { oncePerHistory } from "../../../judge/evidence/once.ts";
-import { name } from "../../../judge/evidence/responses.ts";
+import { isServerError, name } from "../../../judge/evidence/responses.ts";
 import { isShed, isUnderLoad } from "../../../model/run/shed-load.ts";
 import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";
@@ -21,11 +21,11 @@ export const keepKeysUnderOverload: Repair = {
     const { history, faults, attempts, effects } = incident;
     if (!isUnderLoad(history.scenario) || history.faults.length + faults.length > 0 || (effects?.length ?? 0) < 2)
       return null;
+    // An effect before a server error is another defect.
+    if (attempts.some(isServerError)) return null;
     const shed = shedCount(history);
     if (shed < history.attemptCount * SHED_SHARE_MIN) return null;
-    const shown = attempts.filter(
-      ({ outcome }) => outcome.kind !== "responded" || outcome.status < 400 || outcome.status >= 500,
-    );
+    const shown = attempts.filter(({ outcome }) => outcome.kind !== "responded" || outcome.status < 400);
     return {
       facts: [
         `${shed} of ${counted(history.attemptCount, "request")} in this history timed out, or got 429 or 503.`,
