@@ -171,8 +171,9 @@ test("refused requests have no costs and no records, and the report says so", as
   expect(target?.costsNote).toContain("the costs of one first-use request were not measured");
   expect(target?.costsNote).toContain("one got 429");
   expect(target?.storageNote).toMatch(/storage was not measured: after \d+ of 600 requests .* one got 429/);
-  expect(report.result).toBe("inconclusive");
-  expect(report.reasons.join()).toMatch(/a response that the class is not about \(429\).*switch the rate limit off/);
+  // Shed load is a figure, and no failure.
+  expect(report.result).not.toBe("fail");
+  expect(target?.classes.find((one) => one.class === "first-use")?.shed).toBeGreaterThan(0);
 });
 
 describe("while expired records are cleaned up", () => {

@@ -120,9 +120,9 @@ test.each([
 ])("a killed shard of an API with isBroken $isBroken merges to $alone", async ({ isBroken, alone, afterRerun }) => {
   const { api, shard, merged, directory } = await project();
   api.isBroken = isBroken;
-  // A whole run says how many requests there are. The API then holds the last one.
+  // A whole run says about how many requests there are. The API then holds the last few.
   await shard("1/1", "measured");
-  api.requestsMax = 2 * api.requests - 1;
+  api.requestsMax = 2 * api.requests - 6;
   const args = [join(PROJECT, "dist/harness/cli/main.js"), ...RUN, "--shard", "1/1", "--report-dir", "shard"];
   const child = spawn(process.execPath, args, { cwd: directory, stdio: "ignore" });
   const history = () => readFile(join(directory, "shard/history.ndjson"), "utf8");

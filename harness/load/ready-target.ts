@@ -20,6 +20,7 @@ import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { STORES } from "../stores/list.ts";
 import { FAULT_IDS, type FaultId, usesToxiproxy, waysOf } from "./fault-list.ts";
 import { foundEffects } from "./found-effects.ts";
+import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.ts";
 import type { LoadPlan } from "./load-plan.ts";
 
 /** For requests before and after the load. */
@@ -79,7 +80,7 @@ export async function readyTarget(given: MeasuredOperation, options: LoadOptions
     const running = (await environment.target.lateLinks?.open()) ?? environment.target;
     const faults = possibleFaults(plan.faults, running);
     const began = performance.now();
-    const stage = openStage({
+    const stage = await narrowedStage({
       name: faults.length > 0 ? "faulty-1" : "calm",
       runId: newRunId(),
       target: given.target,
@@ -101,6 +102,15 @@ export async function readyTarget(given: MeasuredOperation, options: LoadOptions
   }
 }
 
+/** The database may be full of earlier loads. So the plain requests read no key records, and only their own effects. */
+async function narrowedStage(parts: Parameters<typeof openStage>[0]): Promise<Stage> {
+  const { records: _, ...file } = parts.target.file;
+  const withQueries = (queries: Queries): Stage =>
+    openStage({ ...parts, target: { ...parts.target, file: { ...file, ...queries } } });
+  const stage = withQueries(narrowed(file, startsWithAny([parts.runId])));
+  return (await stage.books.read()).failure === null ? stage : withQueries(file);
+}
+
 async function checkedTarget(
   given: MeasuredOperation,
   opened: Stage,
@@ -113,7 +123,7 @@ async function checkedTarget(
   } = given;
   await opened.sessions.open();
   const operations = Object.fromEntries(Object.entries(file.operations).filter(([one]) => one === name));
-  const alone = { ...opened, target: { ...given.target, file: { ...file, operations } } };
+  const alone = { ...opened, target: { ...opened.target, file: { ...opened.target.file, operations } } };
   const { contract, notes: keyNotes } = await keyFormOf(alone);
   const notes = [...keyNotes];
   const found = await checkPlainRequests({ ...alone, target: { ...alone.target, contract } });

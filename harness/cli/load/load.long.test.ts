@@ -170,3 +170,16 @@ test("a load finds the table of effects if the target file names none", async ()
   expect(report.notes).toContainEqual(expect.stringContaining("select reference as operation from ledger"));
   expect([code, report.violations[0]?.harm]).toEqual([1, "twice"]);
 });
+
+test("a load reads only its own rows of a table that earlier loads have filled", async () => {
+  const { file, directory: cwd } = await readTarget(join(PROJECT, "targets", "reference"));
+  const { request, success } = file.operations["create-order"] ?? {};
+  const env = { PORT: "${port}", DATABASE_URL: "${postgres}", CALLERS: "alice-token=alice" };
+  const sql = "select reference as operation from ledger union all select 'old-' || generate_series(1, 250000);";
+  const target = await writeTargetFolder(join(directory, "full"), {
+    start: { command: file.start?.command, env, directory: cwd },
+    operations: { create: { request, success, outcome: ["/amount"] } },
+    effects: { sql, on: "postgres" },
+  });
+  expect((await loaded(target, "--rate 10 --duration 1")).report).toMatchObject({ result: "pass", reasons: [] });
+});

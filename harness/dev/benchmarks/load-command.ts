@@ -35,6 +35,8 @@ const BODY = { amount: 1999, currency: "usd", item: "book" };
 /** Prints the peak memory of the process, with its threads, in KiB. */
 const MEMORY_HOOK =
   "--import=data:text/javascript,process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))";
+/** wrk finds the limit of the server. An open loop that offers all of it measures a retry storm. */
+const OFFERED_SHARE = 0.92;
 const MEMORY_RATE = 500;
 
 checkWrk();
@@ -59,7 +61,7 @@ try {
       wrkRate = await wrkAt(server.url);
       return wrkRate;
     },
-    () => rateOf(target, ["--rate", String(Math.round(wrkRate))]),
+    () => rateOf(target, ["--rate", String(Math.round(wrkRate * OFFERED_SHARE))]),
   );
   await compare(
     "closed loop / autocannon",

@@ -4,15 +4,15 @@
  */
 import { accountAt } from "../../environment/processor/processor.ts";
 import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
-import type { TargetFile } from "../../model/target/target.ts";
 import { GroundTruthProbe } from "../../probes/ground-truth.ts";
 import { sqlAt } from "../../stores/list.ts";
 import { runPrefix, windowOf, windowPrefix } from "../traffic/markers.ts";
+import { narrowed, type Queries, startsWithAny } from "./narrowed-query.ts";
 
 /** Only plain data: it goes to another thread. */
 export interface EffectSources {
   readonly runId: string;
-  readonly file: Pick<TargetFile, "effects" | "totals">;
+  readonly file: Queries;
   readonly urls: readonly string[];
   readonly directory: string;
   readonly databases: Readonly<Record<string, string>>;
@@ -49,7 +49,7 @@ export class EffectReader {
 
   /** Null: the ground truth cannot be read, or there is none. */
   async shows(marker: string): Promise<boolean | null> {
-    const condition = `where substr(operation, 1, ${marker.length}) = '${marker}'`;
+    const condition = startsWithAny([marker]);
     const { effects, totals } = await this.#read(condition, (one) => one === marker, false);
     const rows = effects ?? totals;
     return rows === undefined ? null : rows.length > 0;
@@ -60,10 +60,7 @@ export class EffectReader {
     const { runId } = this.#sources;
     const prefixes = windows.map((window) => windowPrefix(runId, window));
     const wanted = new Set(windows);
-    const whole = await this.#read(
-      `where substr(operation, 1, ${prefixes[0]?.length}) in ('${prefixes.join("', '")}')`,
-      (marker) => wanted.has(windowOf(runId, marker)),
-    );
+    const whole = await this.#read(startsWithAny(prefixes), (marker) => wanted.has(windowOf(runId, marker)));
     const split = <Row>(rows: readonly Row[], markerOf: (row: Row) => string | null) => {
       const parts = new Map(windows.map((window): [number, Row[]] => [window, []]));
       for (const row of rows) parts.get(windowOf(runId, markerOf(row) ?? ""))?.push(row);
@@ -90,7 +87,7 @@ export class EffectReader {
     if (file.effects === undefined) return [];
     const prefix = runPrefix(runId);
     const { effects, failure } = await this.#read(
-      `where substr(operation, 1, ${prefix.length}) = '${prefix}' group by operation having count(*) > 1`,
+      `${startsWithAny([prefix])} group by operation having count(*) > 1`,
       (marker) => isWanted(windowOf(runId, marker)),
       false,
       "operation",
@@ -99,7 +96,6 @@ export class EffectReader {
     return failure ?? [...new Set(this.#canSelect ? markers : markers.filter((one, at) => one === markers[at + 1]))];
   }
 
-  /** Markers have only letters, digits, and hyphens, so `condition` needs no escapes. */
   #read(
     condition: string,
     isWanted: (marker: string) => boolean,
@@ -107,14 +103,10 @@ export class EffectReader {
     columns = "*",
   ): Promise<GroundTruthReading> {
     const { file, runId, urls, directory, names, processorUrl } = this.#sources;
-    const selected = (source: TargetFile["effects"]): TargetFile["effects"] =>
-      this.#canSelect && source !== undefined && "sql" in source
-        ? { ...source, sql: `select ${columns} from (\n${source.sql.replace(/[;\s]+$/, "")}\n) as found ${condition}` }
-        : source;
     const prefix = runPrefix(runId);
     return new GroundTruthProbe({
       ...this.#sources,
-      file: { effects: selected(file.effects), totals: selected(file.totals) },
+      file: this.#canSelect ? narrowed(file, condition, columns) : file,
       urls: urls.map((url) => new URL(url)),
       sqlAt: (url) => sqlAt(url, { directory, names }),
       processor: hasAccount && processorUrl !== null ? { account: () => accountAt(processorUrl) } : null,

@@ -1,4 +1,5 @@
 /** The thread that judges a load. Reading effects and judging take long enough to make the generator late. */
+import { getPriority, setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import type { FromJudge, ToJudge } from "./judge-thread.ts";
@@ -6,7 +7,11 @@ import { type JudgeSettings, WindowJudge } from "./window-judge.ts";
 
 /** The judge pauses this many times as long as it has worked, to leave the machine and the database to the target. */
 const PAUSE_FACTOR = 4;
-const PAUSE_MS = { least: 2_000, most: 30_000 };
+const PAUSE_MS = { least: 10_000, most: 30_000 };
+const NICENESS = 5;
+
+// On Linux a priority belongs to one thread. Elsewhere it would slow the generator down too.
+if (process.platform === "linux" && getPriority() < NICENESS) setPriority(NICENESS);
 
 const judge = new WindowJudge(workerData as JudgeSettings);
 const closed: number[] = [];
