@@ -10,6 +10,7 @@ import type { Micros } from "../../model/target/operation.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import { EffectReader, type EffectSources } from "./effect-reader.ts";
 import { type Findings, gapOf, lateDuplicates, NO_FINDINGS, together, withoutLosses } from "./findings.ts";
+import { collectGarbage } from "./garbage.ts";
 import { JudgedWindow, rowsIn } from "./judged-window.ts";
 
 const MIB = 1024 * 1024;
@@ -126,6 +127,7 @@ export class WindowJudge {
     let result: "same" | "changed" = "same";
     const size = Math.min(windows.length, this.#reader.windowsAtOnce);
     for (let from = 0; from < windows.length; from += size) {
+      collectGarbage();
       const batch = windows.slice(from, from + size);
       const readings = await this.#reader.readWindows(batch.map(({ number }) => number));
       const observed = { at: this.#now(), stage: this.#settings.stage, clockSetMs: this.#clockSetMs() };
