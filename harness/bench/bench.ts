@@ -8,8 +8,10 @@
  * 5. read the ground truth, and stop everything
  * 6. judge the recorded histories, and make the report
  */
+
 import { join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
+import { endedProcessOf } from "../environment/running-target.ts";
 import { judge } from "../judge/judge.ts";
 import type { Ending } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
@@ -91,7 +93,7 @@ function checkNames(operations: readonly MeasuredOperation[]): void {
 /** Describes the process of a target or of its environment that has ended. Null if all are running. */
 function lossIn(benches: readonly TargetBench[]): string | null {
   for (const { stage } of benches) {
-    const ended = stage.running.environmentEnded() ?? stage.running.ended();
+    const ended = endedProcessOf(stage.running);
     if (ended !== null) return ended;
   }
   return null;

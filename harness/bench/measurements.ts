@@ -50,22 +50,29 @@ export function strayedOf({ strayed }: ClassMeasurement): number {
   return [...strayed.values()].reduce((sum, count) => sum + count, 0);
 }
 
-/** A histogram of microseconds, with three significant digits. */
-export function newHistogram(): Histogram {
+/** Significant digits of a latency. Two take a seventh of the memory of three. */
+export type Digits = 2 | 3;
+
+/** A histogram of microseconds. */
+export function newHistogram(digits: Digits = 3): Histogram {
   return build({
     lowestDiscernibleValue: 1,
     highestTrackableValue: LATENCY_MICROS_MAX,
-    numberOfSignificantValueDigits: 3,
+    numberOfSignificantValueDigits: digits,
     bitBucketSize: 32,
     useWebAssembly: false,
   });
+}
+
+export function recordLatency(histogram: Histogram, latency: Micros): void {
+  histogram.recordValue(Math.min(Math.max(1, Math.round(latency)), LATENCY_MICROS_MAX));
 }
 
 export function measure(measurement: ClassMeasurement, block: number, plannedAt: Micros, latency: Micros): void {
   measurement.values.push(latency);
   measurement.blocks.push(block);
   measurement.plannedAt.push(plannedAt);
-  measurement.histogram.recordValue(Math.min(Math.max(1, Math.round(latency)), LATENCY_MICROS_MAX));
+  recordLatency(measurement.histogram, latency);
 }
 
 export type Measurements = ReadonlyMap<BenchClass, ClassMeasurement>;

@@ -83,3 +83,8 @@ export function alreadyRunning(file: TargetFile): RunningTarget {
     environmentEnded: () => null,
   };
 }
+
+/** Says which server or replica has ended, or null. A server comes first, because a replica may end as a result. */
+export function endedProcessOf(running: RunningTarget): string | null {
+  return running.environmentEnded() ?? running.ended();
+}

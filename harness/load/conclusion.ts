@@ -1,8 +1,9 @@
 /** From what a load measured to its result. One process and the merge of several shards conclude in the same way. */
-import type { LoadReport, LoadStep } from "../report/load-report.ts";
+
+import type { LoadFigures, LoadReport, LoadStep } from "../report/load-report.ts";
+import { isLate } from "../report/load-steps.ts";
 import { countText, rateText, timeText } from "../report/reporters/load-words.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
-import { Tally } from "./figures/tally.ts";
 import { headlineOf } from "./headline.ts";
 import { RATE_MAX } from "./load-plan.ts";
 import { isHeld, judgeLoadThreshold, type LoadThreshold, withUsualLimits } from "./thresholds.ts";
@@ -22,9 +23,8 @@ export function conclude(
   // The last step of a ramp or a search that ended early is too short to tell.
   const isCut = measured.ending !== "done" && (load.mode === "stages" || load.mode === "search");
   const held = heldStep(isCut ? steps.slice(0, -1) : steps, load.mode);
-  const { kind: _, keepsUp: __, lateMicros: ___, isHeld: ____, ...ofHeld } = held ?? NO_STEP;
   const figures =
-    held !== undefined && (load.mode === "search" || load.mode === "connections") ? ofHeld : measured.total;
+    held !== undefined && (load.mode === "search" || load.mode === "connections") ? figuresOf(held) : measured.total;
   const behind = generatorDoubt(measured, steps, held);
   const isFound = load.mode !== "search" || held !== undefined;
   const isPart = (measured.shard?.count ?? 1) > 1;
@@ -41,11 +41,8 @@ export function conclude(
   const doubts = [...gaps, ...endingReasons(measured), ...measured.judged.gaps, ...(behind === null ? [] : [behind])];
   if (measured.total.completed === 0 && doubts.length === 0) doubts.push("no operation succeeded during the load");
   const missed = [
-    ...(isFound
-      ? ofThresholds("missed")
-      : measured.ending === "done"
-        ? ["the service held none of the rates that were tried"]
-        : []),
+    ...(isFound ? ofThresholds("missed") : []),
+    ...(!isFound && measured.ending === "done" ? ["the service held none of the rates that were tried"] : []),
     ...disruptions
       .filter(({ recovery }) => recovery === "not-recovered")
       .map(({ label }) => `no recovery after: ${label}`),
@@ -72,7 +69,10 @@ export function conclude(
   return { ...report, headline: headlineOf(report, behind !== null) };
 }
 
-const NO_STEP: LoadStep = { ...new Tally(2).figures(0, 0), kind: "rate", keepsUp: false, isHeld: false, lateMicros: 0 };
+function figuresOf(step: LoadStep): LoadFigures {
+  const { kind: _kind, keepsUp: _keepsUp, lateMicros: _late, isHeld: _isHeld, ...figures } = step;
+  return figures;
+}
 
 function heldStep(steps: readonly LoadStep[], mode: LoadReport["load"]["mode"]): LoadStep | undefined {
   if (mode === "connections") return steps.find(({ kind }) => kind === "with-keys");
@@ -116,7 +116,7 @@ function generatorDoubt(
   if (generatorFailure !== null) return `the generator failed requests itself: ${generatorFailure}`;
   if (load.mode === "search" && (held?.offeredRate ?? 0) >= RATE_MAX * 0.99)
     return `the search ends at ${rateText(RATE_MAX)} operations/s`;
-  const isLate = ({ lateMicros, notStarted }: LoadStep): boolean => lateMicros > load.lateMicrosMax || notStarted > 0;
+  const wasLate = (step: LoadStep): boolean => isLate(step, { load });
   const nearest = steps
     .filter(
       (step) =>
@@ -126,7 +126,7 @@ function generatorDoubt(
     )
     .toSorted((one, other) => one.offeredRate - other.offeredRate)
     .slice(0, 2);
-  const late = load.mode !== "search" ? steps.find(isLate) : nearest.every(isLate) ? nearest[0] : undefined;
+  const late = load.mode !== "search" ? steps.find(wasLate) : nearest.every(wasLate) ? nearest[0] : undefined;
   if (late === undefined) return null;
   const left = late.notStarted === 0 ? "" : `, and ${countText(late.notStarted)} operations were not started`;
   const how = `p99 of its starts was ${timeText(late.lateMicros)} late, ${timeText(load.lateMicrosMax)} is allowed${left}`;

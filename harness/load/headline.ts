@@ -1,6 +1,8 @@
 /** The result of a load in two sentences: what rate the service held, and whether it did harm. */
+
 import type { Harm } from "../model/target/harm.ts";
 import type { LoadFigures, LoadReport } from "../report/load-report.ts";
+import { isDuring } from "../report/load-steps.ts";
 import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
 
 type Concluded = Omit<LoadReport, "headline">;
@@ -45,7 +47,7 @@ function harmSentence({ judged, violations, steps }: Concluded): string {
     if (judged.gaps.length > 0) return `Found no duplicate in ${all}, but the check is incomplete.`;
     return judged.hasGroundTruth ? `No duplicate in ${all}.` : `No duplicate in the responses of ${all}.`;
   }
-  const step = steps.find(({ atMs, durationMs }) => atMs <= worst.atMs + 1 && worst.atMs < atMs + durationMs);
+  const step = steps.find((one) => isDuring(one, worst.atMs));
   const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} operations/s`;
   const what = worst.harm === undefined ? `violated ${worst.invariant}` : HAPPENED[worst.harm];
   return `${countText(worst.harm === "twice" ? judged.duplicated : worst.count)} of ${all} ${what}${when}.`;

@@ -1,4 +1,5 @@
 /** Once a second: tells how the load is going, and looks whether the target is still there. */
+import { endedProcessOf } from "../environment/running-target.ts";
 import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
 import type { Progress } from "../runner/progress.ts";
 import type { JudgeThread } from "./judging/judge-thread.ts";
@@ -16,7 +17,7 @@ export function showLiveLine(
   const { stage, meter } = load;
   let from = stage.now();
   const timer = setInterval(() => {
-    const lost = stage.running.environmentEnded() ?? stage.running.ended();
+    const lost = endedProcessOf(stage.running);
     if (lost !== null) onLost(lost);
     const now = stage.now();
     const live = meter.takeLive();

@@ -6,10 +6,12 @@
  * 3. wait until the service is idle, and retry a sample of the keys that got no final response
  * 4. judge the last windows, and conclude
  */
+
 import type { MeasuredOperation } from "../bench/measured-operation.ts";
 import { Sender } from "../bench/sender/sender.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { randomOf } from "../core/random.ts";
+import { endedProcessOf } from "../environment/running-target.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { LoadReport } from "../report/load-report.ts";
 import { conclude } from "./conclusion.ts";
@@ -159,7 +161,7 @@ async function sendTraffic(load: RunningLoad, usualMs: number, { progress }: Loa
 
 function endOf({ stage }: ReadyTarget, { aborted, reason }: AbortSignal): LoadEnd {
   if (reason === INTERRUPTED) return { ending: "interrupted", endingMessage: null };
-  const lost = stage.running.environmentEnded() ?? stage.running.ended();
+  const lost = endedProcessOf(stage.running);
   if (lost !== null) return { ending: "target-lost", endingMessage: redacted(lost, stage.secrets) };
   if (!aborted) return { ending: "done", endingMessage: null };
   return { ending: "failed", endingMessage: redacted(messageOf(reason), stage.secrets) };

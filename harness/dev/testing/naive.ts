@@ -7,7 +7,7 @@ import type { History, Recorded } from "../../model/run/history.ts";
 type Scope = "caller" | "endpoint" | "query";
 export const scopes: readonly Scope[] = ["caller", "endpoint", "query"];
 
-/** The status of the response, or 0 if there is none. */
+/** The status of the response, or 0 if the request got no response. */
 export function statusOf({ outcome }: Recorded): number {
   return outcome.kind === "responded" ? outcome.status : 0;
 }

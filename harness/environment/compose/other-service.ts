@@ -9,7 +9,7 @@ import type { DockerContext } from "./docker.ts";
 import { isAwaited, type Project, portsOf, type Service } from "./project.ts";
 
 const PAUSE_MS = { first: 250, max: 2_000 };
-/** A service that ends so often in a row is broken, and does not only wait for another one. */
+/** After this many failures in a row, a service counts as broken. Earlier ones may mean that a dependency is not ready. */
 const FAILURES_MAX = 3;
 /** A service that has run so long has started. */
 const STABLE_MS = 1_000;

@@ -80,7 +80,7 @@ test("a marker that the request carried itself may be in its response", () => {
   );
 });
 
-test("a replay marker on the first response of a scope is a violation, on later ones it is none", () => {
+test("a replay marker on the first response of a scope is a violation, and one on a later response is not", () => {
   const own = (headers = {}) => answer(201, { of: "of-bob" }, headers);
   expect(check(after(own(replayed))).result).toBe("fail");
   expect(check(after(own()).attempt(bob, 40, 50, own(replayed))).result).toBe("pass");

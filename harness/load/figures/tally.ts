@@ -1,14 +1,11 @@
 /** The counts and latencies of a span of time. Tallies add up exactly, also those of several shards. */
-import { build, decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
+
+import { decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
+import { type Digits, newHistogram, recordLatency } from "../../bench/measurements.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadFigures } from "../../report/load-report.ts";
 
-/** The longest `--timeout`. */
-const LATENCY_MICROS_MAX = 600_000_000;
 const COUNTS = ["operations", "notStarted", "completed", "requests", "shed", "errors"] as const;
-
-/** Significant digits of a latency. Two take a seventh of the memory of three. */
-export type Digits = 2 | 3;
 
 export class Tally {
   operations = 0;
@@ -20,13 +17,7 @@ export class Tally {
   readonly #latencies: Histogram;
 
   constructor(digits: Digits = 3) {
-    this.#latencies = build({
-      lowestDiscernibleValue: 1,
-      highestTrackableValue: LATENCY_MICROS_MAX,
-      numberOfSignificantValueDigits: digits,
-      bitBucketSize: 32,
-      useWebAssembly: false,
-    });
+    this.#latencies = newHistogram(digits);
   }
 
   /** The sum of figures that were reported before. */
@@ -40,7 +31,7 @@ export class Tally {
     this.requests += 1;
     if (isError) this.errors += 1;
     if (isShed) this.shed += 1;
-    this.#latencies.recordValue(Math.min(Math.max(1, Math.round(latency)), LATENCY_MICROS_MAX));
+    recordLatency(this.#latencies, latency);
   }
 
   add(other: Tally): void {

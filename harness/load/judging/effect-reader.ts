@@ -47,7 +47,7 @@ export class EffectReader {
     this.#canSelect = (await this.shows(marker)) !== null;
   }
 
-  /** Null: the ground truth cannot be read, or there is none. */
+  /** Null: the ground truth cannot be read, or the target file names no query for it. */
   async shows(marker: string): Promise<boolean | null> {
     const condition = startsWithAny([marker]);
     const { effects, totals } = await this.#read(condition, (one) => one === marker, false);

@@ -1,6 +1,8 @@
 /** The file of one window, with the verdict on its latest reading of the ground truth. */
+
 import { appendFile, rm, stat, truncate } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { hashOf } from "../../core/random.ts";
 import type { Event, GroundTruthReading, StageName } from "../../model/run/event.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
@@ -84,11 +86,5 @@ function digestOf({ effects, totals = [], account }: GroundTruthReading): string
     ...totals.map((total) => JSON.stringify(total)),
     ...(account?.charges ?? []).map(({ id }) => id),
   ];
-  let sum = 0;
-  for (const text of texts) {
-    let hash = 0x811c9dc5;
-    for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
-    sum += hash >>> 0;
-  }
-  return `${texts.length} ${sum}`;
+  return `${texts.length} ${texts.reduce((sum, text) => sum + hashOf(text), 0)}`;
 }

@@ -2,7 +2,9 @@
  * Waits until the service has worked off its queues. A request whose client has given up can still take effect, and it
  * would slow down the next step.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { endedProcessOf } from "../../environment/running-target.ts";
 import { describe } from "../../model/target/operation.ts";
 import { latencyLimitOf } from "../thresholds.ts";
 import type { RunningLoad } from "./running-load.ts";
@@ -32,7 +34,7 @@ export async function untilIdle(load: RunningLoad, signal: AbortSignal, usualMs 
         idle = { marker, latencyMs, down: null };
         break;
       }
-      const isLost = (stage.running.ended() ?? stage.running.environmentEnded()) !== null;
+      const isLost = endedProcessOf(stage.running) !== null;
       if (result === "refused" || isLost || signal.aborted || performance.now() > endAt) {
         const got = `${describe(outcome)} after ${Math.round(latencyMs)} ms`;
         return { marker: null, latencyMs, down: `a plain request to replica ${number} got ${got}` };

@@ -1,5 +1,7 @@
 /** The tables and sentences of a load that the terminal and Markdown share. */
+
 import type { Disruption, LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
+import { isDuring } from "../load-steps.ts";
 import { countText, percentText, rateText, timeText } from "./load-words.ts";
 
 /** A longer table shows only the steps that decide. */
@@ -11,9 +13,8 @@ export function stepTable({ steps, held, load, total, violations }: LoadReport):
     .filter((step) => step.kind === "search" && !step.isHeld)
     .toSorted((a, b) => a.offeredRate - b.offeredRate)[0];
   const harmAtMs = violations[0]?.atMs ?? -Infinity;
-  const isHarmed = ({ atMs, durationMs }: LoadStep): boolean => atMs <= harmAtMs + 1 && harmAtMs < atMs + durationMs;
   const isShown = (step: LoadStep, index: number): boolean => {
-    if (step.kind === "search") return index === held || step === broke || isHarmed(step);
+    if (step.kind === "search") return index === held || step === broke || isDuring(step, harmAtMs);
     return step.kind === "rate"
       ? index % every === 0 || index === held || index === steps.length - 1
       : step.kind !== "warm-up" && step.kind !== "recovery";

@@ -1,5 +1,7 @@
 /** Finds the rate at which the service broke. Faults and a late generator say nothing about that rate. */
+
 import type { LoadReport, LoadStep } from "../../load-report.ts";
+import { isLate } from "../../load-steps.ts";
 
 /** The steps that test whether the service holds a rate. */
 export const RATE_KINDS: readonly LoadStep["kind"][] = ["rate", "search", "confirm", "overload"];
@@ -20,10 +22,6 @@ export function rateSteps({ steps, disruptions }: LoadReport): LoadStep[] {
   return steps
     .filter((step) => RATE_KINDS.includes(step.kind) && (step.isHeld || !hasFault(step)))
     .sort((one, other) => one.offeredRate - other.offeredRate);
-}
-
-export function isLate({ lateMicros, notStarted }: LoadStep, { load }: LoadReport): boolean {
-  return lateMicros > load.lateMicrosMax || notStarted > 0;
 }
 
 /** It must agree with the headline on when the generator is the limit. */

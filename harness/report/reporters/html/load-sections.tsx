@@ -1,11 +1,12 @@
 /** The tables of load.html: thresholds, steps, shards, and totals. */
 import type { VNode } from "preact";
 import type { LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
+import { isLate } from "../../load-steps.ts";
 import { countOf, NOTHING } from "../bench-words.ts";
 import { counted } from "../counted.ts";
 import { rateText } from "../load-words.ts";
 import { clockText, durationText } from "./chart-axis.ts";
-import { isLate, RATE_KINDS } from "./load-limit.ts";
+import { RATE_KINDS } from "./load-limit.ts";
 import { hasViolation } from "./load-slices.ts";
 import { latencyText, STEP_NAMES, shareText } from "./load-texts.ts";
 import { RequestChart } from "./load-time-charts.tsx";
