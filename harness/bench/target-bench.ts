@@ -79,6 +79,8 @@ export class TargetBench implements AsyncDisposable {
       stage: "calm",
       usesLinks: false,
       isBench: true,
+      startsBaseline: true,
+      countsRoundTrips: true,
     });
     const journal = new Journal(join(directory, "history.ndjson"));
     const replicas = replicasOf(environment.target);

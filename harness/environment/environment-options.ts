@@ -4,4 +4,8 @@ import type { StartedStore } from "./store.ts";
 export interface EnvironmentOptions extends ServerOptions {
   /** The stores that a target file can name. */
   readonly stores: readonly StartedStore[];
+  /** Also starts the target without its key layer, if it has `start.baseline`. */
+  readonly startsBaseline?: boolean;
+  /** Also starts a replica whose round trips to the database are counted. */
+  readonly countsRoundTrips?: boolean;
 }

@@ -149,7 +149,7 @@ async function startTarget(
   await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
   for (const proxy of storeProxies) proxy.learnBackground();
   const paused = new Set<number>();
-  const baseline = options.isBench ? await startBaseline(reaper, start, shared) : [];
+  const baseline = options.startsBaseline ? await startBaseline(reaper, start, shared) : [];
   const skewed = stack === null ? skewedClock() : await stack.skewedClock();
   const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed);
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
@@ -169,7 +169,7 @@ async function startTarget(
     supervision: new Supervision(replicas),
     baselineUrls: baseline.map(({ url }) => url),
     counted:
-      options.isBench && stack === null
+      options.countsRoundTrips && stack === null
         ? await startCounted(reaper, start, shared, servers.databases, options.database)
         : null,
     cpuMs: () => (stack === null ? cpuMsOfGroup(replicas[0].process.pid) : null),

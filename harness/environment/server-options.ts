@@ -10,10 +10,7 @@ export interface ServerOptions extends Partial<Backends> {
   readonly usesLinks: boolean;
   /** Some scenario holds statements, so each replica reaches PostgreSQL through a store proxy. */
   readonly usesStoreProxy?: boolean;
-  /**
-   * The database keeps what it commits, as in production, and counts statements. A target file with a baseline gets a
-   * second start.
-   */
+  /** For `bench` and `load`: the database keeps what it commits, as in production, and counts statements. */
   readonly isBench?: boolean;
   /** The server has a change stream, which shows the rows that a request wrote. */
   readonly showsChanges?: boolean;

@@ -69,6 +69,7 @@ export async function readyTarget(given: MeasuredOperation, options: LoadOptions
     stage: "calm",
     usesLinks: wanted.some(usesToxiproxy),
     isBench: true,
+    startsBaseline: plan.shape.mode === "connections",
   });
   const journal = new Journal(devNull);
   const end = async (): Promise<void> => {
@@ -76,7 +77,6 @@ export async function readyTarget(given: MeasuredOperation, options: LoadOptions
     await journal[Symbol.asyncDispose]();
   };
   try {
-    await environment.target.counted?.end();
     const running = (await environment.target.lateLinks?.open()) ?? environment.target;
     const faults = possibleFaults(plan.faults, running);
     const began = performance.now();

@@ -183,3 +183,10 @@ test("a load reads only its own rows of a table that earlier loads have filled",
   });
   expect((await loaded(target, "--rate 10 --duration 1")).report).toMatchObject({ result: "pass", reasons: [] });
 });
+
+test("a load starts only the replicas that it sends to", async () => {
+  // As with a lock on its data, a second instance of this service cannot start.
+  const command = `mkdir \${scratch}/lock && exec ${process.execPath} ${SERVER}`;
+  const start = { command, env: { PORT: "${port}", DATABASE_URL: "${postgres}" } };
+  expect((await loaded(await targetWith({}, { start }), "--rate 10 --duration 1")).code).toBe(0);
+});
