@@ -1,5 +1,6 @@
 /** What a run watched for effects, and where its evidence was too weak for a verdict. */
 import { z } from "zod";
+import { HARM_IDS } from "../model/target/harm.ts";
 
 export const watchedSchema = z.strictObject({
   /** The tables whose change stream was judged. Empty if no operation has an effect in any of them. */
@@ -21,6 +22,10 @@ export const watchedSchema = z.strictObject({
 });
 
 export const warningSchema = z.strictObject({
+  /** The table or column in question. Left out for other warnings, and by older releases. */
+  name: z.string().optional(),
+  /** The harms that stay undecided until the target file settles the question. Left out: none. */
+  harms: z.array(z.enum(HARM_IDS)).readonly().optional(),
   message: z.string(),
   /** Each line of the target file resolves the warning in one way. `when` reads like "if it is a log". */
   choices: z.array(z.strictObject({ when: z.string(), line: z.string() })),

@@ -32,6 +32,8 @@ export function summaryOf(
       seen: `${amountInWords(part, part.unit)} for each ${part.isPerAttempt ? "attempt" : "operation"}`,
     })),
     warnings: [...grouped(warnings, ({ part }) => part.name)].map(([name, same]) => ({
+      name,
+      harms: [...new Set(same.map(({ kind }) => (kind === "refused" ? "wrong-answer" : kind)))],
       message: messageOf(same),
       choices: [
         { when: "if it is an effect", line: lineFor("count", rules, name) },

@@ -1,4 +1,5 @@
 /** What one fault-free operation writes, and how the operations of a scenario compare with it. */
+import type { Harm } from "../target/harm.ts";
 import { type Attempt, requestWithoutNames, withoutIds } from "../target/operation.ts";
 
 /** Equal for requests that should leave the same footprint. */
@@ -37,8 +38,12 @@ export interface WatchedTables {
     readonly role: string;
     readonly seen: string;
   }[];
-  /** Writes that were repeated or missing, and that may not be effects. */
+  /** The open questions: writes that were repeated or missing, and that may not be effects. */
   readonly warnings: readonly {
+    /** The table or column. */
+    readonly name: string;
+    /** What the run would have found if the write is an effect. */
+    readonly harms: readonly Harm[];
     readonly message: string;
     readonly choices: readonly { readonly when: string; readonly line: string }[];
   }[];

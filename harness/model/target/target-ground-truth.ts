@@ -54,6 +54,12 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           "Tables, or columns such as `accounts.balance`, whose writes are effects: a repeated or missing write fails the run",
         ),
         ignore: tableNames.describe("Tables or columns whose writes are no effects, such as a request log"),
+        undecided: z
+          .enum(["warn", "inconclusive"])
+          .optional()
+          .describe(
+            "What a write does to the run if the evidence does not show whether it is an effect. `inconclusive`: the run exits with 3, also if it watched no effect. Default: `warn`, which keeps the exit code",
+          ),
         on: on
           .optional()
           .describe(

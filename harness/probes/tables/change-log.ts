@@ -13,8 +13,11 @@ export interface ChangeLog extends AsyncDisposable {
 
 export interface Commit {
   readonly position: bigint;
-  /** By the clock of the server. */
+  /** It was committed between these times, by `Date.now()` of this process. */
+  readonly fromMs: number;
   readonly atMs: number;
+  /** It is the difference between two readings of the tables, so it can hold many transactions. */
+  readonly isMerged?: true;
   readonly changes: readonly RowChange[];
 }
 

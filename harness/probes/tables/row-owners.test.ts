@@ -20,7 +20,7 @@ const insert = (table: string, values: Values): RowChange => change(table, null,
 
 /** By marker: what is left of each of its writes. */
 function written(transactions: readonly (readonly RowChange[])[], names = new OperationNames("ip0")) {
-  const commits = transactions.map((changes, index): Commit => ({ position: BigInt(index), atMs: 0, changes }));
+  const commits = transactions.map((changes, index): Commit => ({ position: BigInt(index), fromMs: 0, atMs: 0, changes }));
   const columns = new Set<string>();
   addChangedColumns(columns, commits);
   const owned = [...changesByOperation(commits, names, new Map())];

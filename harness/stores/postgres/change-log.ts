@@ -101,11 +101,8 @@ class SlotLog implements ChangeLog {
         lines = [];
         if (changes.length === 0) continue;
         this.#readUntil = BigInt(position);
-        commits.push({
-          position: this.#readUntil,
-          atMs: Date.parse(/\(at (.+)\)/.exec(data)?.[1] ?? "") || 0,
-          changes,
-        });
+        const atMs = Date.parse(/\(at (.+)\)/.exec(data)?.[1] ?? "") || 0;
+        commits.push({ position: this.#readUntil, fromMs: atMs, atMs, changes });
       }
       yield commits;
     }
