@@ -40,7 +40,7 @@ function similarKeys(context: PlanContext): readonly string[] {
   ];
 }
 
-/** `runner/operation-names.ts` makes texts of this length. */
+/** `runner/sending/operation-names.ts` makes texts of this length. */
 const UNIQUE_CHARACTERS = 12;
 
 function ownKey({ contract }: PlanContext, name: string): string {

@@ -21,19 +21,19 @@ import type { Target } from "../model/target/target.ts";
 import { Journal } from "../recording/journal.ts";
 import { readHistory } from "../recording/read-history.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
+import { keyFormOf, withContract } from "../runner/calibration/key-quotes.ts";
+import { learnCalls } from "../runner/calibration/learn-calls.ts";
+import { learnSetups } from "../runner/calibration/learn-setups.ts";
+import { learnStatements } from "../runner/calibration/learn-statements.ts";
+import { checkPlainRequests } from "../runner/calibration/readiness.ts";
 import { type End, endingOf, watchLosses } from "../runner/ending.ts";
 import { type Environments, openEnvironments } from "../runner/environments.ts";
-import { keyFormOf, withContract } from "../runner/key-quotes.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
-import { learnCalls } from "../runner/learn-calls.ts";
-import { learnSetups } from "../runner/learn-setups.ts";
-import { learnStatements } from "../runner/learn-statements.ts";
 import { watchMachine } from "../runner/machine-watch.ts";
-import { checkPlainRequests } from "../runner/readiness.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
 import { runAll, type Stages } from "../runner/running-order.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
-import { watchTables } from "../runner/watch-tables.ts";
+import { watchTables } from "../runner/tables/watch-tables.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
 
 export interface RunOptions extends FitOptions {

@@ -2,9 +2,9 @@
 import { settleAll } from "../core/settle-all.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import { loadText } from "../report/load-remarks.ts";
+import { type FixedLoad, fittedLoad } from "../runner/calibration/fitted-load.ts";
+import { measureSpeed, warmUpReplicas } from "../runner/calibration/measure-speed.ts";
 import type { EnvironmentsOptions } from "../runner/environments.ts";
-import { type FixedLoad, fittedLoad } from "../runner/fitted-load.ts";
-import { measureSpeed, warmUpReplicas } from "../runner/measure-speed.ts";
 import type { Stages } from "../runner/running-order.ts";
 import type { Stage } from "../runner/stage.ts";
 

@@ -5,8 +5,8 @@ import type { AttemptPlan } from "../model/run/scenario.ts";
 import type { Contract } from "../model/target/contract.ts";
 import type { Attempt } from "../model/target/operation.ts";
 import { targetSchema } from "../model/target/target.ts";
-import { AttemptBuilder } from "../runner/attempt-builder.ts";
-import { SentNames } from "../runner/sent-names.ts";
+import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
+import { SentNames } from "../runner/sending/sent-names.ts";
 import { RequestTemplate } from "./request-template.ts";
 
 const RUN_ID = "ip00000000";

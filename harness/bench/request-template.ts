@@ -3,8 +3,8 @@
  * built as a scenario builds it, and cut into pieces at its names. All others are filled in, because building a request
  * takes longer than sending it.
  */
-import type { BuiltAttempt } from "../runner/attempt-builder.ts";
-import type { OperationNames } from "../runner/operation-names.ts";
+import type { BuiltAttempt } from "../runner/sending/attempt-builder.ts";
+import type { OperationNames } from "../runner/sending/operation-names.ts";
 import type { LoadRequest } from "./sender/load-request.ts";
 
 /** An attempt of a load. */

@@ -11,7 +11,7 @@ import { BENCH_SCENARIO } from "../model/run/scenario.ts";
 import { secretsOf } from "../model/target/secrets.ts";
 import { Journal } from "../recording/journal.ts";
 import { emptyOf, makeLogs } from "../recording/report-directory.ts";
-import { checkPlainRequest, checkSlowness } from "../runner/readiness.ts";
+import { checkPlainRequest, checkSlowness } from "../runner/calibration/readiness.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { mainDatabases, STORES } from "../stores/list.ts";

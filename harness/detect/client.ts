@@ -15,9 +15,9 @@ import type { Outcome, Responded } from "../model/target/operation.ts";
 import type { Values } from "../model/target/payload-format.ts";
 import { redactedOutcome, secretsOf } from "../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
-import { AttemptBuilder, type BuiltAttempt } from "../runner/attempt-builder.ts";
-import { CallerSessions } from "../runner/caller-sessions.ts";
-import { SentNames } from "../runner/sent-names.ts";
+import { AttemptBuilder, type BuiltAttempt } from "../runner/sending/attempt-builder.ts";
+import { CallerSessions } from "../runner/sending/caller-sessions.ts";
+import { SentNames } from "../runner/sending/sent-names.ts";
 import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "./traffic.ts";
 
 /** How often a new operation is tried while it gets server errors. */

@@ -10,8 +10,8 @@ import { senseOfTable } from "../judge/footprints/usual-names.ts";
 import { isListed } from "../model/run/writes.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { EFFECT_WITHIN_MS } from "../probes/ground-truth.ts";
-import { AttemptBuilder } from "../runner/attempt-builder.ts";
-import { sendAttempt } from "../runner/send-attempt.ts";
+import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
+import { sendAttempt } from "../runner/sending/send-attempt.ts";
 import type { Stage } from "../runner/stage.ts";
 import { mainDatabases } from "../stores/list.ts";
 

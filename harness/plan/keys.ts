@@ -1,7 +1,7 @@
 /** Keys that a plan chooses itself, instead of the UUID that each operation gets. */
 import type { AttemptPlan, PlanContext } from "../model/run/scenario.ts";
 
-/** In a key: 12 characters that are unique to the run and the scenario. `operation-names.ts` in `runner/` puts them there. */
+/** In a key: 12 characters that are unique to the run and the scenario. `operation-names.ts` in `runner/sending/` puts them there. */
 export const UNIQUE = "${unique}";
 
 /** The key that another operation has by default. */

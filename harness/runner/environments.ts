@@ -10,8 +10,8 @@ import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
 import { STORES, sqliteControls } from "../stores/list.ts";
+import { needsStatements } from "./calibration/learn-statements.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
-import { needsStatements } from "./learn-statements.ts";
 import type { RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
 

@@ -2,10 +2,10 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
-import { jobsOf } from "./jobs.ts";
 import { recordCalls } from "./record-calls.ts";
+import { jobsOf } from "./sending/jobs.ts";
 import type { Stage } from "./stage.ts";
-import { tableWatchOf } from "./watch-tables.ts";
+import { tableWatchOf } from "./tables/watch-tables.ts";
 
 /** The longest wait for the ground truth to stop changing. */
 const QUIET_WITHIN_MS = 10_000;

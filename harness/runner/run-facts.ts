@@ -5,8 +5,8 @@ import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import type { Contract } from "../model/target/contract.ts";
 import { redacted } from "../model/target/secrets.ts";
+import type { Found } from "./calibration/readiness.ts";
 import { callFactsOf } from "./call-facts.ts";
-import type { Found } from "./readiness.ts";
 import type { Stage } from "./stage.ts";
 
 export interface FactsOptions {

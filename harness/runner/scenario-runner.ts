@@ -8,14 +8,14 @@ import { hasLongLease, isRetryInTime } from "../model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
 import { RETRY_MS } from "../model/run/tolerances.ts";
 import type { Outcome } from "../model/target/operation.ts";
-import { AttemptBuilder, type BuiltAttempt } from "./attempt-builder.ts";
-import { FaultRunner } from "./fault-runner.ts";
-import { runInterleavings } from "./interleavings.ts";
-import { conditionAtStore, type Landed } from "./message-record.ts";
-import { PlacedFaults } from "./placed-faults.ts";
-import { replicaWatch } from "./replica-watch.ts";
-import { askUntilFinal, type RetryingClient } from "./retrying-client.ts";
-import { Sender } from "./sender.ts";
+import { FaultRunner } from "./faults/fault-runner.ts";
+import { PlacedFaults } from "./faults/placed-faults.ts";
+import { replicaWatch } from "./faults/replica-watch.ts";
+import { runInterleavings } from "./interleavings/interleavings.ts";
+import { AttemptBuilder, type BuiltAttempt } from "./sending/attempt-builder.ts";
+import { conditionAtStore, type Landed } from "./sending/message-record.ts";
+import { askUntilFinal, type RetryingClient } from "./sending/retrying-client.ts";
+import { Sender } from "./sending/sender.ts";
 import type { Stage } from "./stage.ts";
 
 /** How often a burst that did not overlap is repeated before it counts as unable to overlap. */

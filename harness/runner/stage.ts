@@ -9,11 +9,11 @@ import type { Target } from "../model/target/target.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import type { Journal } from "../recording/journal.ts";
 import { sqlAt } from "../stores/list.ts";
-import { CallerSessions } from "./caller-sessions.ts";
-import type { OperationSetups } from "./operation-setups.ts";
-import { BackgroundClients } from "./retrying-client.ts";
-import { SentNames } from "./sent-names.ts";
-import { SetupRows } from "./setup-rows.ts";
+import { CallerSessions } from "./sending/caller-sessions.ts";
+import type { OperationSetups } from "./sending/operation-setups.ts";
+import { BackgroundClients } from "./sending/retrying-client.ts";
+import { SentNames } from "./sending/sent-names.ts";
+import { SetupRows } from "./sending/setup-rows.ts";
 
 export interface Stage {
   readonly name: StageName;

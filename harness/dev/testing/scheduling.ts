@@ -1,9 +1,9 @@
 /** Runs the scheduler and the search on functions of this process, without a target. */
 
-import { InterleavingCoverage } from "../../runner/interleaving-coverage.ts";
-import { RequestHabits } from "../../runner/request-habits.ts";
-import type { Request } from "../../runner/scheduled-request.ts";
-import { runInterleaving, type SchedulerOptions } from "../../runner/scheduler.ts";
+import { InterleavingCoverage } from "../../runner/interleavings/interleaving-coverage.ts";
+import { RequestHabits } from "../../runner/interleavings/request-habits.ts";
+import type { Request } from "../../runner/interleavings/scheduled-request.ts";
+import { runInterleaving, type SchedulerOptions } from "../../runner/interleavings/scheduler.ts";
 import { type Catalogue, EMPTY_CATALOGUE } from "../../store-proxy/catalogue.ts";
 import { InterleavingSearch } from "../../store-proxy/interleaving-search.ts";
 

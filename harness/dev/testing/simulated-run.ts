@@ -13,7 +13,7 @@ import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { planIfPossible } from "../../plan/need.ts";
 import { planContextOf, type RunSize } from "../../runner/plan-context.ts";
-import { SentNames } from "../../runner/sent-names.ts";
+import { SentNames } from "../../runner/sending/sent-names.ts";
 import { sessionsFor } from "./sessions.ts";
 import { referenceChoices, type ServerChoices } from "./simulated-choices.ts";
 import { SimulatedClient } from "./simulated-client.ts";

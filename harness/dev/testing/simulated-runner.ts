@@ -9,7 +9,7 @@ import { isFinal, isRetryInTime, resolvesWithinMs, retryAfterMs } from "../../mo
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import { RETRY_MS } from "../../model/run/tolerances.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
-import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../runner/attempt-builder.ts";
+import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../runner/sending/attempt-builder.ts";
 import type { SimulatedClient, TimedOutcome } from "./simulated-client.ts";
 import type { SimulatedGroundTruth } from "./simulated-ground-truth.ts";
 import type { Pace } from "./simulated-pace.ts";

@@ -4,7 +4,7 @@
  */
 import { SPREAD } from "../../bench/traffic.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
-import type { OperationNames } from "../../runner/operation-names.ts";
+import type { OperationNames } from "../../runner/sending/operation-names.ts";
 
 const WINDOW_DIGITS = 8;
 const NUMBER_DIGITS = 8;

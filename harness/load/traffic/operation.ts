@@ -2,8 +2,8 @@
 import type { MeasuredOperation } from "../../bench/measured-operation.ts";
 import type { Micros, Outcome } from "../../model/target/operation.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
-import { refusesToken } from "../../runner/caller-sessions.ts";
-import type { OperationNames } from "../../runner/operation-names.ts";
+import { refusesToken } from "../../runner/sending/caller-sessions.ts";
+import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { Meter } from "../figures/meter.ts";
 import type { StepTally } from "../figures/step-tally.ts";

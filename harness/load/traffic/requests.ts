@@ -3,9 +3,9 @@ import type { MeasuredOperation } from "../../bench/measured-operation.ts";
 import { type LoadAttempt, RequestTemplate } from "../../bench/request-template.ts";
 import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { signatureOf } from "../../model/target/delivery.ts";
-import { AttemptBuilder } from "../../runner/attempt-builder.ts";
-import type { OperationNames } from "../../runner/operation-names.ts";
-import { signAsRead } from "../../runner/signing-secret.ts";
+import { signAsRead } from "../../runner/calibration/signing-secret.ts";
+import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
+import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
 
 /** `patient`: a retry after the load, which goes on until its key resolves. */

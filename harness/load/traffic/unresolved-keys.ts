@@ -3,7 +3,7 @@
  * overload has left stuck, or with a stored refusal.
  */
 import { hasLongLease } from "../../model/run/retry-policy.ts";
-import { askUntilFinal } from "../../runner/retrying-client.ts";
+import { askUntilFinal } from "../../runner/sending/retrying-client.ts";
 import type { Operation, TrafficParts } from "./operation.ts";
 import type { RequestResult } from "./request-result.ts";
 import type { Transport } from "./transport.ts";

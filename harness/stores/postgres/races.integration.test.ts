@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { floorOf } from "../../dev/testing/scheduling.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { LockMonitor } from "../../environment/store.ts";
-import type { Request } from "../../runner/scheduled-request.ts";
+import type { Request } from "../../runner/interleavings/scheduled-request.ts";
 import { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { PostgresDialect } from "./dialect.ts";
 import { openLockMonitor } from "./lock-monitor.ts";

@@ -7,7 +7,7 @@ import { createClient } from "@redis/client";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { floorOf } from "../../dev/testing/scheduling.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
-import type { Request } from "../../runner/scheduled-request.ts";
+import type { Request } from "../../runner/interleavings/scheduled-request.ts";
 import { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { RedisDialect } from "./dialect.ts";
 import { startRedis } from "./redis.ts";

@@ -1,0 +1,37 @@
+/**
+ * Finds columns of the ground truth that only share their name with a value of the response. Many ledgers number their
+ * rows with an `id` that is not the order's `id`. One plain request shows this: with nothing else running, the two
+ * values must be equal.
+ */
+
+import { parseJson } from "../../core/json.ts";
+import type { Effect } from "../../model/run/event.ts";
+import type { Attempt } from "../../model/target/operation.ts";
+
+/** Names that often hold different ids in the database and in responses. */
+const ID_NAMES = /(^|_)(id|uuid|guid|no|number|seq|version|revision)$/i;
+
+export function foreignColumns({ columns }: Effect, response: string): readonly string[] {
+  const shown = parseJson(response);
+  if (typeof shown !== "object" || shown === null) return [];
+  return Object.entries(columns).flatMap(([column, value]) => {
+    const other = (shown as Readonly<Record<string, unknown>>)[column];
+    const isComparable = typeof other === "string" || typeof other === "number";
+    return isComparable && ID_NAMES.test(column) && String(other) !== value ? [column] : [];
+  });
+}
+
+/** A note about such columns, with the line of the target file that declares them. */
+export function foreignColumnNote(endpoint: string, foreign: readonly string[], { columns }: Effect): string {
+  const own = Object.keys(columns).filter((column) => !foreign.includes(column));
+  const response = own.length === 0 ? "{}" : `{ ${own.map((column) => `${column}: /${column}`).join(", ")} }`;
+  return `the ${foreign.join(" and ")} in \`effects\` differs from the value in the response to ${endpoint}, so they are not compared. To make this explicit, set \`operations.${endpoint}.answer: ${response}\``;
+}
+
+/**
+ * A response that comes before the effect has the number and the state of its job. Only what the request said is
+ * compared.
+ */
+export function columnsOfJob({ columns }: Effect, { request }: Attempt): readonly string[] {
+  return Object.keys(columns).filter((column) => ID_NAMES.test(column) || !request.body.includes(column));
+}

@@ -1,0 +1,70 @@
+/**
+ * The IETF draft writes a key in quotes, as a string of a structured field. Many services that follow the rest of the
+ * draft refuse the quotes. Then the run goes on with bare keys and says so.
+ */
+
+import { isToldToWait } from "../../model/run/retry-policy.ts";
+import { type Contract, extendContract } from "../../model/target/contract.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+import type { Stages } from "../running-order.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { sendAttempt } from "../sending/send-attempt.ts";
+import type { Stage } from "../stage.ts";
+
+export interface KeyForm {
+  readonly contract: Contract;
+  readonly notes: readonly string[];
+}
+
+/**
+ * The contract that the target really follows. It differs only if the target refuses a key in quotes and accepts it
+ * without.
+ */
+export async function keyFormOf(stage: Stage): Promise<KeyForm> {
+  const { contract, file } = stage.target;
+  const asWritten: KeyForm = { contract, notes: [] };
+  const { placement } = contract.key;
+  if (!("header" in placement) || !placement.quoted) return asWritten;
+  const bare = extendContract(contract, { key: { placement: { header: placement.header } } });
+  const [caller = ""] = Object.keys(file.callers);
+  const endpoints = Object.keys(file.operations);
+  // The first request may reach a service that is still starting.
+  for (const endpoint of [...endpoints, ...endpoints.slice(0, 1)]) {
+    const inQuotes = await responseTo(stage, contract, endpoint, caller);
+    if (isSuccess(stage, endpoint, inQuotes)) return asWritten;
+    if (!isRefusal(contract, inQuotes)) continue;
+    if (isSuccess(stage, endpoint, await responseTo(stage, bare, endpoint, caller))) {
+      const got = `${inQuotes.status} to ${placement.header}: "…"`;
+      const line = `contract.key.placement: { header: ${placement.header} }`;
+      return {
+        contract: bare,
+        notes: [
+          `deviation from ${contract.title}: the target refuses a key in quotes (${got}) and accepts it without them, so the run sent bare keys; if this is intended, set \`${line}\``,
+        ],
+      };
+    }
+  }
+  return asWritten;
+}
+
+/** The same stages for a target that follows another contract. */
+export function withContract([first, ...others]: Stages, contract: Contract): Stages {
+  const changed = (stage: Stage): Stage => ({ ...stage, target: { ...stage.target, contract } });
+  return [changed(first), ...others.map(changed)];
+}
+
+async function responseTo(stage: Stage, contract: Contract, endpoint: string, caller: string): Promise<Outcome> {
+  const builder = new AttemptBuilder({ ...stage, target: { ...stage.target, contract } }, `key-form-${contract.id}`);
+  const plan = { operation: endpoint, endpoint, caller };
+  await builder.prepare([plan]);
+  return sendAttempt(stage, builder.build(plan));
+}
+
+function isRefusal(contract: Contract, outcome: Outcome): outcome is Extract<Outcome, { kind: "responded" }> {
+  if (outcome.kind !== "responded" || isToldToWait(contract, outcome)) return false;
+  return outcome.status >= 400 && outcome.status < 500;
+}
+
+function isSuccess({ target }: Stage, endpoint: string, outcome: Outcome): boolean {
+  return outcome.kind === "responded" && (target.file.operations[endpoint]?.success.includes(outcome.status) ?? false);
+}

@@ -1,0 +1,150 @@
+/** Sends each operation alone, and learns which dependencies it calls. Faults can then be placed at these calls. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { CallPlan } from "../../environment/dependencies/call-plans.ts";
+import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
+import { CALL_PHASES, type CallSite, type MainCall, movesMoney, siteOf } from "../../model/run/outbound.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import type { Outcome, Payload } from "../../model/target/operation.ts";
+import { changeableFields } from "../../model/target/payload.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { sendAttempt } from "../sending/send-attempt.ts";
+import { isAcknowledged } from "../sending/sender.ts";
+import type { Stage } from "../stage.ts";
+import { footprintOf } from "./call-footprint.ts";
+
+const SCENARIO = "calls";
+const SAMPLES = 2;
+/** A call that is sent right after the response arrives within this time. */
+const QUIET_MS = 100;
+/** A dependency without any call so far may be waiting for a background job. */
+const FIRST_CALL_MS = 2_000;
+
+/** The markers of the fault-free samples, by endpoint. */
+type CallSamples = Readonly<Record<string, readonly string[]>>;
+
+export async function learnCalls(stages: readonly Stage[]): Promise<void> {
+  const [stage] = stages;
+  const dependencies = stage?.running.dependencies;
+  if (stage === undefined || dependencies === undefined) return;
+  const sampler = new Sampler(stage, dependencies);
+  const samples = await sampler.sendSamples();
+  for (const [endpoint, references] of Object.entries(samples)) {
+    const sites = footprintOf(dependencies, references);
+    for (const { running } of stages) running.dependencies?.plans.noteSites(sites);
+    const plan = {
+      ...planOf(stage, dependencies, endpoint, sites),
+      ...(await sampler.secondOperation(endpoint, sites)),
+    };
+    for (const { running } of stages) running.dependencies?.plans.set(endpoint, plan);
+  }
+  const footprints = () =>
+    Object.fromEntries(
+      Object.entries(samples).map(([endpoint, marks]) => [endpoint, footprintOf(dependencies, marks)]),
+    );
+  for (const { running } of stages)
+    if (running.dependencies) running.dependencies.plans.lesson = { endedAt: performance.now(), footprints };
+}
+
+function planOf(
+  { target, running }: Stage,
+  { facts }: Dependencies,
+  endpoint: string,
+  all: readonly CallSite[],
+): CallPlan {
+  const { downstream, failpoints } = target.file.operations[endpoint] ?? {};
+  const sites = all.filter(({ count, isAwaited, isNamed }) => count > 0 && (isAwaited || isNamed));
+  if (downstream && running.processor !== null) return { sites, phases: [] };
+  const keyed = sites.filter(({ dependency }) => facts[dependency]?.honoursKeys);
+  const usual = keyed.find(movesMoney) ?? keyed[0] ?? sites[0];
+  if (usual === undefined) return { sites, phases: [] };
+  const phases = Object.values(CALL_PHASES).filter((phase) => usual.isAwaited && !failpoints?.phases.includes(phase));
+  const { dependency, route, isAwaited, count } = usual;
+  const main: MainCall = { dependency, route, isRequired: isAwaited && movesMoney(usual) };
+  return { sites, usual: siteOf(usual), phases, ...(keyed.includes(usual) && count === 1 && { main }) };
+}
+
+class Sampler {
+  readonly #stage: Stage;
+  readonly #dependencies: Dependencies;
+  readonly #builder: AttemptBuilder;
+
+  constructor(stage: Stage, dependencies: Dependencies) {
+    this.#stage = stage;
+    this.#dependencies = dependencies;
+    this.#builder = new AttemptBuilder(stage, SCENARIO);
+  }
+
+  async sendSamples(): Promise<CallSamples> {
+    const { faults, log, facts } = this.#dependencies;
+    const samples: Record<string, string[]> = {};
+    await this.#quiet();
+    faults.isLearning = true;
+    for (const endpoint of Object.keys(this.#stage.target.file.operations)) {
+      for (let number = 0; number < SAMPLES; number += 1) {
+        const { reference } = await this.#send({ operation: `${endpoint}-${number}`, endpoint });
+        samples[endpoint] = [...(samples[endpoint] ?? []), reference];
+      }
+    }
+    faults.isLearning = false;
+    const end = performance.now() + FIRST_CALL_MS;
+    const isSilent = (name: string): boolean => !log.calls.some(({ dependency }) => dependency === name);
+    while (Object.keys(facts).some(isSilent) && performance.now() < end) await this.#quiet();
+    await this.#quiet();
+    return samples;
+  }
+
+  /**
+   * Can a resource take a second operation, as a payment takes a second partial refund? If a service repeats its first
+   * response and writes nothing, it treats both as one operation. That is allowed.
+   */
+  async secondOperation(endpoint: string, sites: readonly CallSite[]): Promise<Pick<CallPlan, "secondOperation">> {
+    const { facts, log } = this.#dependencies;
+    const operation = this.#stage.target.file.operations[endpoint];
+    if (operation?.setup === undefined || !sites.some(({ dependency }) => facts[dependency]?.honoursKeys)) return {};
+    const changed = changeableFields(operation).map((field): Payload => ({ kind: "changed", field }));
+    for (const payload of [{ kind: "original" } as const, ...changed.slice(0, 1)]) {
+      const name = `${endpoint}-${payload.kind}`;
+      const first = await this.#send({ operation: name, endpoint });
+      const from = log.calls.length;
+      const second = await this.#send({ operation: `${name}-again`, endpoint, payload, resourceOf: name });
+      const calls = log.calls
+        .slice(from)
+        .filter(({ key, noun, isGuarded }) => key !== null && noun !== null && !isGuarded);
+      if (calls.some(({ result }) => result === "mismatch")) return { secondOperation: payload };
+      if (calls.length === 0 || !second.isSuccess) return {};
+      if (await this.#hasTwoEffects(first, second)) return { secondOperation: payload };
+    }
+    return {};
+  }
+
+  async #hasTwoEffects(first: Sent, second: Sent): Promise<boolean> {
+    const { effects } = await this.#stage.books.read();
+    if (effects !== null) return effects.filter(({ operation }) => operation === first.reference).length > 1;
+    const [one, other] = [first, second].map(({ outcome }) => (outcome.kind === "responded" ? outcome.body.text : ""));
+    return one !== other;
+  }
+
+  async #send(partial: Omit<AttemptPlan, "caller">): Promise<Sent> {
+    const [caller = ""] = Object.keys(this.#stage.target.file.callers);
+    const plan = { ...partial, caller };
+    await this.#builder.prepare([plan]);
+    const built = this.#builder.build(plan);
+    const outcome = await sendAttempt(this.#stage, built);
+    await this.#quiet();
+    const isSuccess = isAcknowledged(this.#stage.target, { ...built.attempt, payload: { kind: "original" } }, outcome);
+    return { reference: built.attempt.reference, outcome, isSuccess };
+  }
+
+  /** A job that never stops calling must not block the run. */
+  async #quiet(): Promise<void> {
+    const end = performance.now() + FIRST_CALL_MS;
+    do await sleep(QUIET_MS, undefined, { signal: this.#stage.signal });
+    while (this.#dependencies.log.quietMs < QUIET_MS && performance.now() < end);
+  }
+}
+
+interface Sent {
+  readonly reference: string;
+  readonly outcome: Outcome;
+  readonly isSuccess: boolean;
+}

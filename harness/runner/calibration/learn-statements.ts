@@ -1,0 +1,232 @@
+/**
+ * Sends one request of each operation that has no failpoints, and the same request again, and remembers their statements.
+ * Faults can then be placed between them.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  anonymousWritesOf,
+  habitsOf,
+  isOwn,
+  recurringOf,
+  type Sighting,
+  type Sightings,
+} from "../../environment/own-statements.ts";
+import type { StatementFailpoints } from "../../environment/statement-failpoints.ts";
+import { stretchedMs } from "../../model/run/load.ts";
+import { assumedLeaseMs, isFinal, isToldToWait } from "../../model/run/retry-policy.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+import type { TargetOperation } from "../../model/target/target.ts";
+import {
+  type Moments,
+  momentsOfFirstUse,
+  momentsOfReplay,
+  momentsOfTakeover,
+  type SeenStatement,
+} from "../../store-proxy/moments.ts";
+import { readStatement } from "../../store-proxy/statement.ts";
+import { momentOfEffectCommit } from "../faults/effect-commit.ts";
+import type { RunSize } from "../plan-context.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { withIds } from "../sending/request-identity.ts";
+import { sendAttempt } from "../sending/send-attempt.ts";
+import type { Stage } from "../stage.ts";
+import { tableWatchOf } from "../tables/watch-tables.ts";
+import { plainWritesOf } from "./plain-writes.ts";
+
+const SCENARIO = "statements";
+const REPLICA = 0;
+
+/** The statements of a takeover are learned only if the lease is at most this long. */
+const LEASE_MS_MAX = 2_000;
+const LEASE_MARGIN_MS = 100;
+/** The duration of a deliberately slow request. */
+const SLOW_MS = 250;
+/** Some targets hold duplicates back before they refuse them. A slow request must take longer than that. */
+const TOLD_MS_MAX = 600;
+const TOLD_SHARE = 1.5;
+/** A request whose statements were refused may end its process a moment later. */
+const UNDOING_MS = 100;
+/** Limit for observing what the replicas send without a request. */
+const IDLE_MS_MAX = 5_000;
+
+/**
+ * All environments send the same statements, so only one is observed. `withTakeovers`: also learn takeovers, which take
+ * as long as a lease.
+ */
+export async function learnStatements(
+  stages: readonly Stage[],
+  withTakeovers: boolean,
+): Promise<Pick<RunSize, "holdsDuplicates">> {
+  const [first, ...others] = stages.filter(({ running }) => running.statements !== null);
+  const statements = first?.running.statements;
+  if (first === undefined || !statements) return {};
+  const { supervision } = first.running;
+  // A refused statement can end a replica. No scenario has begun, so its end is not recorded.
+  const unfollow = supervision?.follow({ isDisturbed: () => true, ended: () => undefined, returned: () => undefined });
+  const lessons = Object.entries(first.target.file.operations)
+    .filter(([, operation]) => needsStatements(operation))
+    .map(([endpoint, { failpoints }]) => new Lesson(first, statements, endpoint, failpoints === undefined));
+  for (const lesson of lessons) await lesson.learnUses();
+  const toldMs = await lessons.find((lesson) => lesson.canBeHeld)?.toldToWaitMs();
+  const leastMs = Math.min(SLOW_MS, documentedLeaseMs(first) / 4);
+  statements.slowDown(Math.round(Math.max(leastMs, TOLD_SHARE * (toldMs ?? 0))));
+  if (withTakeovers) await learnTakeovers(first, lessons);
+  await sleep(UNDOING_MS, undefined, { signal: first.signal });
+  await supervision?.settled();
+  unfollow?.();
+  for (const { running } of others) if (running.statements !== null) statements.teach(running.statements);
+  return { holdsDuplicates: toldMs === null };
+}
+
+function documentedLeaseMs({ target: { contract } }: Stage): number {
+  return contract.leaseMs === "undocumented" ? Infinity : contract.leaseMs;
+}
+
+/** Does the target file lack something that the store proxy can provide through statements? */
+export function needsStatements({ slow, fails, failpoints }: TargetOperation): boolean {
+  return slow === undefined || fails === undefined || failpoints === undefined;
+}
+
+async function learnTakeovers({ target, signal }: Stage, lessons: readonly Lesson[]): Promise<void> {
+  const leaseMs = assumedLeaseMs(target.contract);
+  if (leaseMs > LEASE_MS_MAX) return;
+  const leaving = lessons.filter((lesson) => lesson.leavesClaims);
+  if (leaving.length === 0) return;
+  for (const lesson of leaving) await lesson.loseHolder();
+  await sleep(leaseMs + LEASE_MARGIN_MS, undefined, { signal });
+  for (const lesson of leaving) await lesson.learnTakeover();
+}
+
+/** What is learned of one operation. */
+class Lesson {
+  readonly #stage: Stage;
+  readonly #statements: StatementFailpoints;
+  readonly #endpoint: string;
+  readonly #isBare: boolean;
+  readonly #builder: AttemptBuilder;
+  #firstUse: readonly SeenStatement[] = [];
+  #moments: Moments = new Map();
+
+  constructor(stage: Stage, statements: StatementFailpoints, endpoint: string, isBare: boolean) {
+    this.#stage = stage;
+    this.#statements = statements;
+    this.#endpoint = endpoint;
+    this.#isBare = isBare;
+    this.#builder = new AttemptBuilder(stage, SCENARIO);
+  }
+
+  /** Can a claim lose its holder, so that other requests find it? */
+  get leavesClaims(): boolean {
+    return this.#isBare && (this.#moments.get("claimed")?.isPublished ?? false);
+  }
+
+  async learnUses(): Promise<void> {
+    const sightings = await this.#twoUses();
+    const ofTimers = this.#stage.running.storeProxies.flatMap(({ backgroundWrites }) => [...backgroundWrites]);
+    this.#statements.habits.set(this.#endpoint, habitsOf(sightings, ofTimers));
+    this.#firstUse = recurringOf(sightings);
+    const replay = sightings.replay.filter(isOwn);
+    const { effects } = this.#stage.target.file;
+    const tables =
+      effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : await this.#sampledTables();
+    this.#statements.writes.set(this.#endpoint, plainWritesOf(sightings.second.filter(isOwn), tables));
+    this.#learn(
+      momentsOfFirstUse(this.#firstUse, tables),
+      momentOfEffectCommit(this.#firstUse, tables),
+      momentsOfReplay(replay),
+    );
+  }
+
+  async #sampledTables(): Promise<readonly string[]> {
+    return (await tableWatchOf(this.#stage)?.effectTablesOf(this.#endpoint)) ?? [];
+  }
+
+  async #twoUses(): Promise<Sightings & { readonly replay: readonly Sighting[] }> {
+    await this.#builder.prepare([this.#planOf("before"), this.#planOf("used")]);
+    const from = performance.now();
+    const seen = { first: await this.#send("before"), second: await this.#send("used"), idle: [] };
+    // A timer that fired during both requests fires again within that time.
+    const idleMs = Math.min(performance.now() - from, IDLE_MS_MAX);
+    const replay = await this.#send("used");
+    if (anonymousWritesOf(seen).length === 0) return { ...seen, replay };
+    const wait = () => sleep(idleMs, undefined, { signal: this.#stage.signal });
+    return { ...seen, replay, idle: await this.#watch("used", wait) };
+  }
+
+  get canBeHeld(): boolean {
+    return this.#isBare && this.#statements.workPhaseOf(this.#endpoint) !== null;
+  }
+
+  /** How long a duplicate of a request in flight takes to get a conflict response. Null: it gets none. */
+  async toldToWaitMs(): Promise<number | null> {
+    const { contract } = this.#stage.target;
+    const { answers } = contract.inFlight;
+    const phase = this.#statements.workPhaseOf(this.#endpoint);
+    if (phase === null || (answers !== "undocumented" && answers.length === 0)) return null;
+    const limitMs = Math.min(stretchedMs(TOLD_MS_MAX, this.#stage.timeoutMs), documentedLeaseMs(this.#stage) / 2);
+    let toldMs: number | null = null;
+    await this.#hang("slow", phase, async () => {
+      const from = performance.now();
+      const outcome = await this.#request("slow", limitMs);
+      if (isToldToWait(contract, outcome)) toldMs = performance.now() - from;
+    });
+    return toldMs;
+  }
+
+  loseHolder(): Promise<void> {
+    return this.#hang("lost", "claimed", async () => undefined);
+  }
+
+  /** The request hangs at this phase, and never continues. */
+  async #hang(operation: string, phase: string, meanwhile: () => Promise<void>): Promise<void> {
+    await this.#builder.prepare([this.#planOf(operation)]);
+    const { uuid: key } = this.#builder.namesOf(this.#nameOf(operation));
+    let heal = (): void => undefined;
+    heal = this.#statements.arm({ key, phase, pass: 1 }, async () => {
+      await meanwhile();
+      setImmediate(heal);
+      return { do: "hang" };
+    });
+    await this.#request(operation);
+    heal();
+  }
+
+  async learnTakeover(): Promise<void> {
+    const seen = (await this.#send("lost")).filter(isOwn);
+    // A lease that is not documented may still run. Then these are the statements of a conflict.
+    const isTakenOver = isFinal(this.#stage.target.contract, await this.#request("lost"));
+    if (isTakenOver) this.#learn(momentsOfTakeover(seen, this.#firstUse));
+  }
+
+  #learn(...found: readonly Moments[]): void {
+    this.#moments = new Map([this.#moments, ...found].flatMap((moments) => [...moments]));
+    this.#statements.learn(this.#endpoint, this.#moments, this.#isBare);
+  }
+
+  #nameOf(operation: string): string {
+    return `${this.#endpoint}-${operation}`;
+  }
+
+  async #send(operation: string): Promise<readonly Sighting[]> {
+    await this.#builder.prepare([this.#planOf(operation)]);
+    return this.#watch(operation, () => this.#request(operation));
+  }
+
+  #watch(operation: string, work: () => Promise<unknown>): Promise<readonly Sighting[]> {
+    const { uuid: key, reference } = this.#builder.namesOf(this.#nameOf(operation));
+    return this.#statements.statementsOf({ key, reference, endpoint: this.#endpoint }, work);
+  }
+
+  #planOf(operation: string): AttemptPlan {
+    const [caller = ""] = Object.keys(this.#stage.target.file.callers);
+    return { operation: this.#nameOf(operation), endpoint: this.#endpoint, caller, replica: REPLICA };
+  }
+
+  #request(operation: string, timeoutMs = this.#stage.timeoutMs): Promise<Outcome> {
+    const built = this.#builder.build(this.#planOf(operation));
+    const end = this.#statements.expect(withIds(this.#stage, built.attempt));
+    return sendAttempt({ ...this.#stage, timeoutMs }, built).finally(end);
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * Measures the latency and the capacity of one replica before the first scenario. Noise only makes a request slower, so
+ * the best sample counts, and the measurement ends when a sample shows a fast target.
+ */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { settleAll } from "../../core/settle-all.ts";
+import type { Speed } from "../../model/run/load.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { times } from "../../plan/attempts.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { sendAttempt } from "../sending/send-attempt.ts";
+import type { Stage } from "../stage.ts";
+import { FAST_MS, isFast } from "./fitted-load.ts";
+
+const SINGLES = 3;
+/** The first wave may have to fill a connection pool. */
+const WAVES = 3;
+const WAVE_SIZE = 4;
+/** After a sample of this length, another one would cost much and change nothing. */
+const ENOUGH_MS = 3_000;
+/** Longer than several time slices of the scheduler. */
+const SPIN_MS = 60;
+/** A process that has just started uses about half of its CPU time to compile and load its code. */
+const CPU_SHARE = 0.5;
+
+/** The slowest operation decides. */
+export async function measureSpeed(stage: Stage, inFlightMax = Infinity): Promise<Speed> {
+  let slowdown: Promise<number> | undefined;
+  const speeds: Speed[] = [];
+  for (const endpoint of Object.keys(stage.target.file.operations)) {
+    const sampler = new Sampler(stage, "speed", endpoint);
+    speeds.push(await speedOf(sampler, Math.min(WAVE_SIZE, inFlightMax), () => (slowdown ??= machineSlowdown())));
+  }
+  const worst = (name: keyof Speed): number => Math.round(10 * Math.max(...speeds.map((one) => one[name]))) / 10;
+  return {
+    latencyMs: worst("latencyMs"),
+    costMs: worst("costMs"),
+    setupMs: worst("setupMs"),
+    slowdown: worst("slowdown"),
+  };
+}
+
+/** A large application loads much of its code at its first request. No scenario should have to wait for that. */
+export async function warmUpReplicas(stage: Stage): Promise<void> {
+  const [endpoint = ""] = Object.keys(stage.target.file.operations);
+  const sampler = new Sampler(stage, `warm-up-${stage.name}`, endpoint);
+  for (const replica of stage.running.urls.keys()) await sampler.time(1, replica);
+}
+
+async function speedOf(sampler: Sampler, waveSize: number, slowdownOf: () => Promise<number>): Promise<Speed> {
+  const alone = (ms: number): Speed => ({ latencyMs: ms, costMs: ms, setupMs: sampler.setupMs, slowdown: 1 });
+  const latencyMs = await sampler.best(SINGLES, 1, (ms) => isFast(alone(ms)));
+  if (isFast(alone(latencyMs))) return alone(latencyMs);
+  const slowdown = await slowdownOf();
+  const costOf = (waveMs: number): number => Math.min(latencyMs, Math.max(0, waveMs - latencyMs) / (waveSize - 1));
+  // On a busy machine, or after a cold start, a wave can be as quick as a single request was. The CPU time shows that.
+  const leastMs = (): number => (sampler.cpuMs ?? 0) * CPU_SHARE * slowdown;
+  const isGood = (ms: number): boolean => Math.max(costOf(ms), leastMs()) / slowdown <= FAST_MS;
+  const waveMs = await sampler.best(WAVES, waveSize, isGood);
+  return { ...alone(latencyMs), costMs: Math.max(costOf(waveMs), leastMs()), slowdown };
+}
+
+/** Compares the time that a short computation takes with the CPU time that it gets. */
+async function machineSlowdown(): Promise<number> {
+  const from = performance.now();
+  const before = process.cpuUsage();
+  for (;;) {
+    await nextTurn();
+    const { user, system } = process.cpuUsage(before);
+    const usedMs = (user + system) / 1000;
+    if (usedMs >= SPIN_MS) return Math.max(1, (performance.now() - from) / usedMs);
+  }
+}
+
+/** Sends fresh operations and times them. The scenarios judge the target, so any outcome is fine here. */
+class Sampler {
+  readonly #stage: Stage;
+  readonly #builder: AttemptBuilder;
+  readonly #endpoint: string;
+  #samples = 0;
+  setupMs: number;
+  /** The least CPU time that a request of a wave took. Null: it is not known. */
+  cpuMs: number | null = null;
+
+  constructor(stage: Stage, scenario: string, endpoint: string) {
+    this.#stage = stage;
+    this.#builder = new AttemptBuilder(stage, scenario);
+    this.#endpoint = endpoint;
+    this.setupMs = stage.setups.meanMs;
+  }
+
+  async best(tries: number, count: number, isGood: (ms: number) => boolean): Promise<number> {
+    let bestMs = await this.time(count);
+    for (let done = 1; done < tries && !isGood(bestMs) && (done < 2 || bestMs < ENOUGH_MS); done += 1) {
+      bestMs = Math.min(bestMs, await this.time(count));
+    }
+    return bestMs;
+  }
+
+  /** Until the last of `count` simultaneous requests has ended. */
+  async time(count: number, replica = 0): Promise<number> {
+    this.#samples += 1;
+    const endpoint = this.#endpoint;
+    const [caller = ""] = Object.keys(this.#stage.target.file.callers);
+    const plans = times(
+      count,
+      (number): AttemptPlan => ({ operation: `${endpoint}-${this.#samples}-${number}`, endpoint, caller, replica }),
+    );
+    const began = performance.now();
+    await this.#builder.prepare(plans);
+    this.setupMs = Math.min(this.setupMs, (performance.now() - began) / count);
+    const cpuMs = (): number | null => (count > 1 ? (this.#stage.running.cpuMs?.() ?? null) : null);
+    const before = cpuMs();
+    const from = performance.now();
+    await settleAll(plans.map((plan) => sendAttempt(this.#stage, this.#builder.build(plan))));
+    const tookMs = performance.now() - from;
+    const after = cpuMs();
+    if (before !== null && after !== null) this.cpuMs = Math.min(this.cpuMs ?? Infinity, (after - before) / count);
+    return tookMs;
+  }
+}

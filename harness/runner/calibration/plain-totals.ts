@@ -1,0 +1,59 @@
+/** What one plain request adds to the totals: the baseline for operations that are delivered often. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import type { GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
+import { type Attempt, requestWithoutNames } from "../../model/target/operation.ts";
+import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
+import type { Stage } from "../stage.ts";
+
+const BETWEEN_READINGS_MS = 50;
+
+/**
+ * By operation of the target. `attempts`: plain requests that were sent once and acknowledged. Throws a `not-ready`
+ * failure if the totals show none of them.
+ */
+export async function plainTotals(
+  stage: Stage,
+  attempts: readonly Attempt[],
+): Promise<Readonly<Record<string, PlainTotals>>> {
+  const { name, totals } = stage.target.file;
+  if (totals === undefined) return {};
+  await untilKnown(stage, attempts);
+  const groundTruth = await stage.books.readWhenQuiet(EFFECT_WITHIN_MS);
+  if (groundTruth.failure !== null)
+    throw new Failure("not-ready", `${name}: the ground truth cannot be read: ${groundTruth.failure}`);
+  const found = new Map<string, PlainTotals>();
+  for (const attempt of attempts) {
+    const columns = columnsOf(groundTruth, attempt);
+    if (columns === null) continue;
+    const known = found.get(attempt.endpoint);
+    found.set(attempt.endpoint, {
+      request: requestWithoutNames(attempt),
+      columns: known === undefined ? columns : equalIn(known.columns, columns),
+    });
+  }
+  if (found.size > 0) return Object.fromEntries(found);
+  throw new Failure(
+    "not-ready",
+    `${name}: plain requests were acknowledged, and within ${EFFECT_WITHIN_MS} ms \`totals\` shows no row whose \`operation\` is the marker of one of them, such as ${attempts[0]?.reference}`,
+  );
+}
+
+/** A total may be written a moment after the response. */
+async function untilKnown(stage: Stage, attempts: readonly Attempt[]): Promise<void> {
+  const end = performance.now() + EFFECT_WITHIN_MS;
+  while (performance.now() < end) {
+    const groundTruth = await stage.books.read();
+    if (attempts.some((attempt) => columnsOf(groundTruth, attempt) !== null)) return;
+    await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
+  }
+}
+
+function columnsOf({ totals }: GroundTruthReading, { reference }: Attempt): PlainTotals["columns"] | null {
+  return totals?.find(({ operation }) => operation === reference)?.columns ?? null;
+}
+
+/** A column that differs between equal requests, such as a running balance, says nothing about a single operation. */
+function equalIn(one: PlainTotals["columns"], other: PlainTotals["columns"]): PlainTotals["columns"] {
+  return Object.fromEntries(Object.entries(one).filter(([column, value]) => other[column] === value));
+}

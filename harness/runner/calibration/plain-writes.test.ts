@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import type { SeenStatement } from "../../store-proxy/moments.ts";
+import { readStatement } from "../../store-proxy/statement.ts";
+import { plainWritesOf } from "./plain-writes.ts";
+
+function seen(name: string, isSplitCommit = false): SeenStatement {
+  return { name, statement: readStatement(name), hasKey: false, isPublished: name === "commit", isSplitCommit };
+}
+
+const [order, key, commit] = [seen("insert into orders values (1)"), seen("update keys set a = 1"), seen("commit")];
+const commits = (...all: SeenStatement[]) =>
+  plainWritesOf(all, ["orders"]).map((one) => `${one.isEffect ? "effect" : "key"} ${one.commit}`);
+
+test("writes of one transaction share a commit", () => {
+  expect(commits(order, key, commit)).toEqual(["effect 1", "key 1"]);
+});
+
+test("a write on another connection commits alone, even in the middle of a transaction", () => {
+  expect(commits(order, key, seen("commit", true), commit)).toEqual(["key 1", "effect 2"]);
+});
+
+test("nothing is recorded if two transactions were open at once, or a commit was not seen", () => {
+  expect(commits(order, key, commit, commit)).toEqual([]);
+  expect(commits(key, commit, order)).toEqual([]);
+});

@@ -1,0 +1,33 @@
+/** Reads from the statements of one fault-free request which of its writes commit together. */
+
+import type { PlainWrite } from "../../model/run/plain-write.ts";
+import type { SeenStatement } from "../../store-proxy/moments.ts";
+
+/** Enough to recognise a statement. */
+const TEXT_CHARACTERS = 120;
+
+/** In the order of their commits. Empty if the statements do not show which commit belongs to which write. */
+export function plainWritesOf(seen: readonly SeenStatement[], effectTables: readonly string[]): readonly PlainWrite[] {
+  const commits: SeenStatement[][] = [];
+  const open: SeenStatement[] = [];
+  for (const [index, one] of seen.entries()) {
+    const { kind } = one.statement;
+    if (kind === "write" && (one.isPublished || seen[index + 1]?.isSplitCommit)) commits.push([one]);
+    else if (kind === "write") open.push(one);
+    else if (kind === "rollback") open.length = 0;
+    else if (kind === "commit" && one.isPublished && !one.isSplitCommit) {
+      // Two transactions were open at once, and the earlier commit was credited with the writes of both.
+      if (open.length === 0) return [];
+      commits.push(open.splice(0));
+    }
+  }
+  if (open.length > 0) return [];
+  return commits.flatMap((writes, index) =>
+    writes.map(({ name, statement, hasKey }) => ({
+      text: name.slice(0, TEXT_CHARACTERS),
+      commit: index + 1,
+      hasKey,
+      isEffect: statement.writes.some((table) => effectTables.includes(table)),
+    })),
+  );
+}

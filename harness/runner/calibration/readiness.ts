@@ -1,0 +1,342 @@
+/**
+ * Sends one plain request of every operation before any scenario. If the target does not respond correctly to it, or
+ * the ground truth does not show it, no later verdict would be reliable.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { unknownEncodingIn } from "../../burst/content-encoding.ts";
+import { lossInWords } from "../../burst/send-once.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { settleAll } from "../../core/settle-all.ts";
+import type { Effect, GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
+import { isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { type Attempt, excerpt, type Outcome } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { placeOf, sendAttempt } from "../sending/send-attempt.ts";
+import type { Stage } from "../stage.ts";
+import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
+import { failureOfJob } from "./plain-job.ts";
+import { plainTotals } from "./plain-totals.ts";
+import { refusedCallAdvice } from "./refused-calls.ts";
+import { learnSecret } from "./signing-secret.ts";
+
+const SCENARIO = "plain-request";
+/** Like its effect, the record of a key may be written a moment after the response. */
+const RECORD_WITHIN_MS = 2_000;
+const BETWEEN_READINGS_MS = 50;
+/** On a busy machine a target may not finish even a plain request at once, and tells the client to retry. */
+const RESPONSE_WITHIN_MS = 10_000;
+const END_KNOWN_MS = 300;
+/** A job may fail, but a plain request must take effect within this many tries. */
+const JOB_TRIES = 8;
+
+/** A slow handler must take at least this share of its declared time before it responds. */
+const SLOW_SHARE = 0.5;
+
+export interface Found {
+  /** Does the target accept a second request with a used marker under another key? It does not have to. */
+  readonly repeatsReference: boolean;
+  /** Plain requests that failed while others of the same operation did not. */
+  readonly notes: readonly string[];
+  /** By operation: columns of the effects that share only their name with a value of the response. */
+  readonly foreignColumns: Readonly<Record<string, readonly string[]>>;
+  /** By operation: what one plain request adds to the totals. */
+  readonly totals: Readonly<Record<string, PlainTotals>>;
+}
+
+export async function checkPlainRequests(stage: Stage): Promise<Found> {
+  const builder = new AttemptBuilder(stage, SCENARIO);
+  const { operations, callers } = stage.target.file;
+  const endpoints = Object.keys(operations);
+  const looks = await settleAll(
+    endpoints.map((endpoint) => checkOperation(stage, builder, endpoint, Object.keys(callers))),
+  );
+  const totals = await plainTotals(
+    stage,
+    looks.flatMap(({ acknowledged }) => acknowledged),
+  );
+  const [found] = await settleAll([
+    repeatsReference(stage, builder),
+    ...endpoints.map((endpoint) => checkSlowness(stage, builder, endpoint)),
+  ]);
+  return {
+    repeatsReference: found,
+    notes: looks.flatMap(({ notes }) => notes),
+    foreignColumns: Object.fromEntries(looks.map(({ foreign }, index) => [endpoints[index] ?? "", foreign])),
+    totals,
+  };
+}
+
+/**
+ * One plain request by each caller. A single failure does not end the run, since scenarios will show more of it; but an
+ * operation that fails for every caller leaves nothing to test.
+ */
+async function checkOperation(
+  stage: Stage,
+  builder: AttemptBuilder,
+  endpoint: string,
+  callers: readonly string[],
+): Promise<Look> {
+  const failures: Failure[] = [];
+  let look: Look = { notes: [], foreign: [], acknowledged: [] };
+  for (const caller of callers) {
+    try {
+      const plan = { operation: `${endpoint}-${caller}`, endpoint, caller };
+      const found = await checkPlainRequest(stage, builder, plan);
+      look = { ...found, acknowledged: [...look.acknowledged, ...found.acknowledged] };
+    } catch (error) {
+      if (!(error instanceof Failure) || error.code !== "not-ready" || stage.running.ended() !== null) throw error;
+      failures.push(error);
+    }
+  }
+  const [first] = failures;
+  if (first === undefined) return look;
+  if (failures.length < callers.length) {
+    return { ...look, notes: [...look.notes, ...failures.map(({ message }) => message)] };
+  }
+  // The first request may have reached a service that was still starting.
+  const again = { operation: `${endpoint}-again`, endpoint, caller: callers[0] ?? "" };
+  look = await checkPlainRequest(stage, builder, again);
+  return { ...look, notes: [`${first.message}; a second request got the expected response`] };
+}
+
+/** Checks that a slow handler really is slow. Otherwise the faults that must interrupt it would never fire. */
+export async function checkSlowness(stage: Stage, builder: AttemptBuilder, endpoint: string): Promise<void> {
+  const { file } = stage.target;
+  const { slow } = file.operations[endpoint] ?? {};
+  const [caller] = Object.keys(file.callers);
+  if (slow === undefined || caller === undefined) return;
+  const plan: AttemptPlan = { operation: `${endpoint}-slow`, endpoint, caller, condition: "slow" };
+  const takesItsTime = ({ tookMs }: Sent): boolean => tookMs >= slow.ms * SLOW_SHARE;
+  const sent = await sendPatiently(stage, builder, plan, takesItsTime);
+  if (takesItsTime(sent)) return;
+  await checkResponse(stage, { what: `a ${endpoint} with the additions of \`slow\``, endpoint, ...sent }, sent.outcome);
+  const took = Math.round(sent.tookMs);
+  throw new Failure(
+    "not-ready",
+    `${file.name}: a ${endpoint} with the additions of \`slow\` got its response after ${took} ms, expected about ${slow.ms} ms: does the handler know these headers, and are they for tests only?`,
+  );
+}
+
+/** Sends the first plain request again, under another key. */
+async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<boolean> {
+  const { file } = stage.target;
+  const [[endpoint, operation] = []] = Object.entries(file.operations);
+  const [caller] = Object.keys(file.callers);
+  if (endpoint === undefined || operation === undefined || caller === undefined) return true;
+  if (operation.setup !== undefined) return false;
+  const plan: AttemptPlan = { operation: "again", reference: `${endpoint}-${caller}`, endpoint, caller };
+  const { attempt, outcome } = await sendPatiently(stage, builder, plan);
+  // A job that fails or hangs here may do so because its marker is already used.
+  if ((await failureOfJob(stage, attempt, outcome).catch(messageOf)) !== null) return false;
+  if (outcome.kind !== "responded" || !operation.success.includes(outcome.status)) return false;
+  if (file.effects === undefined) return true;
+  const isTwice = ({ effects }: GroundTruthReading): boolean =>
+    (effects?.filter((effect) => effect.operation === attempt.reference).length ?? 0) > 1;
+  return isTwice(await readUntil(stage, isTwice, EFFECT_WITHIN_MS));
+}
+
+/** What a plain request showed, apart from its success. */
+export interface Look {
+  readonly notes: readonly string[];
+  readonly foreign: readonly string[];
+  readonly acknowledged: readonly Attempt[];
+}
+
+export async function checkPlainRequest(
+  stage: Stage,
+  builder: AttemptBuilder,
+  plan: AttemptPlan,
+  tries = 1,
+): Promise<Look> {
+  const { endpoint, caller } = plan;
+  await checkSecret(stage, builder, plan);
+  const { attempt, place, outcome } = await sendPatiently(stage, builder, plan);
+  await checkResponse(stage, { what: `a plain ${endpoint} by ${caller}`, endpoint, place, attempt }, outcome);
+  checkEncoding(stage, endpoint, outcome);
+  const failure = await failureOfJob(stage, attempt, outcome);
+  if (failure !== null) {
+    builder.renew([plan]);
+    if (tries < JOB_TRIES) return checkPlainRequest(stage, builder, plan, tries + 1);
+    throw new Failure(
+      "not-ready",
+      `${stage.target.file.name}: the jobs of ${tries} plain requests of ${endpoint} failed (${failure}), expected one that takes effect: check request and callers in the target file`,
+    );
+  }
+  const effect = await checkEffect(stage, endpoint, attempt.reference);
+  const keyNotes = await checkRecord(stage, endpoint, attempt.key);
+  const isMapped = stage.target.file.operations[endpoint]?.answer !== undefined;
+  if (effect === null || isMapped || outcome.kind !== "responded")
+    return { notes: keyNotes, foreign: [], acknowledged: [attempt] };
+  if (stage.target.file.operations[endpoint]?.pending !== undefined) {
+    return { notes: keyNotes, foreign: columnsOfJob(effect, attempt), acknowledged: [attempt] };
+  }
+  const foreign = foreignColumns(effect, outcome.body.text);
+  return {
+    notes: [...keyNotes, ...(foreign.length === 0 ? [] : [foreignColumnNote(endpoint, foreign, effect)])],
+    foreign,
+    acknowledged: [attempt],
+  };
+}
+
+async function checkSecret(stage: Stage, builder: AttemptBuilder, plan: AttemptPlan): Promise<void> {
+  const operation = stage.target.file.operations[plan.endpoint];
+  if (operation?.sign === undefined) return;
+  const signed = { ...plan, operation: `${plan.operation}-signed` };
+  await learnSecret(operation.sign, async () => {
+    builder.renew([signed]);
+    const { outcome } = await sendPatiently(stage, builder, signed);
+    return outcome.kind === "responded" && operation.success.includes(outcome.status);
+  });
+}
+
+/** Compressed bytes would make equal responses look different, and hide what they say. */
+function checkEncoding({ target }: Stage, endpoint: string, outcome: Outcome): void {
+  if (outcome.kind !== "responded" || !outcome.body.text.includes("\ufffd")) return;
+  const unknown = unknownEncodingIn(outcome.headers["content-encoding"]);
+  if (unknown === undefined) return;
+  throw new Failure(
+    "not-ready",
+    `${target.file.name}: the response to ${endpoint} has the Content-Encoding ${JSON.stringify(excerpt(unknown))}, expected gzip, deflate, br, or with Node.js 22.15 or later zstd: set \`accept-encoding: gzip\` in the headers of the request`,
+  );
+}
+
+interface Sent {
+  readonly attempt: Attempt;
+  /** Where it was sent, for messages. */
+  readonly place: string;
+  readonly outcome: Outcome;
+  readonly tookMs: number;
+}
+
+/** Sends the request again while the target tells it to wait, unless `isEnough` stops that. */
+async function sendPatiently(
+  stage: Stage,
+  builder: AttemptBuilder,
+  plan: AttemptPlan,
+  isEnough: (sent: Sent) => boolean = () => false,
+): Promise<Sent> {
+  const end = performance.now() + RESPONSE_WITHIN_MS;
+  for (;;) {
+    const sent = await send(stage, builder, plan);
+    const isOver = isEnough(sent) || performance.now() >= end;
+    if (isOver || !isToldToWait(stage.target.contract, sent.outcome)) return sent;
+    await sleep(retryAfterMs(sent.outcome), undefined, { signal: stage.signal });
+  }
+}
+
+async function send(stage: Stage, builder: AttemptBuilder, plan: AttemptPlan): Promise<Sent> {
+  await builder.prepare([plan]);
+  const built = builder.build(plan);
+  const from = performance.now();
+  const outcome = await sendAttempt(stage, built);
+  return { attempt: built.attempt, place: placeOf(stage, built), outcome, tookMs: performance.now() - from };
+}
+
+interface Asked {
+  readonly what: string;
+  readonly endpoint: string;
+  readonly place: string;
+  readonly attempt: Attempt;
+}
+
+async function checkResponse(stage: Stage, { what, endpoint, place, attempt }: Asked, outcome: Outcome): Promise<void> {
+  const { file } = stage.target;
+  const expected = file.operations[endpoint]?.success ?? [];
+  if (outcome.kind === "responded" && expected.includes(outcome.status)) return;
+  const got =
+    outcome.kind === "responded"
+      ? `${outcome.status} with ${excerpt(redacted(outcome.body.text, stage.secrets)) || "an empty body"}`
+      : lossInWords(outcome, stage.timeoutMs);
+  throw new Failure(
+    "not-ready",
+    `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}; ${await advice(stage, outcome)}\n  the request was: ${attempt.request.method} ${attempt.request.path} ${excerpt(attempt.request.body) || "without a body"}`,
+  );
+}
+
+async function advice(stage: Stage, outcome: Outcome): Promise<string> {
+  const ofCall = refusedCallAdvice(stage);
+  if (ofCall !== null) return ofCall;
+  if (outcome.kind === "responded") {
+    if (stage.target.file.deliveries === undefined) return "check request, success and callers in the target file";
+    if (![400, 401, 403].includes(outcome.status)) return "check `deliveries` in the target file";
+    const keys = outcome.status === 400 ? "`body` and `sign`" : "`sign`";
+    return `check ${keys} in the target file: its scheme and its secret must be those of the receiver`;
+  }
+  if (outcome.kind === "refused" && /certificate|SELF_SIGNED|ISSUER|LEAF_SIGNATURE/i.test(outcome.reason)) {
+    return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed";
+  }
+  if (stage.target.file.start === undefined) return "is the target running there?";
+  // The connections of a process close a moment before its exit is reported.
+  await sleep(END_KNOWN_MS, undefined, { signal: stage.signal });
+  return stage.running.ended() ?? "the target's output is in the folder logs of the report directory";
+}
+
+async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
+  const { name, effects } = stage.target.file;
+  if (effects === undefined) return null;
+  const isThere = (groundTruth: GroundTruthReading): boolean =>
+    groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
+  const first = await stage.books.read();
+  const last = isThere(first) ? first : await readUntil(stage, isThere, EFFECT_WITHIN_MS);
+  if (isThere(last)) {
+    stage.books.remember(reference);
+    if (last !== first) stage.books.expectLate();
+    return last.effects?.find(({ operation }) => operation === reference) ?? null;
+  }
+  throw new Failure(
+    "not-ready",
+    last.failure === null
+      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the ground truth shows no effect whose \`operation\` is its marker ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges`
+      : `${name}: the ground truth cannot be read: ${last.failure}`,
+  );
+}
+
+/**
+ * If this record is not read as finished, every key of the run would cause a false violation. Resolves to notes about
+ * how the target stores its keys.
+ */
+async function checkRecord(stage: Stage, endpoint: string, key: string | null): Promise<readonly string[]> {
+  const { name, records } = stage.target.file;
+  if (records === undefined || key === null) return [];
+  const statesIn = (groundTruth: GroundTruthReading): readonly string[] =>
+    groundTruth.records?.flatMap((record) => (record.key === key ? [record.state] : [])) ?? [];
+  const isFinished = (groundTruth: GroundTruthReading): boolean =>
+    statesIn(groundTruth).some((state) => records.completed.includes(state));
+  const last = await readUntil(stage, isFinished, RECORD_WITHIN_MS);
+  if (isFinished(last)) return [];
+  const states = statesIn(last);
+  const part = states.length === 0 && last.failure === null ? await stage.books.storedPartOf(key) : null;
+  if (part !== null) {
+    return [
+      `${endpoint} was sent with the key ${key}, and its record has the key ${part}, which is only a part of it: the target treats two keys that share this part as the same key. Key records are not compared`,
+    ];
+  }
+  const found =
+    states.length === 0
+      ? `the ground truth shows no record of its key ${key}: either \`records\` reads something else, or the target keeps none`
+      : `the record of its key ${key} has the state ${states.join(", ")}, expected one of ${records.completed.join(", ")}: name the state of a finished request in \`records.completed\``;
+  throw new Failure(
+    "not-ready",
+    last.failure === null
+      ? `${name}: ${endpoint} was acknowledged, and within ${RECORD_WITHIN_MS} ms ${found}`
+      : `${name}: the ground truth cannot be read: ${last.failure}`,
+  );
+}
+
+/** Reads the ground truth until it has the expected rows or the time is over. Returns the last reading. */
+async function readUntil(
+  stage: Stage,
+  isThere: (groundTruth: GroundTruthReading) => boolean,
+  withinMs: number,
+): Promise<GroundTruthReading> {
+  const end = performance.now() + withinMs;
+  for (;;) {
+    const groundTruth = await stage.books.read();
+    if (isThere(groundTruth) || performance.now() > end) return groundTruth;
+    await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
+  }
+}

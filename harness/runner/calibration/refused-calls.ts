@@ -1,0 +1,17 @@
+/** Says why a plain request may have failed, if a stand-in refused one of its calls. */
+import { hostLine, routeLine, siteOf } from "../../model/run/outbound.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { Stage } from "../stage.ts";
+
+/** Null: no call was refused. */
+export function refusedCallAdvice({ running, secrets }: Stage): string | null {
+  const { calls = [], refusedHosts = [] } = running.dependencies?.log ?? {};
+  const call = calls.findLast(({ result }) => result === "undeclared" || result === "mismatch");
+  const [host] = refusedHosts;
+  if (call?.result === "mismatch")
+    return redacted(`${siteOf(call)} was refused: its provider key ${call.key} was used for another request`, secrets);
+  if (call !== undefined)
+    return redacted(`the undeclared call ${siteOf(call)} was refused, so add \`${routeLine(call)}\``, secrets);
+  if (host === undefined) return null;
+  return redacted(`a call to the undeclared host ${host} was refused, so add \`${hostLine(host)}\``, secrets);
+}

@@ -1,0 +1,32 @@
+/**
+ * A Standard Webhooks secret without `whsec_` can be read in two ways. The specification's libraries decode it as
+ * base64, and other receivers use its text. If both are possible, only a request to the receiver shows which is right.
+ */
+import { asBase64, type Sign } from "../../model/target/delivery.ts";
+
+/** Keyed by the entry of a loaded target file, which all environments of a run share. */
+const readings = new WeakMap<Sign, Sign>();
+const searches = new WeakMap<Sign, Promise<void>>();
+
+/** `sign` with the secret read as the receiver reads it, if that is known. */
+export function signAsRead(sign: Sign): Sign {
+  return readings.get(sign) ?? sign;
+}
+
+/** Finds the reading that the receiver accepts, once. `isAccepted` sends a request that is signed with `signAsRead`. */
+export function learnSecret(sign: Sign, isAccepted: () => Promise<boolean>): Promise<void> {
+  const search = searches.get(sign) ?? tryReadings(sign, isAccepted);
+  searches.set(sign, search);
+  return search;
+}
+
+async function tryReadings(sign: Sign, isAccepted: () => Promise<boolean>): Promise<void> {
+  const base64 = asBase64(sign);
+  if (base64 === null) return;
+  // Twice, because the first requests may reach a service that is still starting.
+  for (const reading of [sign, base64, sign, base64]) {
+    readings.set(sign, reading);
+    if (await isAccepted()) return;
+  }
+  readings.delete(sign);
+}

@@ -1,0 +1,30 @@
+/**
+ * Finds the moment at which the store has committed the effect but the service has not received the response yet. A
+ * service may write more afterwards, so this is not always its last commit.
+ */
+
+import { EFFECT_COMMITTED } from "../../plan/failpoints.ts";
+import type { Moments, SeenStatement } from "../../store-proxy/moments.ts";
+import { shortName } from "../../store-proxy/statement-watch.ts";
+
+/** Empty if that commit is the request's last statement, which the phase `committed` covers. */
+export function momentOfEffectCommit(seen: readonly SeenStatement[], effectTables: readonly string[]): Moments {
+  const effect = effectIn(seen, effectTables);
+  const index = seen.findIndex(({ isPublished }, at) => isPublished && at >= effect);
+  const name = seen[index]?.name;
+  if (effect < 0 || name === undefined || index === seen.length - 1) return new Map();
+  const pass = seen.slice(0, index + 1).filter((one) => one.name === name).length;
+  // As after a last statement, a failure here cuts the connection, so that the commit's response is lost.
+  const words = `after ${shortName(name)}`;
+  return new Map([[EFFECT_COMMITTED, { position: "after", name, pass, isPublished: true, isLast: true, words }]]);
+}
+
+/** If no write names a table of the effects, the first write without the key stands for the effect, or else the last. */
+function effectIn(seen: readonly SeenStatement[], effectTables: readonly string[]): number {
+  const writes = seen.filter(({ statement }) => statement.kind === "write");
+  const effect =
+    writes.find(({ statement }) => statement.writes.some((table) => effectTables.includes(table))) ??
+    writes.find(({ hasKey }) => !hasKey) ??
+    writes.at(-1);
+  return effect === undefined ? -1 : seen.indexOf(effect);
+}

@@ -1,0 +1,148 @@
+/** Runs the steps of a plan that inject a fault, and numbers the faults of a scenario. */
+
+import { settleAll } from "../../core/settle-all.ts";
+import type { InterleavingFault } from "../../model/run/fault.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import type { Attempt, Micros } from "../../model/target/operation.ts";
+import { learnSqliteWrites } from "../calibration/learn-sqlite-writes.ts";
+import type { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { attemptsIn } from "../sending/planned-attempts.ts";
+import { ownWritesOf } from "../sending/request-identity.ts";
+import type { Sender } from "../sending/sender.ts";
+import type { Stage } from "../stage.ts";
+import { LockWatch } from "./lock-watch.ts";
+import { PlacedFault, type PlacedFaultOptions } from "./placed-fault.ts";
+import type { PlacedFaults } from "./placed-faults.ts";
+import { checkRecovery } from "./recovery-check.ts";
+import { RecoveryOperations } from "./recovery-operations.ts";
+
+/**
+ * The share of the retention during which faults are injected into operations, before they are retried. The retries may
+ * wait for leases.
+ */
+const INJECTIONS_SHARE = 0.25;
+
+interface Parts {
+  readonly stage: Stage;
+  readonly scenario: string;
+  readonly builder: AttemptBuilder;
+  readonly placedFaults: PlacedFaults;
+  readonly sender: Sender;
+  /** Runs the steps under a fault. */
+  run(steps: readonly Step[]): Promise<void>;
+  /** Called when a required fault did not fire. */
+  onMiss(): void;
+}
+
+export class FaultRunner {
+  readonly #parts: Parts;
+  readonly #locks: LockWatch;
+  readonly #operations: RecoveryOperations;
+  #count = 0;
+  /** For each replica, the most connections that one fault has cut. */
+  #cut: readonly number[] = [];
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#locks = new LockWatch(parts.stage, parts.scenario);
+    this.#operations = new RecoveryOperations(parts.builder);
+  }
+
+  /** Sets up all operations before the first fault. */
+  async prepare(steps: readonly Step[]): Promise<void> {
+    const plans = attemptsIn(steps);
+    await this.#parts.builder.prepare(plans);
+    if (this.#parts.stage.name !== "calm") await this.#operations.setUpSpare(plans);
+  }
+
+  /** Call it at the end of the scenario. */
+  async checkRecovery(): Promise<void> {
+    const { stage, placedFaults } = this.#parts;
+    if (stage.name !== "calm" && placedFaults.hasAnyEnded)
+      await checkRecovery({ ...this.#parts, operations: this.#operations }, this.#cut);
+  }
+
+  async whileFired({ strikes, inTime = [] }: Extract<Step, { do: "while-struck" }>): Promise<void> {
+    const [first] = strikes;
+    if (first === undefined) return;
+    const { now, target } = this.#parts.stage;
+    const { retentionMs } = target.contract;
+    const turnMicros = retentionMs === "undocumented" ? Infinity : retentionMs * 1000 * INJECTIONS_SHARE;
+    await learnSqliteWrites(this.#parts.stage, `${this.#parts.scenario}-${this.#count}`, first.steps);
+    let since = now();
+    const takeBack = await PlacedFault.prepare(this.#placedFaultBy(first));
+    try {
+      for (const inject of strikes) {
+        if (!(await this.during(inject, { isPrepared: true, mayMiss: inject !== first }))) return;
+        if (now() - since < turnMicros) continue;
+        await this.#parts.run(inTime);
+        since = now();
+      }
+    } finally {
+      await takeBack();
+    }
+  }
+
+  async run(step: Extract<Step, { do: "during" }>): Promise<void> {
+    const { meanwhile = [], mayMiss = false } = step;
+    let onFired = (): void => undefined;
+    const fired = new Promise<void>((resolve) => {
+      onFired = resolve;
+    });
+    const own = this.during(step, { mayMiss, onFired });
+    await settleAll([own, Promise.race([own, fired]).then(() => this.#parts.run(meanwhile))]);
+  }
+
+  /** Resolves to whether the fault fired. */
+  async during(
+    step: Extract<Step, { do: "during" }>,
+    how: Pick<PlacedFaultOptions, "isPrepared" | "mayMiss" | "onFired"> = {},
+  ): Promise<boolean> {
+    const { fault, steps } = step;
+    this.#count += 1;
+    const placedFault = await PlacedFault.begin({ ...this.#placedFaultBy(step), ...how });
+    this.#parts.placedFaults.begin(placedFault);
+    const before = this.#parts.sender.throughLink.length;
+    if (fault.at !== undefined) this.#parts.builder.place(fault.at);
+    let hasFired = false;
+    try {
+      await this.#parts.run(steps);
+    } finally {
+      hasFired = await placedFault.heal(this.#parts.sender.throughLink.slice(before));
+      this.#parts.placedFaults.end(placedFault);
+    }
+    if (!hasFired && !how.mayMiss) this.#parts.onMiss();
+    return hasFired;
+  }
+
+  #placedFaultBy(step: Extract<Step, { do: "during" }>): PlacedFaultOptions {
+    return {
+      stage: this.#parts.stage,
+      scenario: this.#parts.scenario,
+      id: `${this.#parts.scenario}/f${this.#count}`,
+      step: step.fault,
+      ownWrites: ownWritesOf(this.#parts.stage, this.#parts.builder, step),
+      locks: this.#locks,
+      onCut: (connections) => {
+        this.#cut = connections.map((count, replica) => Math.max(count, this.#cut[replica] ?? 0));
+      },
+      namesOf: (operation) => this.#parts.builder.namesOf(operation),
+    };
+  }
+
+  /** Records a fault that the store proxy has caused since `from`. */
+  record(fault: InterleavingFault, attempt: Attempt, from: Micros): void {
+    this.#count += 1;
+    const { journal, now } = this.#parts.stage;
+    const facts = {
+      type: "fault",
+      scenario: this.#parts.scenario,
+      id: `${this.#parts.scenario}/f${this.#count}`,
+      fault,
+      replica: attempt.replica,
+      operation: attempt.operation,
+    } as const;
+    journal.record({ ...facts, at: now(), from, state: "injected" });
+    journal.record({ ...facts, at: now(), state: "healed" });
+  }
+}

@@ -1,0 +1,40 @@
+/** What is measured while a fault is active, and when a freeze must end before its steps do. */
+import type { FaultStep } from "../../model/run/fault.ts";
+import { cutsConnections, FAULT_NATURES, isFreeze } from "../../model/run/fault-nature.ts";
+import { FREEZE_LEASES, FREEZE_MS, RESOLVE_MARGIN_MS } from "../../model/run/tolerances.ts";
+import type { Stage } from "../stage.ts";
+import { countConnections } from "./cut-connections.ts";
+import type { LockWatch } from "./lock-watch.ts";
+
+interface Parts {
+  readonly stage: Stage;
+  readonly id: string;
+  readonly step: FaultStep;
+  readonly locks: LockWatch;
+}
+
+/** Call it before the injection. The returned function ends the watch, and gives the connections that were cut, if any. */
+export function watchFault(
+  { stage, id, step, locks }: Parts,
+  replica: number | null,
+  thaw: () => void,
+): () => readonly number[] | undefined {
+  const { contract } = stage.target;
+  const leaseMs = contract.leaseMs === "undocumented" ? 0 : contract.leaseMs;
+  const link = "link" in step ? step.link : null;
+  const endCount = cutsConnections({ fault: step.fault, link })
+    ? countConnections(stage.running, link === null ? null : replica)
+    : undefined;
+  const limit = isFreeze(step) ? setTimeout(thaw, FREEZE_MS + FREEZE_LEASES * leaseMs).unref() : undefined;
+  // A longer freeze would only make more requests time out behind the same lock.
+  const onBlock = (ms: number): void => {
+    if (isFreeze(step) && ms > leaseMs + RESOLVE_MARGIN_MS) thaw();
+  };
+  const canBlock = FAULT_NATURES[step.fault].keepsLocks && link !== "client";
+  const endLocks = canBlock ? locks.watch({ id, replica, onBlock }) : undefined;
+  return () => {
+    clearTimeout(limit);
+    endLocks?.();
+    return endCount?.();
+  };
+}

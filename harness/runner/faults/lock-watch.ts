@@ -1,0 +1,120 @@
+/** Records who waits for the locks of a request that one of our faults has paused. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { type LockWaits, sessionsOf } from "../../environment/lock-waits.ts";
+import { type Block, type LockWait, UNNAMED_SESSION, waitsForIdle } from "../../model/run/lock-wait.ts";
+import { RECOVERY_MS } from "../../model/run/tolerances.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import type { Stage } from "../stage.ts";
+
+/** InnoDB refreshes its lock tables only after 100 ms without a reader. */
+const READ_EVERY_MS = 150;
+
+export interface WatchedFault {
+  readonly id: string;
+  /** Null: the fault can pause a request on any replica. */
+  readonly replica: number | null;
+  /** Gets the time for which one lock has blocked others so far. */
+  onBlock(ms: number): void;
+}
+
+interface Watched extends WatchedFault {
+  healedAt: Micros;
+  /** When each idle holder was first seen to block others. */
+  readonly since: Map<string, Micros>;
+}
+
+interface Holder extends Pick<Block, "holder" | "waiters"> {
+  /** Changes when the session does anything. */
+  readonly identity: string;
+  readonly replica: number | null;
+}
+
+export class LockWatch {
+  readonly #stage: Stage;
+  readonly #scenario: string;
+  readonly #faults = new Set<Watched>();
+  #waits: LockWaits | null = null;
+  #isPolling = false;
+
+  constructor(stage: Stage, scenario: string) {
+    this.#stage = stage;
+    this.#scenario = scenario;
+  }
+
+  /** Call the returned function when the fault is healed. A lock that it left behind is followed into later scenarios. */
+  watch(fault: WatchedFault): () => void {
+    const watched: Watched = { ...fault, healedAt: Infinity, since: new Map() };
+    this.#faults.add(watched);
+    // Only the history writer can fail here, and it reports that again at the next event.
+    if (!this.#isPolling) this.#poll().catch(() => undefined);
+    return () => {
+      watched.healedAt = this.#stage.now();
+      if (watched.since.size === 0) this.#faults.delete(watched);
+    };
+  }
+
+  async #poll(): Promise<void> {
+    const { now, signal } = this.#stage;
+    this.#isPolling = true;
+    try {
+      for (;;) {
+        await sleep(READ_EVERY_MS, undefined, { ref: false });
+        if (this.#faults.size === 0 || signal.aborted) return;
+        const askedAt = now();
+        const holders = await this.#holders();
+        for (const fault of this.#faults) this.#record(fault, holders, askedAt);
+      }
+    } finally {
+      this.#isPolling = false;
+      await this.#close();
+    }
+  }
+
+  /** A holder counts when it is seen for the second time. Every transaction is idle for a moment between its statements. */
+  #record(fault: Watched, holders: readonly Holder[], askedAt: Micros): void {
+    const { journal, now } = this.#stage;
+    let isBlocking = false;
+    for (const { identity, replica, holder, waiters } of holders) {
+      if (replica !== null && fault.replica !== null && replica !== fault.replica) continue;
+      const from = fault.since.get(identity);
+      if (from === undefined) {
+        if (askedAt < fault.healedAt) fault.since.set(identity, now());
+        continue;
+      }
+      isBlocking = true;
+      const block = { holder, waiters, from, until: askedAt };
+      journal.record({ type: "blocked", at: now(), scenario: this.#scenario, faultId: fault.id, block });
+      fault.onBlock((askedAt - from) / 1000);
+    }
+    if (askedAt > fault.healedAt + (isBlocking ? RECOVERY_MS * 1000 : 0)) this.#faults.delete(fault);
+  }
+
+  async #holders(): Promise<readonly Holder[]> {
+    const { running, signal } = this.#stage;
+    try {
+      this.#waits ??= await running.lockWaits(signal);
+      return (await this.#waits.all()).flatMap(([database, waits]) => this.#holdersIn(database, waitsForIdle(waits)));
+    } catch {
+      // Another fault may have ended this session or the server. The next reading connects again.
+      await this.#close();
+      return [];
+    }
+  }
+
+  #holdersIn(database: string, waits: readonly LockWait[]): readonly Holder[] {
+    const replicaOf = (pid: number) =>
+      sessionsOf(this.#stage.running.storeProxies, database, [pid])[0]?.replica ?? null;
+    return [...new Map(waits.map(({ blocker, idleMark }) => [blocker, idleMark]))].map(([session, idleMark]) => {
+      const holder = session === UNNAMED_SESSION ? `a ${database} session` : `${database} session ${session}`;
+      const behind = waits.filter(({ blocker }) => blocker === session);
+      const waiters = [...new Set(behind.map(({ waiter }) => replicaOf(waiter)))];
+      return { holder, waiters, identity: `${holder} ${idleMark}`, replica: replicaOf(session) };
+    });
+  }
+
+  async #close(): Promise<void> {
+    const waits = this.#waits;
+    this.#waits = null;
+    await waits?.[Symbol.asyncDispose]();
+  }
+}

@@ -1,0 +1,232 @@
+/**
+ * One planned fault during a run. It is injected at once or armed at its phase, and recorded while it is active. It is
+ * always healed, no matter how the steps under it end.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { inject, prepare } from "../../faults/list.ts";
+import type { Cure } from "../../model/run/controls.ts";
+import type { Event } from "../../model/run/event.ts";
+import { type FaultStep, LOSSY_FAULTS } from "../../model/run/fault.ts";
+import type { Directive, Injected, Surroundings } from "../../model/run/injection.ts";
+import { stretchedMs } from "../../model/run/load.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+import type { OperationNames } from "../sending/operation-names.ts";
+import type { Stage } from "../stage.ts";
+import { watchFault } from "./fault-watch.ts";
+import type { LockWatch } from "./lock-watch.ts";
+
+export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
+  readonly stage: Stage;
+  readonly scenario: string;
+  /** Unique within the scenario. */
+  readonly id: string;
+  readonly step: FaultStep;
+  readonly namesOf: (operation: string) => OperationNames;
+  readonly locks: LockWatch;
+  /** Gets, for each replica, how many connections it has cut. */
+  readonly onCut: (connections: readonly number[]) => void;
+  /** The fault may find nothing to act on. That does not count as a gap in coverage. */
+  readonly mayMiss?: boolean;
+  readonly onFired?: () => void;
+  /** The fault's preparation is already done. */
+  readonly isPrepared?: boolean;
+}
+
+type FaultEvent = Extract<Event, { type: "fault" }>;
+
+/**
+ * How long to wait for a fault to fire. The limit is generous for busy machines, and only a fault that never fires
+ * reaches it.
+ */
+const INJECTION_MS = 5_000;
+
+export class PlacedFault {
+  readonly #options: PlacedFaultOptions;
+  #injected: Promise<Injected> | null = null;
+  #healing: Promise<boolean> | null = null;
+  #endWatch: ReturnType<typeof watchFault> = () => undefined;
+  #takeBack: Cure = async () => undefined;
+  #replica: number | null;
+  /** The statement at which it fired, in words. */
+  #place: string | undefined;
+  #disarm: () => void = () => undefined;
+  #injections: () => void = () => undefined;
+  readonly #fired = new Promise<void>((resolve) => {
+    this.#injections = resolve;
+  });
+
+  private constructor(options: PlacedFaultOptions) {
+    this.#options = options;
+    this.#replica = options.step.replica ?? null;
+  }
+
+  /** Prepares several faults of one kind, one after another. They are then started with `isPrepared`. */
+  static prepare(options: PlacedFaultOptions): Promise<Cure> {
+    return prepare(options.step, new PlacedFault(options).#surroundings());
+  }
+
+  static async begin(options: PlacedFaultOptions): Promise<PlacedFault> {
+    const placedFault = new PlacedFault(options);
+    if (!options.isPrepared) placedFault.#takeBack = await PlacedFault.prepare(options);
+    try {
+      if (options.step.at === undefined) await placedFault.#inject();
+      else placedFault.#arm(options.step.at);
+    } catch (error) {
+      placedFault.#endWatch();
+      await placedFault.#takeBack();
+      throw error;
+    }
+    return placedFault;
+  }
+
+  /** Is it placed at this operation, by its name in the run? */
+  isPlacedAt(operation: string): boolean {
+    const { step, namesOf } = this.#options;
+    return step.at !== undefined && namesOf(step.at.operation).operation === operation;
+  }
+
+  /** The fault is active, or about to be. */
+  get hasFired(): boolean {
+    return this.#injected !== null;
+  }
+
+  /** Settles when the fault has fired, or has had its chance to fire. */
+  async untilFired(): Promise<void> {
+    // The client may have given up while its request was still on the way to the phase.
+    const timer = new AbortController();
+    const tooLong = sleep(stretchedMs(INJECTION_MS, this.#options.stage.timeoutMs), undefined, {
+      ref: false,
+      signal: AbortSignal.any([timer.signal, this.#options.stage.signal]),
+    }).catch(() => undefined);
+    await Promise.race([this.#fired, tooLong]);
+    timer.abort();
+    // An injection that has begun may take longer, as the recovery of a database does. `heal` throws its error.
+    await this.#injected?.catch(() => undefined);
+  }
+
+  /** `outcomes`: of the attempts that went through the client's link meanwhile. Resolves to whether the fault fired. */
+  heal(outcomes: readonly Outcome[]): Promise<boolean> {
+    // A freeze that reached its limit is healed already.
+    this.#healing ??= this.#heal(outcomes);
+    return this.#healing;
+  }
+
+  async #heal(outcomes: readonly Outcome[]): Promise<boolean> {
+    if (!this.#options.mayMiss || this.hasFired) await this.untilFired();
+    this.#disarm();
+    try {
+      if (this.#injected !== null) return await this.#cure(await this.#injected, outcomes);
+      if (!this.#options.mayMiss && this.#wasForestalled()) this.#record("forestalled");
+      return false;
+    } finally {
+      this.#endWatch();
+      await this.#takeBack();
+    }
+  }
+
+  #wasForestalled(): boolean {
+    const { stage, step, namesOf } = this.#options;
+    return step.at !== undefined && (stage.running.failpoints?.wasReconciled(namesOf(step.at.operation).uuid) ?? false);
+  }
+
+  async #cure({ heal, isOver }: Injected, outcomes: readonly Outcome[]): Promise<boolean> {
+    // If the fault is already over, healing it changes the target again. That is recorded as another injection.
+    if (isOver) this.#record("injected");
+    const injection = await heal();
+    const struck = injection.place ?? this.#place;
+    const connections = this.#endWatch() ?? this.#cutByProxy();
+    if (connections) this.#options.onCut(connections);
+    this.#record("healed", { ...(struck !== undefined && { struck }), ...(connections && { connections }) });
+    const hasFired = injection.hasFired && this.#isFelt(outcomes);
+    if (!hasFired && !this.#options.mayMiss) this.#record("missed");
+    return hasFired;
+  }
+
+  /** The store proxy makes a request fail after its last statement by cutting its connection. */
+  #cutByProxy(): readonly number[] | undefined {
+    const { stage, step, namesOf } = this.#options;
+    if (
+      step.at === undefined ||
+      !stage.running.statements?.cutKeys.delete(namesOf(step.at.keyOwner ?? step.at.operation).uuid)
+    )
+      return;
+    return stage.running.urls.map((_, replica) => Number(replica === this.#replica));
+  }
+
+  /**
+   * A fault of the client's link counts only if an attempt went through it. A fault that drops data must have dropped a
+   * response.
+   */
+  #isFelt(outcomes: readonly Outcome[]): boolean {
+    const { step } = this.#options;
+    if (!("link" in step) || step.link !== "client") return true;
+    return LOSSY_FAULTS.includes(step.fault) ? outcomes.some(({ kind }) => kind !== "responded") : outcomes.length > 0;
+  }
+
+  #arm({ operation, keyOwner = operation, phase, pass }: NonNullable<FaultStep["at"]>): void {
+    const { failpoints, statements, dependencies } = this.#options.stage.running;
+    const sources = [failpoints, statements, dependencies?.faults ?? null].filter((source) => source !== null);
+    if (sources.length === 0) throw new Failure("usage", "the target has no failpoints");
+    if (!this.#options.mayMiss) this.#record("armed");
+    const placed = { key: this.#options.namesOf(keyOwner).uuid, phase, pass };
+    const disarm = sources.map((source) =>
+      source.arm(placed, async (replica, place) => {
+        this.#replica = this.#options.step.replica ?? replica;
+        this.#place = place;
+        return this.#inject();
+      }),
+    );
+    this.#disarm = () => {
+      for (const end of disarm) end();
+    };
+  }
+
+  async #inject(): Promise<Directive> {
+    const { stage, step } = this.#options;
+    // From here on the fault may affect attempts. An attempt may fail before the injection has returned.
+    const from = stage.now();
+    // The runner heals it again after its steps, and gets the error then.
+    this.#endWatch = watchFault(this.#options, this.#replica, () => void this.heal([]).catch(() => undefined));
+    this.#injected = inject(step, this.#surroundings());
+    // For an armed fault, the code that heals it also awaits this.
+    this.#injected.catch(() => undefined);
+    const { directive, isOver } = await this.#injected;
+    this.#record("injected", { from });
+    if (isOver) this.#record("healed");
+    this.#injections();
+    this.#options.onFired?.();
+    return directive ?? { do: "go" };
+  }
+
+  #surroundings(): Surroundings {
+    const { stage, namesOf } = this.#options;
+    return {
+      controls: stage.running.controls,
+      ownWrites: this.#options.ownWrites,
+      replica: this.#replica ?? 0,
+      referenceOf: (operation) => namesOf(operation).reference,
+    };
+  }
+
+  #record(state: FaultEvent["state"], facts: Pick<FaultEvent, "from" | "struck" | "connections"> = {}): void {
+    const { stage, scenario, id, step, namesOf } = this.#options;
+    const operation = step.fault === "processor" ? step.operation : step.at?.operation;
+    stage.journal.record({
+      type: "fault",
+      at: stage.now(),
+      scenario,
+      id,
+      fault: step.fault,
+      ...(step.fault === "undisturbed" ? { isControl: true } : {}),
+      replica: this.#replica,
+      ...("link" in step ? { link: step.link } : {}),
+      ...(step.fault === "write-refused" ? { moment: step.moment, isLastTried: step.isLastTried } : {}),
+      ...(operation === undefined ? {} : { operation: namesOf(operation).operation }),
+      ...(step.at === undefined ? {} : { phase: step.at.phase }),
+      state,
+      ...facts,
+    });
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * Ends a scenario that injected faults with fresh operations on each replica. One check at the end of the run would not
+ * be enough: a later scenario restarts the replicas, which hides what an earlier fault broke.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { settleAll } from "../../core/settle-all.ts";
+import { isAboutTheCaller, lateFailures, type Probe, recoversWithinMs } from "../../model/run/recovery.ts";
+import { isFinal, isThrottled, isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
+import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
+import { AFTERMATH_MS, LATE_FAILURES_MIN, RECOVERED_STREAK, RECOVERED_STREAK_MAX } from "../../model/run/tolerances.ts";
+import { scaled } from "../../plan/sizes.ts";
+import type { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { isAcknowledged, type Sender } from "../sending/sender.ts";
+import type { Stage } from "../stage.ts";
+import type { RecoveryOperations } from "./recovery-operations.ts";
+
+/** Requests that are sent together, so that they need several connections of a pool. */
+const WAVE = 4;
+/** The pause after a failure. It limits the operations that a broken replica gets. */
+const PAUSE_MS = 250;
+/** A check that has no result this long after the recovery time ends without one. */
+const OVERTIME_MS = 45_000;
+
+interface Parts {
+  readonly stage: Stage;
+  readonly scenario: string;
+  readonly builder: AttemptBuilder;
+  readonly sender: Sender;
+  readonly operations: RecoveryOperations;
+  run(steps: readonly Step[]): Promise<void>;
+}
+
+interface Sent extends Probe {
+  readonly id: string;
+  readonly plan: AttemptPlan;
+  readonly hasSucceeded: boolean;
+}
+
+/**
+ * Environments that did not recover, keyed by their ground truth. Further checks would take as long and show the same.
+ */
+const broken = new WeakSet<Stage["books"]>();
+
+/** `cut`: for each replica, how many connections the scenario has cut. */
+export async function checkRecovery(parts: Parts, cut: readonly number[]): Promise<void> {
+  const { stage, scenario, sender } = parts;
+  if (broken.has(stage.books) || sender.callers.size === 0) return;
+  const checks = stage.running.urls.map(async (_, replica) => {
+    const deadConnections = cut[replica] ?? 0;
+    const { sent, hasRecovered } = await probe(parts, replica, deadConnections);
+    const check = { replica, attempts: sent.map(({ id }) => id), hasRecovered, deadConnections };
+    stage.journal.record({ type: "recovery", at: stage.now(), scenario, check });
+    if (hasRecovered) await retry(parts, sent.filter(hasFailed));
+    else broken.add(stage.books);
+  });
+  await settleAll(checks);
+  if (parts.operations.failure !== null && !broken.has(stage.books)) throw parts.operations.failure;
+}
+
+async function probe(parts: Parts, replica: number, deadConnections: number) {
+  const { now, signal, target, load = {} } = parts.stage;
+  const withinMs = recoversWithinMs(target.file.patienceMs);
+  const deadline = now() + withinMs * 1000;
+  // A smaller load has opened fewer connections.
+  const waveSize = scaled(load, WAVE, WAVE / 2);
+  const streakAfterCut = scaled(load, RECOVERED_STREAK, RECOVERED_STREAK / 2);
+  const streakMin = Math.max(deadConnections > 0 ? streakAfterCut : waveSize, parts.sender.callers.size);
+  const sent: Sent[] = [];
+  while (now() < deadline + OVERTIME_MS * 1000) {
+    const refusal = sent.findLast(({ outcome }) => isThrottled(outcome) || isToldToWait(target.contract, outcome));
+    // Our own load may be the reason for refusals. So the requests that decide come alone and obey `Retry-After`.
+    const isPaced = refusal !== undefined && now() >= deadline;
+    if (isPaced) await sleep(retryAfterMs(refusal.outcome), undefined, { signal });
+    const wave = await send(parts, replica, sent.length, isPaced ? 1 : waveSize);
+    sent.push(...wave);
+    const failed = sent.filter(hasFailed);
+    const streak = sent.length - 1 - sent.findLastIndex(hasFailed);
+    // Each failure requires more successes in a row, or a replica that fails at random would pass by luck.
+    const needed = isPaced ? streakMin : Math.min(streakMin + waveSize * failed.length, RECOVERED_STREAK_MAX);
+    if (streak >= needed) return { sent, hasRecovered: true };
+    if (lateFailures(failed, deadConnections, withinMs).length >= LATE_FAILURES_MIN) break;
+    if (refusesEverything(parts.stage, sent)) break;
+    if (wave.some(hasFailed)) await sleep(PAUSE_MS, undefined, { signal });
+  }
+  return { sent, hasRecovered: false };
+}
+
+async function send(
+  { stage, builder, sender, operations }: Parts,
+  replica: number,
+  first: number,
+  count: number,
+): Promise<Sent[]> {
+  await stage.running.supervision?.settled();
+  sender.checkProcesses();
+  const callers = [...sender.callers];
+  const wave = Array.from({ length: count }, async (_, index): Promise<Sent[]> => {
+    const [endpoint = "", caller = ""] = callers[(first + index) % callers.length] ?? [];
+    const plan = await operations.ready({
+      operation: `recovery-${replica}-${first + index + 1}`,
+      endpoint,
+      caller,
+      replica,
+    });
+    const built = builder.build(plan);
+    const invokedAt = stage.now();
+    return (await sender.send([built], "none")).map(({ outcome }) => {
+      const hasSucceeded = isAcknowledged(stage.target, built.attempt, outcome);
+      return { id: built.attempt.id, plan, invokedAt, outcome, hasSucceeded };
+    });
+  });
+  const sent = (await Promise.all(wave)).flat();
+  stage.signal.throwIfAborted();
+  return sent;
+}
+
+/** Only final refusals for a while, as from a used-up quota. They prove no defect, so a longer wait shows nothing. */
+function refusesEverything({ target, now }: Stage, sent: readonly Sent[]): boolean {
+  const refused = sent.slice(
+    sent.findLastIndex((one) => !hasFailed(one) || !isFinal(target.contract, one.outcome)) + 1,
+  );
+  return refused.length >= RECOVERED_STREAK && now() - (refused[0]?.invokedAt ?? 0) > AFTERMATH_MS * 1000;
+}
+
+function hasFailed(sent: Sent): boolean {
+  return !sent.hasSucceeded && !isAboutTheCaller(sent);
+}
+
+/** A failed request may have left its key claimed. */
+async function retry({ run }: Parts, failed: readonly Sent[]): Promise<void> {
+  for (let from = 0; from < failed.length; from += WAVE) {
+    const attempts = failed.slice(from, from + WAVE).map(({ plan }) => plan);
+    await run([{ do: "persist", attempts, only: "unanswered" }]);
+  }
+}

@@ -1,0 +1,34 @@
+/** The fresh operations of a recovery check. A service that has not recovered cannot set any up. */
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import type { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { TemporaryFailure } from "../sending/caller-request.ts";
+
+export class RecoveryOperations {
+  readonly #builder: AttemptBuilder;
+  #spare: AttemptPlan | null = null;
+  /** Why no operation can be set up. */
+  failure: TemporaryFailure | null = null;
+
+  constructor(builder: AttemptBuilder) {
+    this.#builder = builder;
+  }
+
+  /** Call it before the first fault, with the attempts of the scenario. */
+  async setUpSpare(plans: readonly AttemptPlan[]): Promise<void> {
+    const like = plans.find((plan) => this.#builder.hasSetup(plan));
+    if (like === undefined) return;
+    this.#spare = { operation: "recovery-spare", endpoint: like.endpoint, caller: like.caller };
+    await this.#builder.prepare([this.#spare]);
+  }
+
+  /** The plan after its setup. If setups keep failing, the spare operation takes its place and records the failure. */
+  async ready(plan: AttemptPlan): Promise<AttemptPlan> {
+    try {
+      if (this.failure === null) await this.#builder.prepare([plan]);
+    } catch (error) {
+      if (!(error instanceof TemporaryFailure) || this.#spare === null) throw error;
+      this.failure = error;
+    }
+    return this.failure === null ? plan : { ...plan, ...this.#spare };
+  }
+}

@@ -1,0 +1,233 @@
+/** One pair of requests and one start: runs its interleavings one at a time, and records them. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { namesOfKey } from "../../environment/key-names.ts";
+import { FLOOR_SWITCHES, type InterleavingLimits, type Side } from "../../model/run/interleaving.ts";
+import { assumedLeaseMs, isToldToWait } from "../../model/run/retry-policy.ts";
+import type { AttemptPlan, InterleavingPair } from "../../model/run/scenario.ts";
+import { type Interleaving, InterleavingSearch, levelOf } from "../../store-proxy/interleaving-search.ts";
+import type { BuiltAttempt } from "../sending/attempt-builder.ts";
+import { InterleavingCoverage } from "./interleaving-coverage.ts";
+import type { InterleavingTools } from "./interleaving-tools.ts";
+import { LostRequests } from "./lost-requests.ts";
+import { recordInterleaving } from "./record-interleaving.ts";
+import type { Request } from "./scheduled-request.ts";
+import { runInterleaving, type Schedule, type Scheduled, type SchedulerOptions } from "./scheduler.ts";
+import { hasMetTimeLimit } from "./time-limits.ts";
+
+/** Limits for the stock of lost requests. A larger stock would outlast a short retention. */
+const LOST = { least: 4, most: 24 };
+/**
+ * Some database clients end a transaction by themselves, the earliest after 5 s. For a slow target, the interleavings
+ * that a pass requires may hold requests for longer: up to a share of their timeout.
+ */
+const HELD = { ms: 4_000, timeoutShare: 0.8 };
+
+export type CaseTools = InterleavingTools & Pick<SchedulerOptions, "blockersOf" | "catalogueOf" | "habits">;
+
+export class InterleavingCase {
+  readonly coverage: InterleavingCoverage;
+  /** Null: it starts without a lost request. */
+  readonly lost: LostRequests | null;
+  readonly #case: InterleavingPair;
+  readonly #limits: InterleavingLimits;
+  readonly #tools: CaseTools;
+  readonly #search: InterleavingSearch;
+  /** An interleaving that did not go as planned, and gets a second try. */
+  #retry: Interleaving | null = null;
+  #operations = 0;
+  /** Requests that got a server error, or no response. */
+  readonly #failed = new WeakSet<BuiltAttempt>();
+
+  constructor(given: InterleavingPair, limits: InterleavingLimits, tools: CaseTools) {
+    this.#case = given;
+    this.#limits = limits;
+    this.#tools = tools;
+    this.#search = new InterleavingSearch(
+      !given.isSymmetric ? "none" : given.start === "orphaned" ? "everywhere" : "at-start",
+    );
+    this.coverage = new InterleavingCoverage(tools.catalogueOf);
+    this.lost = given.start === "orphaned" ? new LostRequests(tools) : null;
+  }
+
+  /** The switches of its next interleaving. */
+  get level(): number {
+    if (this.#limits.only !== undefined) return 0;
+    return this.#retry === null ? this.#search.level : levelOf(this.#retry);
+  }
+
+  /** Is its next interleaving one that a pass needs? */
+  get isAtFloor(): boolean {
+    return this.#hasFloor && this.level <= FLOOR_SWITCHES;
+  }
+
+  /** How many known interleavings its limits still allow. */
+  get wanted(): number {
+    const { only, switchesMax, counts } = this.#limits;
+    if (this.lost?.reason) return 0;
+    if (only !== undefined) return only.times - this.coverage.runs;
+    const allowed = Math.max(0, Math.ceil((counts?.[this.#case.start] ?? Infinity) - this.coverage.weight));
+    return Math.min(this.#left(switchesMax ?? Infinity), allowed);
+  }
+
+  get lacksLostRequests(): boolean {
+    const { lost, wanted } = this;
+    if (lost === null || wanted === 0) return false;
+    const least = this.coverage.runs === 0 && this.#limits.only === undefined ? LOST.least : 0;
+    // Each interleaving reveals further ones, whose requests would otherwise begin their leases only then.
+    const expected = this.#limits.isWhole && this.#limits.only === undefined ? 2 * wanted : wanted;
+    return lost.count < Math.min(Math.max(expected, least), LOST.most);
+  }
+
+  get isFresh(): boolean {
+    return this.#case.start === "fresh";
+  }
+
+  async loseRequest(): Promise<void> {
+    const operation = await this.#newOperation();
+    const built = this.#build(0, operation, 0);
+    await this.lost?.add(operation, built, this.#request(built, 0));
+  }
+
+  /** `until`: no statement is held after this time, on the clock of `performance.now()`. */
+  async runNext(until: number): Promise<void> {
+    const { stage } = this.#tools;
+    const begunAt = performance.now();
+    const heldMs = this.isAtFloor || this.#limits.isWhole ? stage.timeoutMs * HELD.timeoutShare : 0;
+    const interleaving = this.#limits.only === undefined ? (this.#retry ?? this.#search.next()) : null;
+    const operation = this.lost?.take() ?? (await this.#startedOperation());
+    const pair = [this.#build(0, operation, 0), this.#build(1, operation, 1)] as const;
+    const from = stage.now();
+    const scheduled = await runInterleaving(
+      [this.#request(pair[0], 0), this.#request(pair[1], 1)],
+      this.#scheduleOf(interleaving),
+      {
+        ...this.#tools,
+        isHarmless: (move) => this.#search.isHarmless(move),
+        now: stage.now,
+        signal: stage.signal,
+        until: Math.min(until, performance.now() + Math.max(HELD.ms, heldMs)),
+      },
+    );
+    this.#excuse(pair, scheduled, from);
+    if (interleaving !== null) this.#learn(interleaving, scheduled);
+    recordInterleaving(this.#tools, this.#case, pair, { ...scheduled, number: this.coverage.runs + 1 });
+    await this.#retryRequests(operation);
+    this.coverage.add(scheduled, performance.now() - begunAt);
+  }
+
+  /** Finishes the lost requests that no interleaving has used, and records how much was run. */
+  async finish(): Promise<void> {
+    const { stage, scenario, send } = this.#tools;
+    const { lost, coverage } = this;
+    while (lost !== null && lost.count > 0) {
+      if (lost.readyInMs > 0) await sleep(lost.readyInMs, undefined, { signal: stage.signal });
+      await send(this.#build(0, lost.take() ?? 0, 1));
+    }
+    const { only, isWhole } = this.#limits;
+    const reason = lost?.reason ?? coverage.warning;
+    // If the target cannot reach this start state, there is nothing to run.
+    const left = only !== undefined || (lost?.reason && coverage.runs === 0) ? 0 : this.#left();
+    const advice = isWhole ? "--budget" : "explore";
+    const belowFloor = this.#hasFloor ? coverage.belowFloor(this.#left(FLOOR_SWITCHES), advice) : null;
+    const gaps = [...coverage.gaps, ...(belowFloor === null || isWhole ? [] : [belowFloor])];
+    stage.journal.record({
+      ...{ type: "explored", at: stage.now(), scenario, endpoint: this.#case.pair[0].endpoint, left },
+      start: this.#case.start,
+      played: coverage.runs,
+      switches: left === 0 ? null : this.level - 1,
+      ...(reason !== null && { reason }),
+      ...(gaps.length > 0 && { gaps }),
+      ...(belowFloor !== null && isWhole && { belowFloor }),
+    });
+  }
+
+  get #hasFloor(): boolean {
+    const { floorMs, only } = this.#limits;
+    return floorMs !== undefined && only === undefined && this.#case.isSymmetric && this.isFresh;
+  }
+
+  #left(levelMax = Infinity): number {
+    return this.#search.left(levelMax) + Number(this.#retry !== null && this.level <= levelMax);
+  }
+
+  #scheduleOf(interleaving: Interleaving | null): Schedule {
+    const { moves, sides = [] } = this.#limits.only ?? { moves: interleaving?.plan };
+    return moves === undefined ? { sides } : { moves };
+  }
+
+  #learn(interleaving: Interleaving, { moves, planned, followed, isCutShort }: Scheduled): void {
+    const { givenUp } = this.coverage;
+    const isLastTry = this.#retry !== null || this.#limits.floorMs === undefined;
+    if (followed !== "exactly") this.#tools.habits.startsTogether = false;
+    this.#retry = isLastTry || (followed === "exactly" && !isCutShort) ? null : interleaving;
+    if (this.#retry !== null) return;
+    if (followed !== "not") this.#search.learn(interleaving, moves, planned);
+    if (isCutShort) givenUp.cutShort += 1;
+    else if (followed === "not") givenUp.notFollowed += 1;
+    if (isCutShort && levelOf(interleaving) <= FLOOR_SWITCHES) givenUp.cutShortOfFloor += 1;
+  }
+
+  /** The database or its client may have given up on a held request. */
+  #excuse(pair: readonly BuiltAttempt[], { isHeldToEnd, steps }: Scheduled, from: number): void {
+    const { stage, recordFault } = this.#tools;
+    const reached = pair.filter((built, side) => {
+      const own = steps.filter((step) => step.side === side);
+      return (
+        !isHeldToEnd ||
+        stage.running.storeProxies[side]?.hasLostSession ||
+        hasMetTimeLimit(own, this.#failed.has(built))
+      );
+    });
+    for (const built of reached) recordFault("held-statement", built, from);
+    if (reached.some((built) => this.#failed.has(built))) this.coverage.excused += 1;
+  }
+
+  #request(built: BuiltAttempt, side: Side): Request {
+    const gate = this.#tools.stage.running.storeProxies[side];
+    if (gate === undefined) throw new Error("an interleaving needs two replicas with a store proxy each");
+    const { key } = built.attempt;
+    const send = async (): Promise<void> => {
+      const outcome = (await this.#tools.send(built))?.outcome;
+      if (outcome?.kind !== "responded" || outcome.status >= 500) this.#failed.add(built);
+    };
+    return { gate, keyNames: key === null ? [] : namesOfKey(key), send };
+  }
+
+  /** The number of an operation with a fresh or a finished key. */
+  async #startedOperation(): Promise<number> {
+    const operation = await this.#newOperation();
+    if (this.#case.start === "finished") await this.#tools.send(this.#build(0, operation, 0));
+    return operation;
+  }
+
+  async #newOperation(): Promise<number> {
+    this.#operations += 1;
+    await this.#tools.prepare(this.#case.pair.map((plan) => renamed(plan, this.#operations)));
+    return this.#operations;
+  }
+
+  #build(side: Side, operation: number, replica: number): BuiltAttempt {
+    return this.#tools.build({ ...renamed(this.#case.pair[side], operation), replica });
+  }
+
+  /** A client that retries shows whether the key resolved, and with which response. */
+  async #retryRequests(operation: number): Promise<void> {
+    const { contract } = this.#tools.stage.target;
+    const retry = await this.#tools.send(this.#build(0, operation, 1));
+    if (this.lost !== null && contract.leaseMs === "undocumented" && retry && isToldToWait(contract, retry.outcome)) {
+      this.lost.reason = `the claim of a lost request outlasted ${assumedLeaseMs(contract)} ms; set contract.leaseMs`;
+    }
+    if (!this.#case.isSymmetric) await this.#tools.send(this.#build(1, operation, 0));
+  }
+}
+
+/** The same plan for an operation of its own, with a key of its own. */
+function renamed(plan: AttemptPlan, number: number): AttemptPlan {
+  const { operation, key, reference } = plan;
+  return {
+    ...plan,
+    operation: `${operation}-${number}`,
+    ...(typeof key === "string" ? { key: key.replace(/\$\{uuid:([^}]+)\}/g, `\${uuid:$1-${number}}`) } : {}),
+    ...(reference === undefined ? {} : { reference: `${reference}-${number}` }),
+  };
+}

@@ -1,0 +1,87 @@
+/** Counts the interleavings of one pair of requests, and reports what they did not cover. */
+import { counted } from "../../core/counted.ts";
+import type { Catalogue } from "../../store-proxy/catalogue.ts";
+import type { Scheduled, TimedStep } from "./scheduler.ts";
+
+/** An interleaving with more statements counts as several, which bounds the work for a large application. */
+const STATEMENTS_PER_COUNT = 30;
+/** An interleaving that could not be controlled until it ended takes seconds, and counts as this many. */
+const CUT_SHORT_COUNT = 4;
+/** Known interleavings reveal further ones, so the estimate of their time is generous. */
+const ESTIMATE = { factor: 3, extraMs: 10_000 };
+
+export class InterleavingCoverage {
+  runs = 0;
+  /** How much of a limit by count is used. */
+  weight = 0;
+  /** The number of interleavings in which a timeout or a deadlock ended a request. */
+  excused = 0;
+  /** How many were given up, because the requests took too long or sent other statements than before. */
+  readonly givenUp = { cutShort: 0, cutShortOfFloor: 0, notFollowed: 0 };
+  #ms = 0;
+  #hasHeld = false;
+  readonly #wholes = new Set<string>();
+  readonly #catalogueOf: (database: string) => Catalogue;
+
+  constructor(catalogueOf: (database: string) => Catalogue) {
+    this.#catalogueOf = catalogueOf;
+  }
+
+  get meanMs(): number {
+    return this.#ms / Math.max(1, this.runs);
+  }
+
+  add({ steps, isCutShort }: Scheduled, ms: number): void {
+    this.runs += 1;
+    this.#ms += ms;
+    this.weight += Math.max(isCutShort ? CUT_SHORT_COUNT : 1, steps.length / STATEMENTS_PER_COUNT);
+    this.#hasHeld ||= steps.length > 0;
+    for (const step of steps) for (const whole of this.#wholesIn(step)) this.#wholes.add(whole);
+  }
+
+  /** Why some of the interleavings prove less. */
+  get warning(): string | null {
+    const { cutShort } = this.givenUp;
+    if (cutShort > 0) return `in ${cutShort} of them the requests took too long to be controlled until they ended`;
+    if (this.excused > 0) return `in ${this.excused} of them a timeout or a deadlock ended a request`;
+    return this.runs > 0 && !this.#hasHeld ? "no statement reached the store proxy" : null;
+  }
+
+  /** The gaps that no larger budget would close. */
+  get gaps(): readonly string[] {
+    const { notFollowed } = this.givenUp;
+    return [
+      ...[...this.#wholes].map((whole) => `no switch inside ${whole}`),
+      ...(notFollowed > 0 ? ["some could not be run, because the statements differ from one request to the next"] : []),
+    ];
+  }
+
+  /** Why not every interleaving with at most one switch was run, or null. `left`: how many are known to be left. */
+  belowFloor(left: number, advice: "--budget" | "explore"): string | null {
+    const { cutShortOfFloor } = this.givenUp;
+    if (left > 0) {
+      const beforeMs = advice === "--budget" ? performance.now() : this.#ms;
+      const seconds = Math.ceil((beforeMs + ESTIMATE.factor * left * this.meanMs + ESTIMATE.extraMs) / 10_000) * 10;
+      const command = `${advice === "explore" ? "explore " : ""}--budget ${seconds}s`;
+      return `the time ran out before ${counted(left, "interleaving")} with at most one switch; they need about ${command}`;
+    }
+    if (cutShortOfFloor > 0) {
+      return `in ${counted(cutShortOfFloor, "interleaving")} with at most one switch the requests took too long to be controlled until they ended; shorten their waits with explore.env`;
+    }
+    return this.#hasHeld
+      ? null
+      : "no statement reached the store proxy; the target must use the URL that start.env gives it";
+  }
+
+  #wholesIn({ whole, statement: { calls = [], writes }, database }: TimedStep): readonly string[] {
+    if (whole !== undefined) return [whole];
+    const { functions, links } = this.#catalogueOf(database);
+    const triggering = links.filter(
+      ({ use, other, table }) => use === "writes" && other === "*" && writes.includes(table),
+    );
+    return [
+      ...calls.filter((name) => functions.includes(name)).map((name) => `the function ${name}`),
+      ...triggering.map(({ table }) => `what a write to ${table} triggers`),
+    ];
+  }
+}

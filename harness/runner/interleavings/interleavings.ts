@@ -1,0 +1,115 @@
+/**
+ * Divides the time of a scenario between its pairs of requests. The floor (all interleavings with at most one switch)
+ * runs first. Then come the other interleavings with few switches, from all pairs.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { FLOOR_SWITCHES, type InterleavingLimits } from "../../model/run/interleaving.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import { EMPTY_CATALOGUE, UNKNOWN_CATALOGUE } from "../../store-proxy/catalogue.ts";
+import type { Stage } from "../stage.ts";
+import { type CaseTools, InterleavingCase } from "./interleaving-case.ts";
+import type { InterleavingTools } from "./interleaving-tools.ts";
+import { RequestHabits } from "./request-habits.ts";
+
+/** An interleaving that began in time may end this much later. */
+const LAST_MS = 1_000;
+/** After this many interleavings the next case has its turn. A fresh key shows most races. */
+const TURN = { fresh: 12, used: 4, manySwitches: 50 };
+
+/**
+ * Keyed by the proxies of an environment. The scenarios send the same requests, so each reuses what the previous one
+ * learned.
+ */
+const knownHabits = new WeakMap<object, RequestHabits>();
+
+export async function runInterleavings(
+  { cases, limits }: Extract<Step, { do: "orders" }>,
+  given: InterleavingTools,
+): Promise<void> {
+  const { running, signal } = given.stage;
+  await using waits = await running.lockWaits(signal);
+  // Without a catalogue no interleavings are merged, which costs time and hides nothing.
+  const catalogues = await waits.catalogues().catch(() => null);
+  const habits = knownHabits.get(running.storeProxies) ?? new RequestHabits();
+  knownHabits.set(running.storeProxies, habits);
+  const catalogueOf = (database: string) =>
+    catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
+  const tools: CaseTools = { ...given, habits, catalogueOf, blockersOf: oneAtATime(waits.blockersOf) };
+  const all = cases.map((one) => {
+    const isFloorOnly = !limits.isWhole && one.pair[0].endpoint !== cases[0]?.pair[0].endpoint;
+    return new InterleavingCase(one, isFloorOnly ? { ...limits, switchesMax: FLOOR_SWITCHES } : limits, tools);
+  });
+  const until = Math.min(performance.now() + limits.ms, limits.endsAt ?? Infinity);
+  const floorUntil = Math.min(performance.now() + (limits.floorMs ?? 0), limits.floorEndsAt ?? Infinity);
+  for (let isFirst = true; isFirst || !(await hasFailed(given.stage, limits)); isFirst = false) {
+    signal.throwIfAborted();
+    const floor = all.filter(({ isAtFloor }) => isAtFloor).sort((one, other) => turnOf(one) - turnOf(other))[0];
+    const endsAt = floor === undefined ? until : Math.max(until, floorUntil);
+    if (!isFirst && performance.now() >= endsAt) break;
+    const heldUntil = Math.max(endsAt, performance.now()) + LAST_MS;
+    if (floor !== undefined) await floor.runNext(heldUntil);
+    else if (!(await advance(all, limits, endsAt, heldUntil))) break;
+  }
+  for (const one of all) await one.finish();
+}
+
+/**
+ * The scheduler does not wait for a lock query whose statement has ended meanwhile, and a connection runs one query at
+ * a time.
+ */
+function oneAtATime(blockersOf: CaseTools["blockersOf"]): CaseTools["blockersOf"] {
+  let last: Promise<unknown> = Promise.resolve();
+  return (pid, database) => {
+    const asked = last.then(() => blockersOf(pid, database));
+    last = asked.catch(() => undefined);
+    return asked;
+  };
+}
+
+/** Runs an interleaving, or prepares one. False: nothing is left that fits into the time. */
+async function advance(
+  all: readonly InterleavingCase[],
+  { isWhole }: InterleavingLimits,
+  endsAt: number,
+  heldUntil: number,
+): Promise<boolean> {
+  const leftMs = endsAt - performance.now();
+  const open = all.filter(({ wanted }) => wanted > 0);
+  const stockMs = all.reduce((sum, { lost, coverage }) => sum + (lost?.count ?? 0) * coverage.meanMs, 0);
+  const canLose = ({ lost, lacksLostRequests }: InterleavingCase): boolean =>
+    lacksLostRequests && (lost?.leadMs ?? 0) + 2 * stockMs < leftMs;
+  // Lost requests are used as soon as their leases end, before their records can expire.
+  const due = open.find(({ lost }) => lost !== null && lost.count > 0 && lost.readyInMs === 0);
+  // They are made early, so that other cases run while the leases last.
+  const [next] = open
+    .filter((one) => one.lost === null || canLose(one))
+    .sort(
+      (one, other) =>
+        rankOf(one) - rankOf(other) ||
+        (isWhole ? turnOf(one) - turnOf(other) : 0) ||
+        Number(one.lost === null) - Number(other.lost === null),
+    );
+  const waitMs = Math.min(...open.map(({ lost }) => (lost?.count ? lost.readyInMs : Infinity)));
+  if (due !== undefined) await due.runNext(heldUntil);
+  else if (next !== undefined) await (next.lost === null ? next.runNext(heldUntil) : next.loseRequest());
+  else if (waitMs < leftMs) await sleep(waitMs);
+  else return false;
+  return true;
+}
+
+/** One switch shows most races, so no case has to wait until another one has run with more of them. */
+function rankOf({ level }: InterleavingCase): number {
+  return level > FLOOR_SWITCHES ? 1 : 0;
+}
+
+/** A case with very many interleavings must not take all the time. */
+function turnOf(one: InterleavingCase): number {
+  const turn = rankOf(one) > 0 ? TURN.manySwitches : one.isFresh ? TURN.fresh : TURN.used;
+  return Math.floor(one.coverage.runs / turn);
+}
+
+async function hasFailed({ books, name, now }: Stage, { earlyStop }: InterleavingLimits): Promise<boolean> {
+  if (earlyStop?.isDue() !== true) return false;
+  const reading = books.exists ? await books.read() : null;
+  return earlyStop.hasFailed(reading && { type: "observed", at: now(), scenario: null, stage: name, books: reading });
+}

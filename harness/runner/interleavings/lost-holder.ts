@@ -1,0 +1,57 @@
+/**
+ * Creates a claim without a holder: the request commits its claim, and then each of its connections is cut at the next
+ * statement. So the request cannot release its claim, as if its process had died.
+ */
+import { type HeldSession, mentions, rowsIn, type Step } from "../../store-proxy/held-session.ts";
+import type { Request } from "./scheduled-request.ts";
+
+/** A service may try again on new connections, but not forever. */
+const GIVE_UP_MS = 3_000;
+const LOOK_EVERY_MS = 5;
+
+/**
+ * `lost`: a connection was cut. `finished`: nothing was left to do after the claim's commit. `unseen`: no commit was
+ * recognised as that of a claim.
+ */
+export type Loss = "lost" | "finished" | "unseen";
+
+/** The claim is the first write that changes a row and contains the key. Without `keyNames`, any values will do. */
+export async function loseHolder({ gate, keyNames, send }: Request, signal: AbortSignal): Promise<Loss> {
+  gate.close(keyNames);
+  let hasResponse = false;
+  let loss: Loss = "unseen";
+  const responded = send().finally(() => {
+    hasResponse = true;
+  });
+  // Its failure is thrown below, when the store proxy is open again.
+  responded.catch(() => undefined);
+  const claiming = new Set<HeldSession>();
+  const follow = async (step: Step): Promise<void> => {
+    const { session, statement } = step;
+    const { result, hasFailed } = await session.release();
+    if (!hasFailed && rowsIn(result) !== 0 && mayClaim(step, keyNames)) claiming.add(session);
+    if (!hasFailed && statement.kind === "commit" && claiming.has(session) && loss === "unseen") loss = "finished";
+    if (!session.isInTransaction) claiming.delete(session);
+    session.deliver();
+  };
+  const giveUpAt = performance.now() + GIVE_UP_MS;
+  while (!hasResponse && !signal.aborted && performance.now() < giveUpAt) {
+    const [step] = gate.held;
+    if (step === undefined) await gate.change(LOOK_EVERY_MS);
+    // It may have to wait for a statement that is held on another connection.
+    else if (loss === "unseen") void follow(step);
+    else {
+      step.session.cut();
+      loss = "lost";
+    }
+  }
+  gate.reopen();
+  await responded;
+  return loss;
+}
+
+/** A function of the service may write. Those of PostgreSQL, such as `pg_advisory_lock`, leave no claim behind. */
+function mayClaim({ statement: { writes, touchesAll, text }, identity }: Step, keyNames: readonly string[]): boolean {
+  const mayWrite = writes.length > 0 || (touchesAll && !/\bpg_\w+\(/.test(text));
+  return mayWrite && (keyNames.length === 0 || mentions(identity, keyNames));
+}

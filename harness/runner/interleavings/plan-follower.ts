@@ -1,0 +1,50 @@
+/** Makes the planned moves of an interleaving. It tolerates a few statements more or less, which a cache can cause. */
+import { type MoveId, moveWithId, sideOf } from "../../store-proxy/move.ts";
+import type { HeldMove, ScheduledRequest } from "./scheduled-request.ts";
+
+/** With more differences than this the requests are doing something else. */
+const MISSES_MAX = 4;
+/** A statement that is not among this many next moves counts as unplanned. */
+const LOOK_AHEAD = 8;
+
+/** `roughly`: the last move was made, but not all before it. */
+export type Followed = "exactly" | "roughly" | "not";
+
+export class PlanFollower {
+  readonly #plan: readonly MoveId[];
+  #index = 0;
+  #misses = 0;
+  #hasMadeLast: boolean;
+
+  constructor(plan: readonly MoveId[]) {
+    this.#plan = plan;
+    this.#hasMadeLast = plan.length === 0;
+  }
+
+  get isOver(): boolean {
+    return this.#index >= this.#plan.length || this.#misses > MISSES_MAX;
+  }
+
+  get followed(): Followed {
+    if (!this.#hasMadeLast) return "not";
+    return this.#misses === 0 ? "exactly" : "roughly";
+  }
+
+  /** Null: the planned move did not come, and is left out. */
+  async next(requests: readonly [ScheduledRequest, ScheduledRequest]): Promise<HeldMove | null> {
+    const id = this.#plan[this.#index] ?? "";
+    const request = requests[sideOf(id)];
+    await request.expect(() => moveWithId(id, request.ready) !== null);
+    const planned = moveWithId(id, request.ready);
+    if (planned === null) this.#misses += 1;
+    const extra = planned === null ? request.ready.find((move) => !this.#comesSoon(move)) : undefined;
+    if (extra !== undefined) return extra;
+    this.#index += 1;
+    if (planned !== null && this.#index === this.#plan.length) this.#hasMadeLast = true;
+    return planned;
+  }
+
+  #comesSoon({ side, name }: HeldMove): boolean {
+    return this.#plan.slice(this.#index + 1, this.#index + LOOK_AHEAD).some((id) => id.startsWith(`${side}-${name}`));
+  }
+}

@@ -1,0 +1,74 @@
+/** A step that the store is executing. It either ends, or waits for a lock that only another move can release. */
+
+import { sessionsOf } from "../../environment/lock-waits.ts";
+import type { StepResult } from "../../store-proxy/held-session.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import type { HeldMove } from "./scheduled-request.ts";
+
+/**
+ * The database is asked about locks after this time: soon if a wait is likely, and otherwise later, as a precaution.
+ */
+const PAUSE_MS = { likely: 1, unlikely: 25, max: 50 };
+/** A store that cannot report lock waits responds within this time, unless the statement waits for a lock. */
+const UNTOLD_MS = 200;
+
+export interface LockOptions {
+  /** The database's process ids that keep this one waiting. */
+  readonly blockersOf: (pid: number, database: string) => Promise<readonly number[]>;
+  readonly until: number;
+}
+
+export class ReleasedStep {
+  readonly move: HeldMove;
+  /** Null: the store has not responded. */
+  result: StepResult | null = null;
+  readonly #storeProxies: readonly StoreProxy[];
+  readonly #options: LockOptions;
+  readonly #over: Promise<void>;
+
+  constructor(move: HeldMove, storeProxies: readonly StoreProxy[], options: LockOptions) {
+    this.move = move;
+    this.#storeProxies = storeProxies;
+    this.#options = options;
+    this.#over = move.step.session.release().then((result) => {
+      this.result = result;
+    });
+  }
+
+  /** `isLikelyBlocked`: an open transaction has locked one of its tables. */
+  async untilOverOrBlocked(isLikelyBlocked: boolean): Promise<void> {
+    const from = performance.now();
+    const { pid, database } = this.move.step.session;
+    let pause = isLikelyBlocked ? PAUSE_MS.likely : PAUSE_MS.unlikely;
+    for (; this.result === null; pause = Math.min(2 * pause, PAUSE_MS.max)) {
+      await this.#overWithin(pause);
+      if (this.result !== null || performance.now() >= this.#options.until) return;
+      if (pid === null ? performance.now() - from >= UNTOLD_MS : await this.#isOverOrBlocked(pid, database)) return;
+    }
+  }
+
+  #isOverOrBlocked(pid: number, database: string): Promise<boolean> {
+    return Promise.race([this.#over.then(() => true), this.#isBlocked(pid, database, [])]);
+  }
+
+  #overWithin(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => setImmediate(resolve), ms);
+      void this.#over.then(() => {
+        clearTimeout(timer);
+        resolve();
+      });
+    });
+  }
+
+  /** Does it wait for a session that the proxy holds, directly or behind others? `behind`: those that wait for it. */
+  async #isBlocked(pid: number, database: string, behind: readonly number[]): Promise<boolean> {
+    // The database ends a deadlock by itself.
+    if (behind.includes(pid) || this.result !== null) return false;
+    for (const blocker of await this.#options.blockersOf(pid, database)) {
+      if (sessionsOf(this.#storeProxies, database, [blocker]).some(({ session }) => session.isPaused)) return true;
+      if (await this.#isBlocked(blocker, database, [...behind, pid])) return true;
+    }
+    return false;
+  }
+}

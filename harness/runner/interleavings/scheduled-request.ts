@@ -1,0 +1,165 @@
+/** One of the two requests of an interleaving: its held steps, and what caused each of them. */
+
+import type { Side } from "../../model/run/interleaving.ts";
+import { accessOf, asOneName } from "../../store-proxy/access.ts";
+import type { Catalogue } from "../../store-proxy/catalogue.ts";
+import type { Step } from "../../store-proxy/held-session.ts";
+import { type Move, nameOf } from "../../store-proxy/move.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import type { RequestHabits } from "./request-habits.ts";
+
+export interface Request {
+  readonly gate: StoreProxy;
+  /** Under which names its key can appear in statements. */
+  readonly keyNames: readonly string[];
+  /** Sends the request; resolves when it has its response, or none. */
+  readonly send: () => Promise<unknown>;
+}
+
+export interface HeldMove extends Move {
+  readonly step: Step;
+}
+
+export interface RequestOptions {
+  readonly catalogueOf: (database: string) => Catalogue;
+  readonly habits: RequestHabits;
+  /** No statement is held after this time, on the clock of `performance.now()`. */
+  readonly until: number;
+}
+
+/** A request that sends nothing for this long is busy with other work. */
+const AWAY_MS = 1_500;
+/** Limit for a statement that is expected, such as one whose connection is still being opened. */
+const DUE_MS = 250;
+/** Time for a request to react to a response while it holds other statements. */
+const REACTION_MS = 3;
+
+export class ScheduledRequest implements Disposable {
+  readonly side: Side;
+  readonly gate: StoreProxy;
+  /** When it got its HTTP response. Zero: not yet. */
+  respondedAt = 0;
+  /** How many of its statements are released and wait for a lock. */
+  blocked = 0;
+  readonly #options: RequestOptions;
+  readonly #moves = new WeakMap<Step, HeldMove>();
+  readonly #stopListening: () => void;
+  #wake: (() => void) | null = null;
+  #arrivals = 0;
+  /** The last response of a store that it got: the name of that move, the index of the next one, and its statements since. */
+  #cause = { name: "start", next: 0, followers: 0 };
+  /** It had nothing to send after that response, so something else makes it continue. */
+  #isIdle = false;
+  readonly #madeMoves: () => number;
+
+  /** `madeMoves`: how many moves both requests have made. */
+  constructor(side: Side, proxy: StoreProxy, options: RequestOptions, madeMoves: () => number) {
+    this.side = side;
+    this.gate = proxy;
+    this.#options = options;
+    this.#madeMoves = madeMoves;
+    this.#stopListening = proxy.onChange(() => this.wake());
+  }
+
+  /** The one that came first is at the front. */
+  get ready(): readonly HeldMove[] {
+    return this.gate.held.map((step) => this.#moves.get(step) ?? this.#arrive(step));
+  }
+
+  get isDone(): boolean {
+    return this.respondedAt > 0 && this.blocked === 0 && this.ready.length === 0;
+  }
+
+  noteResponse(): void {
+    this.respondedAt = performance.now();
+    this.#follow();
+    this.wake();
+  }
+
+  /** Passes on the response of the store. Returns false if the proxy holds a further part of the same command. */
+  deliver({ step: { session }, name, arrival }: HeldMove, hasOnlyLocked: boolean): boolean {
+    // What has arrived by now does not depend on this response.
+    void this.ready;
+    session.deliver();
+    const next = session.held;
+    if (next !== null)
+      this.#moves.set(next, { ...this.#moveOf(next, this.#madeMoves()), ...(hasOnlyLocked && { unlocks: arrival }) });
+    if (next?.isSplitCommit || next?.isPart) return false;
+    this.#cause = { name, next: this.#madeMoves(), followers: Number(next !== null) };
+    this.#isIdle = false;
+    return true;
+  }
+
+  /** Waits until it has reacted to the last response: with all its next statements, or with its HTTP response. */
+  async settle(): Promise<void> {
+    const { name } = this.#cause;
+    const hasReacted = (): boolean => {
+      const isHolding = this.ready.length > 0;
+      return this.#cause.followers > 0 || (!isHolding && this.respondedAt > 0);
+    };
+    await this.#until(hasReacted, this.ready.length + this.blocked > 0 ? REACTION_MS : AWAY_MS);
+    const waitMs = this.#options.habits.waitMsAfter(name);
+    const dueAt = performance.now() + DUE_MS;
+    if (waitMs > 0) {
+      do await this.#until(() => false, waitMs);
+      while (this.#isPreparing && performance.now() < Math.min(dueAt, this.#options.until));
+    }
+    this.#isIdle = this.ready.length === 0;
+  }
+
+  /** Waits for a statement that an earlier interleaving showed at this point. */
+  async expect(isThere: () => boolean): Promise<void> {
+    await this.#until(() => isThere() || this.ready.length + this.blocked + this.respondedAt > 0, AWAY_MS);
+    await this.#until(isThere, DUE_MS);
+  }
+
+  wake(): void {
+    this.#wake?.();
+  }
+
+  [Symbol.dispose](): void {
+    this.#stopListening();
+  }
+
+  get #isPreparing(): boolean {
+    return [...this.gate.sessions].some(({ isPreparing }) => isPreparing);
+  }
+
+  #arrive(step: Step): HeldMove {
+    const move = this.#moveOf(step, this.#isIdle ? this.#madeMoves() : this.#cause.next);
+    this.#moves.set(step, move);
+    this.#follow();
+    return move;
+  }
+
+  #follow(): void {
+    this.#cause.followers += 1;
+    if (this.#cause.followers > 1) this.#options.habits.noteSeveralAfter(this.#cause.name);
+  }
+
+  #moveOf(step: Step, since: number): HeldMove {
+    const { statement, session } = step;
+    const access = accessOf(step, this.#options.catalogueOf(session.database));
+    this.#arrivals += 1;
+    return {
+      ...{ step, since, access, side: this.side, name: nameOf(step), arrival: this.#arrivals },
+      text: statement.namesKeys ? "" : statement.text,
+      footprint: statement.namesKeys ? asOneName(access, `keys of ${session.database}`) : access,
+      writes: statement.writes,
+    };
+  }
+
+  async #until(isReached: () => boolean, ms: number): Promise<void> {
+    if (isReached()) return;
+    await new Promise<void>((resolve) => {
+      // Timers run before sockets are read. After a pause of this process the statement may be there already.
+      const timer = setTimeout(() => setImmediate(resolve), Math.min(ms, this.#options.until - performance.now()));
+      this.#wake = () => {
+        if (!isReached()) return;
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+    this.#wake = null;
+  }
+}

@@ -1,0 +1,253 @@
+/** Turns a planned attempt into one that can be sent: its names become unique to the run, and its request is written. */
+
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { type Contract, fittedKey } from "../../model/target/contract.ts";
+import { signatureOf } from "../../model/target/delivery.ts";
+import type { Attempt, HttpRequest } from "../../model/target/operation.ts";
+import { fingerprintOf, OTHER_RESOURCE } from "../../model/target/operation.ts";
+import { renderBody, withKeyInBody } from "../../model/target/payload.ts";
+import { formText } from "../../model/target/payload-form.ts";
+import { filledPath, type Values } from "../../model/target/payload-format.ts";
+import { withHashesAt } from "../../model/target/personal-data.ts";
+import { withRequest } from "../../model/target/request-variant.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { signAsRead } from "../calibration/signing-secret.ts";
+import type { Stage } from "../stage.ts";
+import { AttemptHeaders } from "./attempt-headers.ts";
+import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts";
+import { SentNames } from "./sent-names.ts";
+
+export interface BuiltAttempt {
+  /** For the history, without secrets. */
+  readonly attempt: Attempt;
+  /** To be sent, with its secrets. */
+  readonly request: HttpRequest;
+  /** Null: the client does not hang up. */
+  readonly abortAfterMs: number | null;
+  /** The time until the client hangs up counts from the moment when the fault at its operation fires. */
+  readonly waitsUntilFired: boolean;
+  /** It is published to a queue. */
+  readonly isMessage: boolean;
+  /** It is sent through the link on which faults of the client's network are injected. */
+  readonly isThroughLink: boolean;
+  /** Which token of the caller's login it carries: the current one, or one that is fetched for it. Null: none. */
+  readonly token: "present" | "new" | null;
+  /** It is sent when the job of its operation has ended. */
+  readonly isAfterJob: boolean;
+}
+
+/** The parts of a stage that attempts are built from. */
+export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets" | "keys" | "sessions"> & {
+  readonly running: Pick<Stage["running"], "urls">;
+};
+
+export class AttemptBuilder {
+  readonly #stage: BuilderStage;
+  readonly #scenario: string;
+  readonly #headers: AttemptHeaders;
+  /** The try number of each operation whose burst had to be repeated. Each try has new names. */
+  readonly #tries = new Map<string, number>();
+  /** The try number of all other operations. It grows when the whole scenario is repeated. */
+  #firstTry = 1;
+  #sent = new SentNames();
+  /** The phases of each operation at which a fault may fire. */
+  readonly #phases = new Map<string, readonly string[]>();
+  #attempts = 0;
+  /** Attempts that do not name a replica take turns. */
+  #turn = 0;
+
+  constructor(stage: BuilderStage, scenario: string) {
+    this.#stage = stage;
+    this.#scenario = scenario;
+    this.#headers = new AttemptHeaders(stage.target, stage.secrets, stage.sessions);
+  }
+
+  /** Runs the `setup` of these operations, unless it has run. Call it before `build`, outside of faults. */
+  prepare(plans: readonly AttemptPlan[]): Promise<void> {
+    const wanted = plans
+      .filter((plan) => this.hasSetup(plan))
+      .map((plan) => ({ reference: this.#referenceOf(plan), endpoint: plan.endpoint, caller: plan.caller }));
+    return this.#stage.sessions.setups.prepare(wanted);
+  }
+
+  hasSetup({ endpoint }: AttemptPlan): boolean {
+    return this.#stage.target.file.operations[endpoint]?.setup !== undefined;
+  }
+
+  build(plan: AttemptPlan, isPersistent = false): BuiltAttempt {
+    const { file, contract } = this.#stage.target;
+    const described = file.operations[plan.endpoint];
+    if (described === undefined || file.callers[plan.caller] === undefined) {
+      throw new Error(`the plan names ${plan.endpoint} and ${plan.caller}, but the target file does not have both`);
+    }
+    const operation = plan.large ? withRequest(described, described.large) : described;
+    this.#sent.add(plan.operation);
+    const names = this.namesOf(plan.operation);
+    const reference = this.#referenceOf(plan);
+    const payload = plan.payload ?? { kind: "original" };
+    const key = this.#key(plan, names);
+    const query = plan.withQuery && operation.query ? operation.query : "";
+    const values = { ...this.#stage.sessions.valuesOf(plan.caller), ...this.#setupValues(plan, reference) };
+    const event = "eventOf" in payload ? file.operations[payload.eventOf] : undefined;
+    const text = renderBody(event ?? operation, event ? { kind: "original" } : payload, reference, values);
+    const { placement } = contract.key;
+    const headers = this.#headers.of({
+      plan,
+      key,
+      phases: this.#phases.get(plan.operation) ?? [],
+      hasBody: text !== "",
+      values: operation.setup && values,
+    });
+    const json = key !== null && "body" in placement ? withKeyInBody(text, placement.body, key) : text;
+    const written = operation.request.form === undefined ? (one: string) => one : formText;
+    const body = written(json);
+    const isMessage = file.deliveries?.[plan.endpoint]?.queue !== undefined;
+    const at = signedAt(plan.signedMsAgo);
+    const signature = isMessage
+      ? { timestamp: String(at) }
+      : operation.sign === undefined
+        ? {}
+        : signatureOf(signAsRead(operation.sign), key ?? "", body, at);
+    const request: HttpRequest = {
+      method: isMessage ? "PUBLISH" : operation.request.method,
+      path: pathOf(
+        filledPath(operation.request.path, {
+          ...values,
+          operation: reference,
+          // Without a key in the path, `${key}` becomes empty.
+          key: "path" in placement ? (key ?? "") : "",
+        }),
+        query,
+      ),
+      headers: { ...headers.sent, ...signature },
+      body,
+    };
+    if (key !== null) this.#stage.keys.add(key);
+    const attempt: Attempt = {
+      id: this.nextId(),
+      scenario: this.#scenario,
+      operation: names.operation,
+      reference,
+      endpoint: plan.endpoint,
+      key: recordedKey(key, placement),
+      caller: plan.caller,
+      query: plan.onOtherResource ? OTHER_RESOURCE : query,
+      replica: plan.replica ?? this.#nextReplica(),
+      payload,
+      fingerprint: fingerprintOf(payload, reference),
+      condition: plan.condition ?? null,
+      malformed: plan.malformed ?? null,
+      forged: plan.forged !== undefined,
+      persistent: isPersistent,
+      request: {
+        ...request,
+        // First, because it finds the personal data that the path may repeat.
+        body: redacted(written(withHashesAt(json, file.redact ?? [])), this.#stage.secrets),
+        path: redacted(request.path, this.#stage.secrets),
+        headers: { ...headers.recorded, ...signature },
+      },
+    };
+    return {
+      attempt,
+      request,
+      abortAfterMs: plan.abortAfterMs ?? null,
+      waitsUntilFired: plan.waitsUntilFired ?? false,
+      isMessage,
+      isThroughLink: plan.throughLink ?? false,
+      token: this.#stage.sessions.tokenFor(plan.caller, plan.credential),
+      isAfterJob: plan.afterJob ?? false,
+    };
+  }
+
+  /** The same request as another attempt, at the replica that the plan names or at the next one. */
+  again(built: BuiltAttempt, { replica = this.#nextReplica() }: AttemptPlan): BuiltAttempt {
+    return { ...built, attempt: { ...built.attempt, id: this.nextId(), replica } };
+  }
+
+  /** From now on the operation's attempts ask the environment at this phase whether a fault fires. */
+  place({ operation, phase }: { operation: string; phase: string }): void {
+    this.#phases.set(operation, [...new Set(this.#phases.get(operation)).add(phase)]);
+  }
+
+  /** The id of the next attempt. */
+  nextId(): string {
+    this.#attempts += 1;
+    return `${this.#scenario}#${this.#attempts}`;
+  }
+
+  /** The names of a planned operation in its current try. */
+  namesOf(operation: string): OperationNames {
+    const names = namesFor(this.#stage.runId, this.#scenario, operation, this.#tryOf(operation));
+    const uuid = fittedKey(names.uuid, this.#stage.target.contract);
+    return uuid === names.uuid ? names : { ...names, uuid };
+  }
+
+  /** Was none of these operations sent yet? */
+  isFresh(plans: readonly AttemptPlan[]): boolean {
+    return plans.every(({ operation }) => !this.#sent.has(operation));
+  }
+
+  /** Gives these operations new names, so that a repeated burst is a new race. */
+  renew(plans: readonly AttemptPlan[]): void {
+    for (const name of new Set(plans.map(({ operation }) => operation))) {
+      this.#tries.set(name, this.#tryOf(name) + 1);
+    }
+  }
+
+  /** Gives every operation new names, because the scenario is run again. */
+  startAnew(): void {
+    this.#firstTry = Math.max(this.#firstTry, ...this.#tries.values()) + 1;
+    this.#tries.clear();
+    this.#sent = new SentNames();
+    this.#phases.clear();
+  }
+
+  /**
+   * With a `setup`, a marker stands for a resource. Operations never share one, since the first may use it up. But another
+   * payload under a used key goes to the resource of that key, or the two requests would differ in more than the payload.
+   */
+  #referenceOf(plan: AttemptPlan): string {
+    const keyOwner = plan.payload && /^\$\{uuid:([^}]+)\}$/.exec(plan.key ?? "")?.[1];
+    return this.namesOf((this.hasSetup(plan) ? (plan.resourceOf ?? keyOwner) : plan.reference) ?? plan.operation)
+      .reference;
+  }
+
+  #setupValues(plan: AttemptPlan, reference: string): Values {
+    const values = this.hasSetup(plan) ? this.#stage.sessions.setups.valuesOf(reference) : {};
+    if (values === undefined) throw new Error(`${plan.operation} was built before its setup: call prepare first`);
+    return values;
+  }
+
+  #tryOf(name: string): number {
+    return this.#tries.get(name) ?? this.#firstTry;
+  }
+
+  #key(plan: AttemptPlan, names: OperationNames): string | null {
+    if (plan.key === null) return null;
+    if (plan.key === undefined) return names.uuid;
+    return plan.key
+      .replace(/\$\{uuid:([^}]+)\}/g, (_, name: string) => this.namesOf(name).uuid)
+      .replaceAll("${unique}", uniqueText(this.#stage.runId, this.#scenario, this.#firstTry));
+  }
+
+  #nextReplica(): number {
+    const replica = this.#turn % this.#stage.running.urls.length;
+    this.#turn += 1;
+    return replica;
+  }
+}
+
+/** In seconds since 1970. */
+function signedAt(msAgo = 0): number {
+  return Math.floor((Date.now() - msAgo) / 1000);
+}
+
+/** Spaces around the value of a header are not part of it (RFC 9110 section 5.5). */
+function recordedKey(key: string | null, placement: Contract["key"]["placement"]): string | null {
+  return key !== null && "header" in placement ? key.trim() : key;
+}
+
+function pathOf(path: string, query: string): string {
+  if (query === "") return path;
+  return `${path}${path.includes("?") ? "&" : "?"}${query}`;
+}

@@ -1,0 +1,156 @@
+/**
+ * The headers of attempts, as they are sent and as they are recorded. Most attempts differ only in their key, so everything
+ * else is worked out once: a bench sends thousands of requests a second.
+ */
+
+import { filledIn, namesIn } from "../../core/placeholder.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { eventHeadersIn } from "../../model/target/fan-out.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { contentTypeOf, type Values } from "../../model/target/payload-format.ts";
+import { redacted, redactedHeaders } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+
+export interface SentAndRecorded {
+  readonly sent: Headers;
+  /** Without secrets: a header of a caller has the caller's name as its value. */
+  readonly recorded: Headers;
+}
+
+/** Everything that determines the headers. */
+export interface HeaderFacts {
+  readonly plan: AttemptPlan;
+  readonly key: string | null;
+  /** The phases at which a fault may fire for the operation. */
+  readonly phases: readonly string[];
+  readonly hasBody: boolean;
+  /** The values of its `setup`, if the operation has one. */
+  readonly values?: Values | undefined;
+}
+
+interface Sessions {
+  /** Grows when the headers of a caller change. */
+  readonly version: number;
+  headersOf(caller: string, credential?: number): Headers;
+}
+
+/** Headers that lack only the value of the key. */
+interface Template extends SentAndRecorded {
+  /** The header for the key. Null: the key is not in a header, or another header replaces it. */
+  readonly keyHeader: string | null;
+  /** The record does not show the key, because the header belongs to the caller. */
+  readonly isKeyHidden: boolean;
+}
+
+/** Stands for the key in a template. No header can contain this character. */
+const KEY = "\0";
+
+export class AttemptHeaders {
+  readonly #target: Target;
+  readonly #secrets: readonly string[];
+  readonly #sessions: Sessions;
+  readonly #templates = new Map<string, Template>();
+  /** The version of the sessions for which the templates were made. */
+  #version = 0;
+
+  constructor(target: Target, secrets: readonly string[], sessions: Sessions) {
+    this.#target = target;
+    this.#secrets = secrets;
+    this.#sessions = sessions;
+  }
+
+  of(facts: HeaderFacts): SentAndRecorded {
+    const { sent, recorded, keyHeader, isKeyHidden } = facts.values ? this.#newTemplate(facts) : this.#template(facts);
+    const { key } = facts;
+    if (keyHeader === null || key === null) return { sent, recorded };
+    const { placement } = this.#target.contract.key;
+    const value = "quoted" in placement && placement.quoted ? quoted(key) : key;
+    return {
+      sent: { ...sent, [keyHeader]: value },
+      recorded: isKeyHidden ? recorded : { ...recorded, [keyHeader]: redacted(value, this.#secrets) },
+    };
+  }
+
+  #template(facts: HeaderFacts): Template {
+    const { plan, key, phases, hasBody } = facts;
+    const { endpoint, caller, credential, large, forged } = plan;
+    // The lengths keep names distinct even if they contain spaces.
+    if (this.#version !== this.#sessions.version) {
+      this.#templates.clear();
+      this.#version = this.#sessions.version;
+    }
+    const name = `${eventOf(plan)} ${plan.condition} ${credential} ${large} ${JSON.stringify(forged)} ${key === null} ${hasBody} ${endpoint.length} ${endpoint} ${phases.length} ${phases.join(" ")} ${caller}`;
+    let template = this.#templates.get(name);
+    if (template === undefined) {
+      template = this.#newTemplate(facts);
+      this.#templates.set(name, template);
+    }
+    return template;
+  }
+
+  #newTemplate({ plan, key, phases, hasBody, values }: HeaderFacts): Template {
+    const { file, contract } = this.#target;
+    const operation = file.operations[plan.endpoint];
+    const own = this.#sessions.headersOf(plan.caller, plan.credential);
+    const { placement } = contract.key;
+    const name = key !== null && "header" in placement ? placement.header.toLowerCase() : null;
+    const sent: Headers = {
+      ...(hasBody ? { "content-type": contentTypeOf(operation?.request ?? {}) } : {}),
+      ...lowerCased(operation?.request.headers),
+      ...eventHeadersIn(lowerCased(file.operations[eventOf(plan)]?.request.headers)),
+      ...lowerCased(plan.large ? operation?.large?.headers : undefined),
+      ...lowerCased(own),
+      ...lowerCased(values && withPlaceholders(operation?.request.headers), values),
+      ...(name === null ? {} : { [name]: KEY }),
+      ...lowerCased(plan.condition ? operation?.[plan.condition]?.headers : undefined),
+      ...(phases.length === 0 ? {} : withPhases(operation?.failpoints?.headers, phases)),
+      ...Object.fromEntries((plan.forged ?? []).map(internalHeader)),
+    };
+    const recorded = redactedHeaders(sent, own, plan.caller, this.#secrets);
+    const keyHeader = name !== null && sent[name] === KEY ? name : null;
+    return { sent, recorded, keyHeader, isKeyHidden: keyHeader !== null && recorded[keyHeader] !== KEY };
+  }
+}
+
+/** These headers replace the caller's, because a `setup` may create an account with its own token. */
+function withPlaceholders(headers: Headers = {}): Headers {
+  return Object.fromEntries(Object.entries(headers).filter(([, value]) => namesIn(value).length > 0));
+}
+
+/** The endpoint whose request the attempt carries. */
+function eventOf({ endpoint, payload }: AttemptPlan): string {
+  return payload?.kind === "invalid" ? (payload.eventOf ?? endpoint) : endpoint;
+}
+
+/** An entry such as `x-replay: force`. Without a value it is "true". */
+function internalHeader(entry: string): readonly [name: string, value: string] {
+  const [name = "", ...value] = entry.split(":");
+  return [name.trim().toLowerCase(), value.join(":").trim() || "true"];
+}
+
+/**
+ * Spaces around the value of a header are not part of it. Within the quotes they would be. Quotes and backslashes of the key
+ * itself are escaped (RFC 9651 section 4.1.6).
+ */
+export function quoted(key: string): string {
+  return `"${key.trim().replace(/["\\]/g, "\\$&")}"`;
+}
+
+/** The target file's `${phases}` becomes the phases, separated by spaces. */
+function withPhases(headers: Headers | undefined, phases: readonly string[]): Headers {
+  const filled = Object.entries(lowerCased(headers)).map(([name, value]) => [
+    name,
+    value.replaceAll("${phases}", phases.join(" ")),
+  ]);
+  return Object.fromEntries(filled);
+}
+
+/** `values` come from responses, so characters that could end a header are percent-encoded. */
+export function lowerCased(headers: Headers | undefined, values: Values = {}): Headers {
+  const texts = Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name, String(value).replace(/[^ -~]+/g, encodeURIComponent)]),
+  );
+  return Object.fromEntries(
+    Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), filledIn(value, texts)]),
+  );
+}

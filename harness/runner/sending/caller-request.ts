@@ -1,0 +1,99 @@
+/** The requests that a caller sends beside its operations: its login, and its `setup`. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { lossInWords, sendOnce } from "../../burst/send-once.ts";
+import { Failure } from "../../core/fail.ts";
+import { fieldIn } from "../../core/field.ts";
+import { parseJson, pointerTo } from "../../core/json.ts";
+import { retryAfterMs } from "../../model/run/retry-policy.ts";
+import { excerpt, type Headers, type HttpRequest, type Outcome, type Responded } from "../../model/target/operation.ts";
+import { formText } from "../../model/target/payload-form.ts";
+import { contentTypeOf, filledBody, filledPath, type Values } from "../../model/target/payload-format.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { SetupRequest } from "../../model/target/setup.ts";
+import { lowerCased } from "./attempt-headers.ts";
+
+/** A service that has just started, or whose connections were cut, may fail at first. */
+const TRIES = 4;
+/** How many times a request waits for a rate limit and is sent again. */
+const THROTTLED_TRIES = 30;
+
+export interface AskOptions {
+  readonly url: URL | undefined;
+  readonly secrets: readonly string[];
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+  /** How often a request that fails is sent. */
+  readonly tries?: number;
+  /** A login form redirects when it succeeds. */
+  readonly takesRedirect?: boolean;
+}
+
+/** The request may succeed later. */
+export class TemporaryFailure extends Failure {}
+
+/** The request's own headers replace those of `others`. */
+export function requestOf(request: SetupRequest, others: Headers, values: Values): HttpRequest {
+  const { method, path, headers, body = "", form } = request;
+  const content = form ?? body;
+  const text = filledBody(typeof content === "string" ? content : JSON.stringify(content), values);
+  return {
+    method,
+    path: filledPath(path, values),
+    headers: {
+      ...(text !== "" && { "content-type": contentTypeOf(request) }),
+      ...lowerCased(others),
+      ...lowerCased(headers, values),
+    },
+    body: form === undefined ? text : formText(text),
+  };
+}
+
+/**
+ * Resolves to a 2xx response. Otherwise throws a `not-ready` failure that begins with `place`, the request's key in the
+ * target file.
+ */
+export async function ask(
+  place: string,
+  request: HttpRequest,
+  options: AskOptions,
+  send = sendOnce,
+): Promise<Responded> {
+  const { url, timeoutMs, signal, secrets } = options;
+  if (url === undefined) throw new Error("the target has no URL");
+  for (let tries = 1; ; tries += 1) {
+    const outcome = await send(url, request, { timeoutMs, signal });
+    const isResponse = outcome.kind === "responded";
+    if (isResponse && outcome.status >= 200 && outcome.status < (options.takesRedirect ? 400 : 300)) return outcome;
+    const triesMax = isResponse && outcome.status === 429 ? THROTTLED_TRIES : (options.tries ?? TRIES);
+    if (tries >= triesMax || (outcome.kind === "indeterminate" && outcome.reason === "timeout")) {
+      const got = isResponse
+        ? `${outcome.status} ${excerpt(redacted(outcome.body.text, secrets))}`
+        : lossInWords(outcome, timeoutMs);
+      throw new (isTemporary(outcome) ? TemporaryFailure : Failure)(
+        "not-ready",
+        `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx`,
+      );
+    }
+    await sleep(retryAfterMs(outcome), undefined, { signal });
+  }
+}
+
+function isTemporary(outcome: Outcome): boolean {
+  return outcome.kind !== "responded" || outcome.status >= 500 || outcome.status === 409;
+}
+
+/** Its failure shows only the names in the response: any value may be the token. */
+export function responseValue(response: string, field: string, place: string): string | number {
+  const value = fieldIn(response, field);
+  if (typeof value === "string" || typeof value === "number") return value;
+  const document = parseJson(response);
+  const advice =
+    typeof document === "object" && document !== null
+      ? `the response has ${excerpt(Object.keys(document).map(pointerTo).join(", ")) || "no fields"}`
+      : "the response is not JSON, so name a pattern that matches it, such as <id>(.*?)</id>";
+  const found = value === undefined ? "nothing" : "another kind of value";
+  throw new Failure(
+    "not-ready",
+    `${place}: found ${found} at ${field} in the response, expected text or a number; ${advice}`,
+  );
+}

@@ -1,0 +1,150 @@
+/**
+ * Logs callers in and creates what they need first, such as an account. Each environment has its own database, so each
+ * has its own sessions.
+ */
+
+import { type SendOptions, sendOnce } from "../../burst/send-once.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
+import type { Login } from "../../model/target/caller.ts";
+import type { Headers, HttpRequest, Outcome } from "../../model/target/operation.ts";
+import type { Values } from "../../model/target/payload-format.ts";
+import type { Setup } from "../../model/target/setup.ts";
+import type { Target } from "../../model/target/target.ts";
+import { CallerLogin } from "./caller-login.ts";
+import type { AskOptions } from "./caller-request.ts";
+import { OperationSetups } from "./operation-setups.ts";
+import { runSteps, type SetupCall } from "./setup-steps.ts";
+
+/** How often one request is sent again with a new token. A short-lived one may expire in flight. */
+export const RENEWALS_MAX = 4;
+
+interface SessionOptions extends AskOptions {
+  readonly target: Target;
+  /** Set if the target's statements pass through store proxies. */
+  readonly running?: Pick<RunningTarget, "storeProxies" | "urls" | "dependencies">;
+}
+
+export class CallerSessions {
+  readonly #options: SessionOptions;
+  readonly #logins = new Map<string, CallerLogin>();
+  readonly #values = new Map<string, Values>();
+  /** Grows with each new token. */
+  version = 0;
+  readonly setups: OperationSetups;
+
+  constructor(options: SessionOptions) {
+    this.#options = options;
+    const { target, signal, running, url } = options;
+    this.setups = new OperationSetups({
+      target,
+      signal,
+      urls: running?.urls ?? [url],
+      setUp: this.setUp.bind(this),
+      owners: running?.dependencies?.log.owners,
+    });
+  }
+
+  /** Throws a `Failure` that says which request failed and what it got. */
+  async open(): Promise<void> {
+    const { target, running } = this.#options;
+    const callers = Object.entries(target.file.callers);
+    if (callers.every(([, { login, setup }]) => login === undefined && setup === undefined)) return;
+    // The statements of a login belong to no operation. Those of `setup` may be the key layer's, which store proxies
+    // must hold.
+    for (const proxy of running?.storeProxies ?? []) proxy.learnBackground();
+    for (const [caller, { login }] of callers) if (login !== undefined) await this.#logIn(caller, login);
+    for (const proxy of running?.storeProxies ?? []) proxy.stopLearning();
+    for (const [caller, { setup = {} }] of callers) {
+      this.#values.set(caller, await this.setUp(caller, setup, { place: `callers.${caller}.setup` }));
+    }
+  }
+
+  /** Sends the steps as this caller. Resolves to their values. */
+  setUp(caller: string, steps: Setup, how: SetupCall, given: Values = {}): Promise<Values> {
+    return runSteps(steps, {
+      ...this.#options,
+      ...how,
+      given: { ...this.valuesOf(caller), ...given },
+      callerHeaders: () => this.headersOf(caller),
+      senderFor: (headers) => (this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null),
+    });
+  }
+
+  async #logIn(caller: string, login: Login): Promise<void> {
+    const own = new CallerLogin(caller, login, this.#options, () => {
+      this.version += 1;
+    });
+    this.#logins.set(caller, own);
+    await own.open();
+    const { storeProxies = [], urls = [] } = this.#options.running ?? {};
+    // Each store proxy learns from its own replica.
+    for (const url of urls.slice(1, storeProxies.length)) await own.renew(url);
+  }
+
+  /** What the logins leave untested. */
+  get notes(): readonly string[] {
+    return [...this.#logins].flatMap(([caller, { isConstant }]) =>
+      isConstant
+        ? `further logins of ${caller} returned the same token, so the run cannot tell whether keys belong to the token: name a second credential in \`callers.${caller}.also\``
+        : [],
+    );
+  }
+
+  async renew(caller: string): Promise<void> {
+    await this.loginOf(caller)?.renew();
+  }
+
+  loginOf(caller: string): CallerLogin | undefined {
+    return this.#logins.get(caller);
+  }
+
+  /** `credential`: one of `also`, by its index, or after these a new token of a caller who logs in. Null: no token. */
+  tokenFor(caller: string, credential?: number): "present" | "new" | null {
+    if (!this.#logins.has(caller)) return null;
+    if (credential === undefined) return "present";
+    return credential === (this.#options.target.file.callers[caller]?.also?.length ?? 0) ? "new" : null;
+  }
+
+  /** The headers that identify the caller. */
+  headersOf(caller: string, credential?: number): Headers {
+    const { headers = {}, also = [] } = this.#options.target.file.callers[caller] ?? {};
+    if (credential === undefined || this.tokenFor(caller, credential) !== null) {
+      return { ...headers, ...this.loginOf(caller)?.headers };
+    }
+    const own = also[credential]?.headers;
+    if (own === undefined) {
+      throw new Error(`the plan names a credential that ${caller} does not have in the target file`);
+    }
+    return own;
+  }
+
+  /** What `${name}` stands for in this caller's requests. */
+  valuesOf(caller: string): Values {
+    return this.#values.get(caller) ?? {};
+  }
+
+  /** The request with the caller's current token. */
+  withToken(caller: string, request: HttpRequest): HttpRequest {
+    return { ...request, headers: { ...request.headers, ...this.loginOf(caller)?.headers } };
+  }
+
+  /** After a 401 of the replica at `url`. Resolves to whether there is a token to try. Requests share one new token. */
+  async renewAfter(caller: string, refused: HttpRequest, url: URL): Promise<boolean> {
+    const login = this.loginOf(caller);
+    return login !== undefined && (!login.isIn(refused.headers) || login.renew(url));
+  }
+
+  /** Sends one request of the caller, and after a 401 again with a new token. */
+  async send(caller: string, url: URL, request: HttpRequest, options: SendOptions): Promise<Outcome> {
+    for (let renewals = 0; ; renewals += 1) {
+      const sent = this.withToken(caller, request);
+      const outcome = await sendOnce(url, sent, options);
+      if (!refusesToken(outcome) || renewals === RENEWALS_MAX) return outcome;
+      if (!(await this.renewAfter(caller, sent, url))) return outcome;
+    }
+  }
+}
+
+export function refusesToken(outcome: Outcome): boolean {
+  return outcome.kind === "responded" && outcome.status === 401;
+}

@@ -1,0 +1,153 @@
+/**
+ * The jobs that one environment has accepted. They are polled after the last scenario: requests for their state would
+ * use up faults that fire once, and would mix their statements into interleavings.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { settleAll } from "../../core/settle-all.ts";
+import { matchesAny } from "../../model/target/contract.ts";
+import { hasEnded, type JobSight } from "../../model/target/job.ts";
+import { meaningOf } from "../../model/target/meaning.ts";
+import type { Attempt, Outcome } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { Stage } from "../stage.ts";
+import { type JobLink, linkIn, lookAt, sightOf } from "./job-link.ts";
+
+const LOOKS_AT_ONCE = 4;
+/** The pause between two rounds grows with the number of jobs, so that the worker keeps most of the machine. */
+const PAUSE_MS_EACH = 10;
+const PAUSE_MS_MAX = 2_000;
+/** A queue may remove a job a moment after its end. */
+const TIDY_UP_MS = 250;
+/** Limit for the wait for jobs that no response named. */
+const UNNAMED_MS_MAX = 30_000;
+
+export interface Followed extends JobLink {
+  readonly acceptedAt: number;
+  readonly attempts: string[];
+  sight: JobSight;
+  /** A retry has waited for it. */
+  isAwaited?: true;
+}
+
+/** A run creates several `Stage` objects for one environment. They share their sessions. */
+const known = new WeakMap<Stage["sessions"], Jobs>();
+
+export function jobsOf(stage: Stage): Jobs {
+  const jobs = known.get(stage.sessions) ?? new Jobs(stage);
+  known.set(stage.sessions, jobs);
+  return jobs;
+}
+
+class Jobs {
+  readonly #stage: Stage;
+  /** By scenario and operation. */
+  readonly #jobs = new Map<string, Followed[]>();
+  #busyUntil = 0;
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  note(attempt: Attempt, outcome: Outcome): void {
+    const { pending } = this.#stage.target.file.operations[attempt.endpoint] ?? {};
+    if (pending === undefined) return;
+    this.#busyUntil = Math.max(this.#busyUntil, performance.now() + Math.min(pending.withinMs, UNNAMED_MS_MAX));
+    const job = jobIn(this.#stage, attempt, outcome);
+    if (job === null) return;
+    const jobs = this.#jobs.get(nameOf(attempt)) ?? [];
+    const same = jobs.find(
+      ({ path, sight }) => path === job.path && (path !== null || sight.ending === job.sight.ending),
+    );
+    if (same === undefined) this.#jobs.set(nameOf(attempt), [...jobs, job]);
+    else same.attempts.push(attempt.id);
+  }
+
+  /** Waits for the jobs of the attempt's operation, but only while a retry is safely within the retention. */
+  async untilEnded(attempt: Attempt): Promise<void> {
+    const jobs = this.#jobs.get(nameOf(attempt)) ?? [];
+    const [first] = jobs;
+    if (first === undefined) return;
+    const { retentionMs } = this.#stage.target.contract;
+    const until =
+      first.acceptedAt + Math.min(first.pending.withinMs, retentionMs === "undocumented" ? Infinity : retentionMs / 2);
+    if (first.isAwaited || performance.now() >= until) return;
+    first.isAwaited = true;
+    await follow(this.#stage, jobs, until);
+    await sleep(TIDY_UP_MS, undefined, { signal: this.#stage.signal });
+  }
+
+  /** Follows every job to its end and records it. `stage`: with the signal of the whole run. */
+  async finish(stage: Stage): Promise<void> {
+    const { journal, now, secrets, signal, books } = stage;
+    const jobs = [...this.#jobs.values()].flat();
+    await follow(stage, jobs);
+    for (const { attempt, attempts, path, sight } of jobs) {
+      const job = { path: path && redacted(path, secrets), attempts, ...sight };
+      journal.record({ type: "job", at: now(), scenario: attempt.scenario, job });
+    }
+    // A request whose response was lost, or a duplicate, may have started a job that no response named.
+    const leftMs = this.#busyUntil - performance.now();
+    if (books.exists && leftMs > 0) await sleep(leftMs, undefined, { signal });
+  }
+}
+
+function nameOf({ scenario, operation }: Attempt): string {
+  return `${scenario} ${operation}`;
+}
+
+/**
+ * Null: the response leaves nothing to wait for. A replay with another status may show the current state of its job.
+ */
+export function jobIn(stage: Stage, attempt: Attempt, outcome: Outcome): Followed | null {
+  const { file, contract } = stage.target;
+  const operation = file.operations[attempt.endpoint];
+  if (operation?.pending === undefined || outcome.kind !== "responded") return null;
+  if (!meaningOf(contract, operation, outcome).success) return null;
+  const { pending } = operation;
+  const shown = sightOf(stage, pending, outcome);
+  const isAccepted = outcome.status === pending.status;
+  const isReplay = matchesAny(contract.replay.statuses, outcome);
+  if (!isAccepted && !isReplay && !hasEnded(shown)) return null;
+  const link = linkIn(stage, pending, attempt, outcome);
+  // The link in the response of a finished operation may lead to its result.
+  const path = isAccepted || !hasEnded(shown) ? link.path : null;
+  const sight: JobSight = hasEnded(shown) ? shown : { ...shown, ending: "unknown" };
+  return { ...link, path, sight, attempts: [attempt.id], acceptedAt: performance.now() };
+}
+
+/**
+ * Polls until all jobs have ended, or until no job has ended for its `withinMs`. A worker with a long queue is slow,
+ * not stuck.
+ */
+export async function follow(stage: Stage, jobs: readonly Followed[], until = Infinity): Promise<void> {
+  let open = jobs.filter(({ path, sight }) => path !== null && !hasEnded(sight));
+  let movedAt = performance.now();
+  for (let round = 0; open.length > 0; round += 1) {
+    const from = performance.now();
+    const waitMs = await lookAtAll(stage, open, round);
+    if (open.some(({ sight }) => hasEnded(sight))) movedAt = performance.now();
+    open = open.filter(({ sight, pending }) => !hasEnded(sight) && from < Math.min(until, movedAt + pending.withinMs));
+    const pauseMs = Math.max(waitMs, Math.min(PAUSE_MS_MAX, open.length * PAUSE_MS_EACH));
+    if (open.length > 0)
+      await sleep(Math.max(0, Math.min(pauseMs, until - performance.now())), undefined, { signal: stage.signal });
+  }
+}
+
+/** Resolves to the longest wait that a response asked for. */
+async function lookAtAll(stage: Stage, jobs: readonly Followed[], round: number): Promise<number> {
+  const queue = jobs.values();
+  let longestMs = 0;
+  const lookAtEach = async (): Promise<void> => {
+    for (const job of queue) {
+      const from = performance.now();
+      const { sight, waitMs } = await lookAt(stage, job, job.attempt.replica + round);
+      job.sight = sight;
+      longestMs = Math.max(longestMs, waitMs);
+      // A paused target would cost a timeout for each job.
+      if (performance.now() - from >= stage.timeoutMs) return;
+    }
+  };
+  await settleAll(Array.from({ length: LOOKS_AT_ONCE }, lookAtEach));
+  return longestMs;
+}

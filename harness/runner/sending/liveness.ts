@@ -1,0 +1,78 @@
+/** Tells a target that no longer responds from one that is only slow. */
+import { sendOnce } from "../../burst/send-once.ts";
+import type { Micros, Outcome } from "../../model/target/operation.ts";
+import type { Stage } from "../stage.ts";
+
+/**
+ * After this many attempts in a row without a response, `ready` is checked. A timeout weighs more, because it takes
+ * longer.
+ */
+const SUSPECT_WEIGHT = 60;
+const TIMEOUT_WEIGHT = 20;
+/** The request to `ready` may be queued behind those that timed out, so it gets this many timeouts. */
+const READY_TIMEOUTS = 3;
+/** Unless `ready` fails too, this many further attempts, one after another, must get no response. */
+const CHANCES = 2;
+
+const SILENT = "the target no longer responds: the last attempts in a row got no response";
+
+/** When each environment, keyed by its ground truth, last responded in any scenario. */
+const respondedAt = new WeakMap<Stage["books"], Micros>();
+
+export class Liveness {
+  readonly #stage: Stage;
+  #weight = 0;
+  #chances = CHANCES;
+  #checkedAt: Micros = -Infinity;
+  #lastSentAt: Micros = -Infinity;
+  /** Why the target counts as lost, or null. */
+  loss: string | null = null;
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  noteResponse(): void {
+    this.#weight = 0;
+    this.#chances = CHANCES;
+    this.loss = null;
+    respondedAt.set(this.#stage.books, this.#stage.now());
+  }
+
+  /** For an attempt without a response that no fault explains. */
+  noteSilence(outcome: Outcome, sentAt: Micros): void {
+    const reason = outcome.kind === "indeterminate" ? outcome.reason : null;
+    if (reason === "aborted" || (reason === "timeout" && this.#hasRespondedSince(sentAt))) return;
+    this.#weight += reason === "timeout" ? TIMEOUT_WEIGHT : 1;
+    this.#lastSentAt = Math.max(this.#lastSentAt, sentAt);
+  }
+
+  /** Call it after attempts have ended. Those that were in flight together use up one chance. */
+  async check(): Promise<void> {
+    const { now, target, signal } = this.#stage;
+    if (this.loss !== null || this.#weight < SUSPECT_WEIGHT || this.#lastSentAt < this.#checkedAt) return;
+    const askedAt = now();
+    this.#checkedAt = askedAt;
+    const ready = target.file.start?.ready;
+    const isDown = ready !== undefined && !(await this.#responds(ready));
+    if (signal.aborted || this.#hasRespondedSince(askedAt)) return;
+    if (isDown) this.loss = `${SILENT}, and neither did ${ready}`;
+    else if (this.#chances > 0) this.#chances -= 1;
+    else
+      this.loss = `${SILENT}${ready === undefined ? "" : `, although ${ready} did`}. If it is only slow, set --timeout`;
+  }
+
+  #hasRespondedSince(at: Micros): boolean {
+    return (respondedAt.get(this.#stage.books) ?? -Infinity) > at;
+  }
+
+  async #responds(ready: string): Promise<boolean> {
+    const { running, timeoutMs, signal } = this.#stage;
+    const [method = "GET", path = "/"] = ready.split(" ");
+    const options = { timeoutMs: READY_TIMEOUTS * timeoutMs, signal };
+    const asked = await Promise.allSettled(
+      running.urls.map((url) => sendOnce(url, { method, path, headers: {}, body: "" }, options)),
+    );
+    return asked.some((one) => one.status === "fulfilled" && one.value.kind === "responded");
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Records messages as attempts: one for each time that the broker gives a message to a replica. Such an attempt begins when the
+ * replica gets the message, and ends when the replica has acknowledged it, has rejected it, or is gone.
+ */
+import type { BurstRequest, Completion } from "../../burst/burst.ts";
+import type { OnSeen, SeenDelivery } from "../../environment/broker/published-message.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
+import { isPoison } from "../../model/target/delivery.ts";
+import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
+import { redactedOutcome } from "../../model/target/secrets.ts";
+import type { Stage } from "../stage.ts";
+import type { BuiltAttempt } from "./attempt-builder.ts";
+import { brokerOf } from "./send-attempt.ts";
+
+/**
+ * A message that fails at once can come back a thousand times in a second. After this many deliveries, only its end is
+ * recorded.
+ */
+const RECORDED_MAX = 20;
+
+/** An attempt as it ended, and the replica that it reached. */
+export interface Landed extends Completion {
+  readonly replica: number;
+}
+
+export class MessageRecord {
+  readonly #stage: Stage;
+  readonly #built: BuiltAttempt;
+  readonly #nextId: () => string;
+  /** When the message was delivered first, and where to. */
+  #first: { readonly at: Micros; readonly replica: number } | null = null;
+  #deliveries = 0;
+
+  /** `nextId` names the deliveries after the first one. */
+  constructor(stage: Stage, built: BuiltAttempt, nextId: () => string) {
+    this.#stage = stage;
+    this.#built = built;
+    this.#nextId = nextId;
+  }
+
+  /** How the message is sent. */
+  get way(): Pick<BurstRequest, "open"> {
+    const broker = brokerOf(this.#stage.running);
+    // While a message is passed on to its replica, later ones overtake it. One that always fails must come first.
+    const replica = isPoison(this.#built) ? null : this.#built.attempt.replica;
+    return { open: (options) => broker.exchange(this.#built.request, replica, options, this.#onSeen) };
+  }
+
+  readonly #onSeen: OnSeen = (delivery) => {
+    const { running, target } = this.#stage;
+    const attempt = this.#attemptOf(delivery);
+    this.#deliveries += 1;
+    const isRecorded = this.#deliveries <= RECORDED_MAX;
+    const over = running.statements?.expect(attempt, conditionAtStore(target, attempt));
+    const at = this.#stage.now();
+    if (isRecorded) this.#begin(attempt, at);
+    this.#first ??= { at, replica: delivery.replica };
+    return (outcome) => {
+      over?.();
+      if (!isRecorded && !isFinal(target.contract, outcome)) return;
+      if (!isRecorded) this.#begin(attempt, at);
+      this.#end(attempt, outcome);
+    };
+  };
+
+  /** The message has its outcome. One that no replica got is recorded now. */
+  settle(completion: Completion): Landed {
+    const { attempt } = this.#built;
+    if (this.#first !== null) {
+      return { ...completion, releasedAt: this.#first.at, replica: this.#first.replica };
+    }
+    this.#deliveries += 1;
+    this.#begin(attempt, this.#stage.now());
+    this.#end(attempt, completion.outcome);
+    return { ...completion, replica: attempt.replica };
+  }
+
+  #attemptOf({ replica, isRedelivered }: SeenDelivery): Attempt {
+    const { attempt } = this.#built;
+    const { request } = attempt;
+    return {
+      ...attempt,
+      id: this.#deliveries === 0 ? attempt.id : this.#nextId(),
+      replica,
+      request: isRedelivered ? { ...request, headers: { ...request.headers, redelivered: "true" } } : request,
+    };
+  }
+
+  #begin(attempt: Attempt, at: Micros): void {
+    this.#stage.journal.record({ type: "invoked", at, attempt });
+  }
+
+  #end({ id }: Attempt, outcome: Outcome): void {
+    const { journal, now, secrets, target } = this.#stage;
+    const recorded = redactedOutcome(outcome, secrets, target.file.redact);
+    journal.record({ type: "completed", at: now(), attemptId: id, outcome: recorded });
+  }
+}
+
+/**
+ * The condition that the store proxy must create through the attempt's statements, because the target is not asked to
+ * create it.
+ */
+export function conditionAtStore(
+  { file }: Stage["target"],
+  { condition, endpoint }: Pick<Attempt, "condition" | "endpoint">,
+): Attempt["condition"] {
+  return condition !== null && file.operations[endpoint]?.[condition] !== undefined ? null : condition;
+}

@@ -1,0 +1,117 @@
+/** Makes what each operation acts on, such as the payment that it captures. One instance serves one environment. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { settleAll } from "../../core/settle-all.ts";
+import type { Owners } from "../../environment/dependencies/owners.ts";
+import type { Values } from "../../model/target/payload-format.ts";
+import type { Setup } from "../../model/target/setup.ts";
+import type { Target } from "../../model/target/target.ts";
+import { TemporaryFailure } from "./caller-request.ts";
+import type { SetupCall } from "./setup-steps.ts";
+
+/** Setups of one call that run at the same time. They must not be a load test of their own. */
+const PARALLEL = 2;
+/** After a fault, a service may need this long to replace its connections. */
+const RECOVERS_WITHIN_MS = 20_000;
+const BETWEEN_TRIES_MS = 100;
+
+export interface WantedSetup {
+  /** The marker of the operation. */
+  readonly reference: string;
+  readonly endpoint: string;
+  readonly caller: string;
+}
+
+export interface FinishedSetup extends WantedSetup {
+  readonly values: Values;
+}
+
+interface Options {
+  readonly target: Target;
+  readonly setUp: (caller: string, steps: Setup, how: SetupCall, given: Values) => Promise<Values>;
+  readonly urls: readonly (URL | undefined)[];
+  readonly signal: AbortSignal;
+  /** The calls of a setup to dependencies are not effects of its operation. */
+  readonly owners?: Owners | undefined;
+}
+
+type Listener = (finished: readonly FinishedSetup[]) => void | Promise<void>;
+
+export class OperationSetups {
+  readonly #options: Options;
+  readonly #batches = new Map<string, Promise<void>>();
+  readonly #finished = new Map<string, FinishedSetup>();
+  readonly #listeners: Listener[] = [];
+  #totalMs = 0;
+  #turn = 0;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** How long one setup took on average. 0: there was none. */
+  get meanMs(): number {
+    return this.#totalMs / Math.max(1, this.#finished.size);
+  }
+
+  get finished(): Iterable<FinishedSetup> {
+    return this.#finished.values();
+  }
+
+  /** Undefined: the operation with this marker was not set up. */
+  valuesOf(reference: string): Values | undefined {
+    return this.#finished.get(reference)?.values;
+  }
+
+  /** The listener runs after setups have ended. Their operations wait for it. */
+  onFinished(listener: Listener): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Runs the setups that have not run yet. Throws a `Failure` that says which request failed and what it got. */
+  async prepare(wanted: readonly WantedSetup[]): Promise<void> {
+    const missing = new Map(
+      wanted.filter((one) => !this.#batches.has(one.reference)).map((one) => [one.reference, one]),
+    );
+    if (missing.size > 0) {
+      const batch = this.#runAll([...missing.values()]);
+      for (const reference of missing.keys()) this.#batches.set(reference, batch);
+    }
+    await Promise.all(wanted.map(({ reference }) => this.#batches.get(reference)));
+  }
+
+  /** A step that failed may have taken effect, such as a deposit. So each try starts at the first step. */
+  async run({ reference, endpoint, caller }: WantedSetup, steps: Setup): Promise<Values> {
+    const { setUp, urls, signal, owners } = this.#options;
+    const end = performance.now() + RECOVERS_WITHIN_MS;
+    for (let tries = 1; ; tries += 1) {
+      this.#turn += 1;
+      const how = { place: `operations.${endpoint}.setup`, url: urls[this.#turn % urls.length], tries: 1 };
+      const land = owners?.setup(reference, endpoint, this.#turn % urls.length);
+      try {
+        const values = await setUp(caller, steps, how, { operation: reference });
+        land?.({ kind: "final", text: Object.values(values).join(" ") });
+        return values;
+      } catch (error) {
+        land?.({ kind: "wait", text: "" });
+        if (!(error instanceof TemporaryFailure) || (tries > urls.length && performance.now() > end)) throw error;
+      }
+      await sleep(BETWEEN_TRIES_MS, undefined, { signal });
+    }
+  }
+
+  async #runAll(queue: WantedSetup[]): Promise<void> {
+    const finished: FinishedSetup[] = [];
+    const work = async (): Promise<void> => {
+      for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+        const from = performance.now();
+        const values = await this.run(next, this.#options.target.file.operations[next.endpoint]?.setup ?? {});
+        this.#totalMs += performance.now() - from;
+        this.#finished.set(next.reference, { ...next, values });
+        finished.push({ ...next, values });
+      }
+    };
+    await settleAll(Array.from({ length: PARALLEL }, work));
+    for (const listener of this.#listeners) await listener(finished);
+  }
+}

@@ -1,0 +1,36 @@
+/** The values that distinguish the statements and rows of one request from all others. */
+import { distinctNamesOf, type Sender } from "../../environment/request-names.ts";
+import type { OwnWrites } from "../../model/run/controls.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import type { Stage } from "../stage.ts";
+import type { AttemptBuilder } from "./attempt-builder.ts";
+import { attemptsIn } from "./planned-attempts.ts";
+
+/** Adds the values from the operation's `setup`, without constants that another operation has too. */
+export function withIds({ setups }: Stage, { key, reference, endpoint }: Sender): Sender {
+  const own = Object.entries(setups.valuesOf(reference) ?? {});
+  const other =
+    own.length === 0
+      ? undefined
+      : [...setups.finished].findLast((one) => one.endpoint === endpoint && one.reference !== reference);
+  const ids = own.filter(([name, value]) => value !== other?.values[name]).map(([, value]) => String(value));
+  return { key, reference, endpoint, ids };
+}
+
+/** Undefined: the fault is not for one plain operation, or the writes of that operation are not known. */
+export function ownWritesOf(
+  stage: Stage,
+  builder: AttemptBuilder,
+  { fault, steps }: Extract<Step, { do: "during" }>,
+): OwnWrites | undefined {
+  const plans = attemptsIn(steps).filter(({ operation }) => operation === (fault.at?.operation ?? operation));
+  const [plan] = plans;
+  if (plan === undefined) return undefined;
+  const tables = stage.running.statements?.habits.get(plan.endpoint)?.tables;
+  const isPlain = plans.every(
+    (one) => one.operation === plan.operation && one.key === undefined && one.reference === undefined,
+  );
+  if (!tables || !isPlain) return undefined;
+  const { uuid: key, reference } = builder.namesOf(plan.operation);
+  return { ...tables, names: distinctNamesOf(withIds(stage, { key, reference, endpoint: plan.endpoint })) };
+}

@@ -1,0 +1,130 @@
+/**
+ * A client that repeats its request until it has a final response. How long it retries depends on the lease. With a
+ * documented lease, it retries until every lease must have expired. Without one, it is unknown when the key resolves.
+ * Then the scenario continues after a short wait, and the client keeps retrying in the background.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { stretchedMs } from "../../model/run/load.ts";
+import { isFinal, resolvesWithinMs, retryAfterMs, wasItsOwnTurn } from "../../model/run/retry-policy.ts";
+import { OWN_TURNS_MAX, PATIENCE_MS, RETRY_MS } from "../../model/run/tolerances.ts";
+import type { Contract } from "../../model/target/contract.ts";
+import type { Micros, Outcome } from "../../model/target/operation.ts";
+
+export interface Tried {
+  readonly outcome: Outcome;
+  readonly completedAt: Micros;
+  /** Its token was refused and the login gave no better one, as during an outage. The client retries. */
+  readonly lacksToken?: boolean;
+}
+
+export interface RetryingClient {
+  readonly contract: Contract;
+  /** How long the handler takes when it is slow, or null. */
+  readonly slowMs: number | null;
+  /** `patienceMs` of the target file. */
+  readonly patienceMs: number | undefined;
+  /** The client gives up after this time, even if a lease may still run. */
+  readonly limitMs?: number;
+  /** The shortest wait before the next attempt. */
+  readonly pauseMs?: () => number;
+  readonly now: () => Micros;
+  readonly signal: AbortSignal;
+  /** Sends the request once more. Null: it was not sent. */
+  readonly send: () => Promise<Tried | null>;
+}
+
+/** Resolves when the client has a final response or gives up. */
+export async function askUntilFinal(client: RetryingClient): Promise<void> {
+  const { contract, slowMs, now, signal, send } = client;
+  const retryMs =
+    contract.leaseMs === "undocumented"
+      ? (client.patienceMs ?? PATIENCE_MS)
+      : resolvesWithinMs(contract.leaseMs, slowMs);
+  // The judge counts from the first response, so the last attempt must begin after the whole time.
+  const retryMicros = (Math.min(retryMs, client.limitMs ?? Infinity) + RETRY_MS) * 1000;
+  let giveUpAt = Infinity;
+  let ownTurns = 0;
+  while (!signal.aborted) {
+    const invokedAt = now();
+    const isLast = invokedAt > giveUpAt;
+    const tried = await send();
+    if (tried === null || signal.aborted || (isFinal(contract, tried.outcome) && !tried.lacksToken)) return;
+    if (giveUpAt === Infinity) giveUpAt = now() + retryMicros;
+    if (wasItsOwnTurn(contract, { ...tried, invokedAt }) && ownTurns < OWN_TURNS_MAX) {
+      ownTurns += 1;
+      giveUpAt = Infinity;
+    } else if (isLast) return;
+    const pauseMs = Math.min(client.pauseMs?.() ?? 0, (giveUpAt - now()) / 1000 + RETRY_MS);
+    await sleep(Math.max(retryAfterMs(tried.outcome), pauseMs), undefined, { signal }).catch(() => undefined);
+  }
+}
+
+/** How long a scenario waits for a key whose lease is long or not documented. */
+const SCENARIO_WAITS_MS = 3_000;
+/** After a longer `Retry-After`, the scenario gives the first retry this much time. */
+const FIRST_RETRY_MS = 300;
+/** How long a client retries at most, unless the target file gives `patienceMs`. */
+const LIMIT_MS = { usual: 120_000, quick: 6_000 };
+/** In the background a client pauses for this share of its time so far, so that it hardly affects later scenarios. */
+const PAUSE_SHARE = 1 / 3;
+
+/** Clients that keep retrying while other scenarios run. Each has a fixed time, however long the rest of the run takes. */
+export class BackgroundClients {
+  /** By operation. */
+  readonly #asking = new Map<string, Promise<void>>();
+  readonly #stop = new AbortController();
+  #limitMs = LIMIT_MS.usual;
+  #firstResponseMs = SCENARIO_WAITS_MS;
+
+  /** Gives later clients the time that suits the run and its target. */
+  fit(isQuick: boolean, timeoutMs: number): void {
+    if (isQuick) this.#limitMs = stretchedMs(LIMIT_MS.quick, timeoutMs);
+    this.#firstResponseMs = stretchedMs(SCENARIO_WAITS_MS, timeoutMs);
+  }
+
+  /** Waits for the client for a moment. If it has no final response by then, it continues in the background. */
+  async waitFor(operation: string, client: RetryingClient): Promise<void> {
+    if (this.#asking.has(operation)) return;
+    const signal = AbortSignal.any([client.signal, this.#stop.signal]);
+    const from = client.now();
+    const elapsedMs = (): number => (client.now() - from) / 1000;
+    let firstRetryMs: number | undefined;
+    const asking = askUntilFinal({
+      ...client,
+      signal,
+      limitMs: Math.max(this.#limitMs, client.patienceMs ?? 0),
+      pauseMs: () => (elapsedMs() < SCENARIO_WAITS_MS ? 0 : elapsedMs() * PAUSE_SHARE),
+      send: async () => {
+        const tried = await client.send();
+        if (tried !== null) firstRetryMs ??= elapsedMs() + retryAfterMs(tried.outcome) + FIRST_RETRY_MS;
+        return tried;
+      },
+    });
+    if (await endsWithin(asking, SCENARIO_WAITS_MS)) return;
+    while (firstRetryMs === undefined && elapsedMs() < this.#firstResponseMs) {
+      if (await endsWithin(asking, RETRY_MS)) return;
+    }
+    if (await endsWithin(asking, (firstRetryMs ?? 0) - elapsedMs())) return;
+    const work = Promise.all([this.#asking.get(operation), asking]).then(() => {
+      if (this.#asking.get(operation) === work) this.#asking.delete(operation);
+    });
+    // `end` throws its error. Until then the error must not end the process.
+    work.catch(() => undefined);
+    this.#asking.set(operation, work);
+  }
+
+  get count(): number {
+    return this.#asking.size;
+  }
+
+  /** Waits until all of them are done, or stops them at once. */
+  async end(isAtOnce: boolean): Promise<void> {
+    if (isAtOnce) this.#stop.abort();
+    await Promise.all(this.#asking.values());
+  }
+}
+
+function endsWithin(work: Promise<void>, ms: number): Promise<boolean> {
+  return Promise.race([work.then(() => true), sleep(Math.max(0, ms), false, { ref: false })]);
+}

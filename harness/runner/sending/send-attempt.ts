@@ -1,0 +1,43 @@
+/** Sends one attempt that belongs to no scenario: as a request to its replica, or as a message through the broker. */
+
+import { outcomeOf } from "../../burst/send-once.ts";
+import { Failure } from "../../core/fail.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+import type { Stage } from "../stage.ts";
+import type { BuiltAttempt } from "./attempt-builder.ts";
+import { expectCalls } from "./call-owners.ts";
+
+type Sender = Pick<Stage, "running" | "target" | "signal" | "timeoutMs" | "sessions">;
+
+export async function sendAttempt(sender: Sender, built: BuiltAttempt): Promise<Outcome> {
+  const land = expectCalls(sender, built);
+  const outcome = await send(sender, built);
+  land?.(outcome);
+  return outcome;
+}
+
+function send(
+  { running, signal, timeoutMs, sessions }: Sender,
+  { attempt, request, isMessage }: BuiltAttempt,
+): Promise<Outcome> {
+  if (isMessage) {
+    const options = { gate: "none", timeoutMs } as const;
+    return outcomeOf(
+      brokerOf(running).exchange(request, attempt.replica, options, () => () => undefined),
+      signal,
+    );
+  }
+  const url = running.urls[attempt.replica];
+  if (url === undefined) throw new Failure("usage", "the target has no URL");
+  return sessions.send(attempt.caller, url, request, { timeoutMs, signal });
+}
+
+/** Where the attempt is sent, for error messages. */
+export function placeOf({ running }: Sender, { attempt, request, isMessage }: BuiltAttempt): string {
+  return isMessage ? `the queue ${request.path}` : (running.urls[attempt.replica]?.origin ?? "");
+}
+
+export function brokerOf({ broker }: Stage["running"]): NonNullable<Stage["running"]["broker"]> {
+  if (broker === null) throw new Failure("usage", "the target takes messages from a queue, and has no ${amqp}");
+  return broker;
+}

@@ -1,0 +1,163 @@
+/** Sends the attempts of a scenario, records how they end, and notices when the target is gone. */
+
+import { Failure } from "../../core/fail.ts";
+import type { Barrier } from "../../model/run/event.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
+import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
+import { redactedOutcome } from "../../model/target/secrets.ts";
+import type { PlacedFaults } from "../faults/placed-faults.ts";
+import type { Stage } from "../stage.ts";
+import type { BuiltAttempt } from "./attempt-builder.ts";
+import { expectCalls } from "./call-owners.ts";
+import { refusesToken } from "./caller-sessions.ts";
+import { jobsOf } from "./jobs.ts";
+import { Liveness } from "./liveness.ts";
+import { conditionAtStore, type Landed, MessageRecord } from "./message-record.ts";
+import { renewingBurst, withNewTokens } from "./renewing-burst.ts";
+import { withIds } from "./request-identity.ts";
+import type { Tried } from "./retrying-client.ts";
+import { Slots } from "./slots.ts";
+
+export class Sender {
+  readonly #stage: Stage;
+  readonly #placedFaults: PlacedFaults;
+  /** Names further deliveries of a message. */
+  readonly #nextId: () => string;
+  /** How attempts ended that went through the client's link, in order. */
+  readonly throughLink: Outcome[] = [];
+  /** Operations that have their final response. */
+  readonly responded = new Set<string>();
+  /** When each operation was attempted first. */
+  readonly begunAt = new Map<string, Micros>();
+  /** The endpoints that were used, each with one of its callers. */
+  readonly callers = new Map<string, string>();
+  readonly #liveness: Liveness;
+  readonly #slots: Slots | null;
+
+  constructor(stage: Stage, placedFaults: PlacedFaults, nextId: () => string) {
+    this.#stage = stage;
+    this.#placedFaults = placedFaults;
+    this.#nextId = nextId;
+    this.#liveness = new Liveness(stage);
+    const limit = stage.load?.inFlightMax;
+    this.#slots = limit === undefined ? null : new Slots(limit);
+  }
+
+  /** Sends attempts together and records how each of them ended, as it ends. */
+  async send(planned: readonly BuiltAttempt[], barrier: Barrier): Promise<readonly (Landed & Tried)[]> {
+    // A fault may hold earlier requests until these have ended, so they cannot wait for a slot.
+    const slots = this.#placedFaults.areAtWork ? null : this.#slots;
+    const send = () => this.#sendNow(planned, barrier);
+    const landed = await (slots === null ? send() : slots.use(planned.length, send));
+    await this.#liveness.check();
+    return landed;
+  }
+
+  async #sendNow(planned: readonly BuiltAttempt[], gate: Barrier): Promise<readonly (Landed & Tried)[]> {
+    const waits = planned.some(({ token, isAfterJob }) => token === "new" || isAfterJob);
+    const built = waits ? await this.#whenReady(planned) : planned;
+    const { journal, running, secrets, now, timeoutMs, signal, target, sessions } = this.#stage;
+    const from = now();
+    const messages = built.map((one) =>
+      one.isMessage ? new MessageRecord(this.#stage, one, () => this.#nextId()) : null,
+    );
+    for (const [index, { attempt }] of built.entries()) {
+      if (messages[index] === null) journal.record({ type: "invoked", at: now(), attempt });
+      this.callers.set(attempt.endpoint, attempt.caller);
+      if (!this.begunAt.has(attempt.operation)) this.begunAt.set(attempt.operation, from);
+    }
+    const over = built.map(({ attempt, isMessage }) => {
+      const condition = conditionAtStore(target, attempt);
+      const end = isMessage ? undefined : running.statements?.expect(withIds(this.#stage, attempt), condition);
+      if (end === undefined || condition !== "fails") return end;
+      const endInjecting = this.#placedFaults.injectRequest();
+      return () => {
+        end();
+        endInjecting();
+      };
+    });
+    const landings = built.map((one) => expectCalls(this.#stage, one));
+    const completions = await renewingBurst(
+      sessions,
+      built.map(({ attempt, request, abortAfterMs, waitsUntilFired, isThroughLink, token }, index) => ({
+        login: token === null ? null : attempt.caller,
+        replica: attempt.replica,
+        request,
+        abortAfterMs,
+        ...messages[index]?.way,
+        ...(waitsUntilFired ? { abortSince: this.#placedFaults.untilFired(attempt.operation) } : {}),
+        ...(isThroughLink ? { url: linkUrl(running, attempt.replica) } : {}),
+      })),
+      { gate, timeoutMs, urls: running.urls, http2Urls: running.http2Urls, now, signal },
+      (index, { completedAt, outcome }, renewals) => {
+        over[index]?.();
+        landings[index]?.(outcome);
+        const attempt = built[index]?.attempt;
+        if (!messages[index]) {
+          journal.record({
+            type: "completed",
+            at: completedAt,
+            attemptId: attempt?.id ?? "",
+            outcome: redactedOutcome(outcome, secrets, target.file.redact),
+            ...(renewals > 0 && { renewals }),
+          });
+        }
+        if (attempt !== undefined) this.#note(attempt, outcome, lacksToken(built[index], outcome));
+        if (built[index]?.isThroughLink) this.throughLink.push(outcome);
+        if (outcome.kind === "responded") this.#liveness.noteResponse();
+        else if (!this.#placedFaults.mayExplain(from)) this.#liveness.noteSilence(outcome, from);
+      },
+    );
+    return completions.map(
+      (completion, index) =>
+        messages[index]?.settle(completion) ?? {
+          ...completion,
+          replica: built[index]?.attempt.replica ?? 0,
+          lacksToken: lacksToken(built[index], completion.outcome),
+        },
+    );
+  }
+
+  /** Throws if a process of the target or of the environment has ended. */
+  checkProcesses(): void {
+    const environmentEnded = this.#stage.running.environmentEnded();
+    if (environmentEnded !== null) throw new Failure("unavailable", environmentEnded);
+    const ended = this.#stage.running.ended();
+    if (ended !== null) throw new Failure("target-lost", ended);
+  }
+
+  /** Also throws if the target no longer responds. */
+  checkTarget(): void {
+    this.checkProcesses();
+    if (this.#liveness.loss !== null) throw new Failure("target-lost", this.#liveness.loss);
+  }
+
+  async #whenReady(built: readonly BuiltAttempt[]): Promise<readonly BuiltAttempt[]> {
+    for (const { attempt, isAfterJob } of built) if (isAfterJob) await jobsOf(this.#stage).untilEnded(attempt);
+    return withNewTokens(this.#stage.sessions, built);
+  }
+
+  #note(attempt: Attempt, outcome: Outcome, isWithoutToken: boolean): void {
+    const { target, books } = this.#stage;
+    if (isFinal(target.contract, outcome) && !isWithoutToken) this.responded.add(attempt.operation);
+    if (isAcknowledged(target, attempt, outcome)) books.expect(attempt.reference);
+    jobsOf(this.#stage).note(attempt, outcome);
+  }
+}
+
+function lacksToken(built: BuiltAttempt | undefined, outcome: Outcome): boolean {
+  return Boolean(built?.token) && refusesToken(outcome);
+}
+
+/** A changed payload may have another marker, by which the ground truth identifies the effect. */
+export function isAcknowledged({ file }: Stage["target"], { endpoint, payload }: Attempt, outcome: Outcome): boolean {
+  const success = file.operations[endpoint]?.success ?? [];
+  return outcome.kind === "responded" && success.includes(outcome.status) && payload.kind !== "changed";
+}
+
+function linkUrl({ clientLinks }: Stage["running"], replica: number): URL {
+  const url = clientLinks[replica];
+  if (url === undefined)
+    throw new Error(`the plan goes through the link to replica ${replica}, but that replica has no link`);
+  return url;
+}

@@ -1,0 +1,105 @@
+/**
+ * Ties rows of `effects` and `totals` to operations by the values of their `setup`, and removes what the setup itself
+ * wrote. The judge then sees only markers, and only what the operations did.
+ */
+import { grouped } from "../../core/grouped.ts";
+import type { Effect } from "../../model/run/event.ts";
+import type { FinishedSetup } from "./operation-setups.ts";
+
+export const ROW_SOURCES = ["effects", "totals"] as const;
+export type RowSource = (typeof ROW_SOURCES)[number];
+
+/** How one source shows the operations of one endpoint. */
+export interface RowRule {
+  /** The step whose value is in the column `operation`. Null: the column has the marker. */
+  readonly step: string | null;
+  /** What a setup alone left there. */
+  readonly before: readonly Effect[];
+}
+
+/** By endpoint. */
+export type RowRules = ReadonlyMap<string, Readonly<Record<RowSource, RowRule>>>;
+
+export class SetupRows {
+  readonly #setups: { readonly finished: Iterable<FinishedSetup> };
+  /** By marker: the rows of an operation before its first attempt. */
+  readonly #before = { effects: new Map<string, readonly Effect[]>(), totals: new Map<string, readonly Effect[]>() };
+  /** Without a rule, any value that only one operation has identifies it. */
+  rules: RowRules = new Map();
+
+  constructor(setups: { readonly finished: Iterable<FinishedSetup> }) {
+    this.#setups = setups;
+  }
+
+  /** `rows` were read after these setups, and before their operations. */
+  noteBefore(source: RowSource, rows: readonly Effect[], setups: readonly FinishedSetup[]): void {
+    const byValue = grouped(rows, ({ operation }) => operation);
+    for (const setup of setups) {
+      const own = [setup.reference, ...this.#valuesOf(source, setup)].flatMap((value) => byValue.get(value) ?? []);
+      this.#before[source].set(setup.reference, own);
+    }
+  }
+
+  /** Throws if a row could belong to several operations. */
+  ofOperations(source: RowSource, rows: readonly Effect[]): readonly Effect[] {
+    const owners = new Map<string, Set<FinishedSetup>>();
+    for (const setup of this.#setups.finished) {
+      for (const value of [setup.reference, ...this.#valuesOf(source, setup)]) {
+        owners.set(value, (owners.get(value) ?? new Set<FinishedSetup>()).add(setup));
+      }
+    }
+    if (owners.size === 0) return rows;
+    const byOwner = grouped(rows, ({ operation }) => onlyOwner(source, operation, owners.get(operation)));
+    return [...byOwner].flatMap(([setup, own]) => {
+      if (setup === undefined) return own;
+      const before = this.#beforeOf(source, setup);
+      const added = source === "effects" ? withoutRows(own, before) : own.map((row) => minus(row, before[0]));
+      return added.map(({ columns }) => ({ operation: setup.reference, columns }));
+    });
+  }
+
+  #valuesOf(source: RowSource, { endpoint, values, reference }: FinishedSetup): readonly string[] {
+    const rule = this.rules.get(endpoint)?.[source];
+    return Object.entries(values).flatMap(([step, value]) =>
+      (rule === undefined || rule.step === step) && value !== reference ? String(value) : [],
+    );
+  }
+
+  /** A setup may write its rows after its response. Then the rows of the first setup are used instead. */
+  #beforeOf(source: RowSource, { endpoint, reference }: FinishedSetup): readonly Effect[] {
+    const own = this.#before[source].get(reference) ?? [];
+    const usual = this.rules.get(endpoint)?.[source].before ?? [];
+    return own.length >= usual.length ? own : usual;
+  }
+}
+
+function onlyOwner(source: RowSource, value: string, owners: Iterable<FinishedSetup> = []): FinishedSetup | undefined {
+  const [owner, other] = owners;
+  if (other === undefined) return owner;
+  throw new Error(
+    `${source}: found the \`operation\` ${value}, which \`setup\` returned for two operations (${owner?.endpoint} and ${other.endpoint}), expected a value that only one has: send \${operation} in \`setup\`, and return it in that column`,
+  );
+}
+
+/** The operation may have changed a row of its setup, such as a status. So the most similar row is removed. */
+function withoutRows(rows: readonly Effect[], before: readonly Effect[]): readonly Effect[] {
+  const left = [...rows];
+  for (const { columns } of before) {
+    const scores = left.map((row) => Object.keys(columns).filter((name) => row.columns[name] === columns[name]).length);
+    left.splice(scores.indexOf(Math.max(...scores)), 1);
+  }
+  return left;
+}
+
+/** A double has 15 reliable digits. Rounding removes the noise of the subtraction. */
+const DIGITS = 12;
+
+function minus(total: Effect, before: Effect | undefined): Effect {
+  if (before === undefined) return total;
+  const columns = Object.entries(total.columns).map(([name, value]) => {
+    const difference = Number(value) - Number(before.columns[name]);
+    if (Number.isFinite(difference)) return [name, String(Number(difference.toPrecision(DIGITS)))];
+    return [name, value === before.columns[name] ? "" : value];
+  });
+  return { ...total, columns: Object.fromEntries(columns) };
+}
