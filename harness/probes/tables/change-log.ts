@@ -41,6 +41,9 @@ export interface TableShape {
   readonly references: Readonly<Record<string, string>>;
 }
 
+/** With the prefix of a logical message, the name of its table. No catalogue has that table. */
+export const MESSAGE_TABLE = "message:";
+
 /** Distinguishes a row from the other rows of its database. A row without a primary key is known by all its values. */
 export function identityOf({ name, primaryKey }: TableShape, values: Values): string {
   return idIn(name, (primaryKey.length > 0 ? primaryKey.map((one) => values[one]) : Object.values(values)).join("\0"));

@@ -5,7 +5,7 @@ import type { Backends } from "../../environment/backend.ts";
 import { isListed, type TableRules } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import type { TargetFile } from "../../model/target/target.ts";
-import type { ChangeLog } from "../../probes/tables/change-log.ts";
+import { type ChangeLog, MESSAGE_TABLE } from "../../probes/tables/change-log.ts";
 import { OperationNames } from "../../probes/tables/operation-names.ts";
 import { TableProbe } from "../../probes/tables/table-probe.ts";
 import { readStatement } from "../../store-proxy/statement.ts";
@@ -112,6 +112,7 @@ function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {
 function checkCounted({ name: target, tables }: TargetFile, logs: readonly ChangeLog[]): void {
   const shapes = logs.flatMap((log) => log.tables());
   const exists = (name: string): boolean =>
+    name.startsWith(MESSAGE_TABLE) ||
     shapes.some(({ name: table, columns }) =>
       Object.keys(columns).some((column) => isListed([name], { table, column })),
     );

@@ -1,7 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { changesIn, expectBounds } from "../../dev/testing/change-logs.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { openChangeLog } from "./change-log.ts";
@@ -31,14 +32,6 @@ async function opened(isOwn: boolean): Promise<ChangeLog> {
   const log = await openChangeLog(server.url, { signal, isOwnDatabase: isOwn, isOwnServer: isOwn });
   if (typeof log === "string") throw new Error(log);
   return log;
-}
-
-async function changesIn(log: ChangeLog): Promise<readonly unknown[]> {
-  const found: unknown[] = [];
-  for await (const commits of log.read()) {
-    for (const { changes } of commits) found.push(...changes.map((one) => [one.table.name, one.before, one.after]));
-  }
-  return found;
 }
 
 test("on a user's server the log survives the end of all sessions, and leaves no slot and no setting", async () => {
@@ -75,6 +68,37 @@ test("a partition has the name of its table, and an unlogged table is named as o
   await run("create table parts_1 partition of parts for values from (0) to (9); insert into parts values (1)");
   expect(await changesIn(log)).toEqual([["parts", null, { id: "1" }]]);
   expect(log.omitted).toEqual(["unlogged tables have no change stream: scratch"]);
+});
+
+test("money is a decimal, and an array is JSON", async () => {
+  await run(`create domain price as money;
+    create table wallets (cash price, debts money[], wei numeric[], tags text[])`);
+  await using log = await opened(true);
+  await run(String.raw`insert into wallets values (-1234567.5, array[0.05, 1000]::money[],
+    '[0:1][1:1]={{123456789012345678901},{NaN}}', array['a,"b\', null, 'NULL', '7'])`);
+  const [debts, wei, tags] = ["[0.05,1000.00]", '[[123456789012345678901],["NaN"]]', ['a,"b\\', null, "NULL", "7"]];
+  expect(await changesIn(log)).toEqual([
+    ["wallets", null, { cash: "-1234567.50", debts, wei, tags: JSON.stringify(tags) }],
+  ]);
+});
+
+test("a logical message is an insert, and only one outside the transaction survives a rollback", async () => {
+  await using log = await opened(true);
+  await run("select pg_logical_emit_message(true, 'outbox', 'one')");
+  await run(`begin; select pg_logical_emit_message(true, 'outbox', 'two');
+    select pg_logical_emit_message(false, 'audit', 'three'); rollback`);
+  expect(await changesIn(log)).toEqual([
+    ["message:outbox", null, { prefix: "outbox", content: "one" }],
+    ["message:audit", null, { prefix: "audit", content: "three" }],
+  ]);
+});
+
+test("the times of a commit are by our clock, although the server's clock is an hour behind", async () => {
+  await run("create table ticks (n int)");
+  const now = Date.now;
+  using _ = vi.spyOn(Date, "now").mockImplementation(() => now() + 3_600_000);
+  await using log = await opened(true);
+  await expectBounds(log, () => run("insert into ticks values (1)"));
 });
 
 test("a user without the right to replicate is told why there is no log", async () => {

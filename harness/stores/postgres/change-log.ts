@@ -6,8 +6,10 @@
 import { randomBytes } from "node:crypto";
 import { messageOf } from "../../core/fail.ts";
 import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
+import { ServerClock } from "../server-clock.ts";
 import type { ChangeLogOptions } from "../store.ts";
 import { decodedChange } from "./decoded-change.ts";
+import { isLoneMessage, LogicalMessages } from "./logical-messages.ts";
 import { RowMemory } from "./row-memory.ts";
 import { DatabaseError, PostgresSession, statementLimit } from "./session.ts";
 import { type StoredTable, storedTables } from "./table-shapes.ts";
@@ -19,10 +21,13 @@ const LOCK_MS = 200;
 const READ_MS = 60_000;
 const BATCH_LINES = 20_000;
 
-const POSITION = "select (pg_current_wal_insert_lsn() - '0/0')::text as at";
+const POSITION = "pg_current_wal_insert_lsn() - '0/0'";
+const IS_FLUSHED = "pg_current_wal_flush_lsn() >= pg_current_wal_insert_lsn()";
+const CLOCK_MS = "extract(epoch from clock_timestamp()) * 1000";
+/** With empty transactions: older servers take one that only emits a message for empty. */
 const CHANGES = `
   select (lsn - '0/0')::text as position, data
-  from pg_logical_slot_get_changes($1, null, ${BATCH_LINES}, 'skip-empty-xacts', '1', 'include-timestamp', '1')`;
+  from pg_logical_slot_get_changes($1, null, ${BATCH_LINES}, 'include-timestamp', '1')`;
 
 /** A text says why the server has no log for this user. */
 export async function openChangeLog(url: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
@@ -42,6 +47,10 @@ class SlotLog implements ChangeLog {
   readonly #options: ChangeLogOptions;
   readonly #slot = `idemproof_${randomBytes(8).toString("hex")}`;
   readonly #memory = new RowMemory();
+  readonly #messages = new LogicalMessages();
+  readonly #clock = new ServerClock(async () => Number(await this.#value(CLOCK_MS)));
+  /** What the log has not shown yet was written after this time. */
+  #lastMs = Date.now();
   #session: Promise<PostgresSession> | null = null;
   #turn: Promise<unknown> = Promise.resolve();
   #tables: ReadonlyMap<string, StoredTable> = new Map();
@@ -64,6 +73,7 @@ class SlotLog implements ChangeLog {
     const { isOwnServer, isOwnDatabase } = this.#options;
     const session = await this.#connected();
     if (!isOwnServer) await checkDirect(session);
+    await this.#clock.compare();
     await session.query(
       `${statementLimit(SLOT_MS)}; select pg_create_logical_replication_slot('${this.#slot}', 'test_decoding', ${!isOwnServer})`,
     );
@@ -72,37 +82,36 @@ class SlotLog implements ChangeLog {
   }
 
   tables() {
-    return [...this.#tables.values()].map(({ shape }) => shape);
+    return [...[...this.#tables.values()].map(({ shape }) => shape), ...this.#messages.tables()];
   }
 
   async position(): Promise<bigint> {
-    // A session takes one query at a time.
-    const asked = this.#turn.then(() => this.#query<{ at: string }>(POSITION));
-    this.#turn = asked.catch(() => undefined);
-    const { rows } = await asked;
-    return BigInt(rows[0]?.at ?? 0);
+    return BigInt(await this.#value(POSITION));
   }
 
   async *read(): AsyncIterable<readonly Commit[]> {
-    // A reading consumes the slot, so it cannot be repeated. This replaces a session that a fault has ended.
-    await this.position();
+    // A reading consumes the slot, so it cannot be repeated. This also replaces a session that a fault has ended.
+    await this.#clock.compare();
     const session = await this.#connected();
+    if (this.#options.isOwnDatabase && (await this.#value(IS_FLUSHED)) === "false") await flush(session);
     for (let isFull = true; isFull; ) {
       const { rows } = await session.query<{ position: string; data: string }>(CHANGES, [this.#slot]);
+      const readMs = Date.now();
       isFull = rows.length >= BATCH_LINES / 2;
       const commits: Commit[] = [];
       let lines: string[] = [];
       for (const { position, data } of rows) {
-        if (!data.startsWith("COMMIT")) {
-          lines.push(data);
-          continue;
-        }
+        lines.push(data);
+        const isCommit = data.startsWith("COMMIT");
+        if (!isCommit && !isLoneMessage(data)) continue;
         const changes = BigInt(position) > this.#readUntil ? await this.#changesIn(lines, session) : [];
         lines = [];
+        // A lone message has no time. It was written after the commit before it.
+        const bounds = isCommit ? this.#clock.bounds(timeIn(data)) : { fromMs: this.#lastMs, atMs: readMs };
+        this.#lastMs = Math.max(this.#lastMs, bounds.fromMs);
         if (changes.length === 0) continue;
         this.#readUntil = BigInt(position);
-        const atMs = Date.parse(/\(at (.+)\)/.exec(data)?.[1] ?? "") || 0;
-        commits.push({ position: this.#readUntil, fromMs: atMs, atMs, changes });
+        commits.push({ position: this.#readUntil, ...bounds, changes });
       }
       yield commits;
     }
@@ -110,7 +119,11 @@ class SlotLog implements ChangeLog {
 
   async #changesIn(lines: readonly string[], session: PostgresSession): Promise<RowChange[]> {
     const changes: RowChange[] = [];
-    for (const decoded of lines.flatMap((line) => decodedChange(line) ?? [])) {
+    for (const line of lines) {
+      const message = this.#messages.changeIn(line);
+      if (message !== null) changes.push(message);
+      const decoded = decodedChange(line);
+      if (decoded === null) continue;
       if (!this.#tables.has(decoded.table) && !this.#gone.has(decoded.table)) {
         this.#tables = new Map([...(await storedTables(session)), ...this.#tables]);
       }
@@ -119,6 +132,13 @@ class SlotLog implements ChangeLog {
       else changes.push(this.#memory.completed(table, decoded));
     }
     return changes;
+  }
+
+  async #value(expression: string): Promise<string> {
+    // A session takes one query at a time.
+    const asked = this.#turn.then(() => this.#query<{ value: string }>(`select (${expression})::text as value`));
+    this.#turn = asked.catch(() => undefined);
+    return (await asked).rows[0]?.value ?? "";
   }
 
   async #query<Row extends object>(sql: string): Promise<{ readonly rows: readonly Row[] }> {
@@ -144,6 +164,25 @@ class SlotLog implements ChangeLog {
     this.#session = null;
     // A session that could not be opened has nothing to end.
     await (await opened?.catch(() => null))?.[Symbol.asyncDispose]();
+  }
+}
+
+/** In milliseconds, from `COMMIT 741 (at 2026-01-31 12:00:00.123456+00)`. */
+function timeIn(line: string): number {
+  const [, seconds, fraction = "0", zone] = /\(at (.+?)(\.\d+)?([+-][\d:]+)\)/.exec(line) ?? [];
+  return Date.parse(`${seconds}${zone}`) + 1000 * Number(fraction);
+}
+
+/**
+ * The slot shows only what is on the disk. A lone message or an asynchronous commit can take seconds to get there, but
+ * a transaction that drops a table always waits for the disk.
+ */
+async function flush(session: PostgresSession): Promise<void> {
+  try {
+    await session.query("set local synchronous_commit = local; create temporary table idemproof () on commit drop");
+  } catch (error) {
+    // A fault may refuse all writes. A later reading then has the rest.
+    if (!(error instanceof DatabaseError)) throw error;
   }
 }
 

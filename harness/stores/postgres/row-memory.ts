@@ -2,15 +2,18 @@
 import { identityOf, type RowChange, type Values } from "../../probes/tables/change-log.ts";
 import type { Cell } from "../written-row.ts";
 import type { DecodedChange } from "./decoded-change.ts";
+import { plainValue } from "./plain-values.ts";
 import type { StoredTable } from "./table-shapes.ts";
 
 export class RowMemory {
   /** The last values of every row that the log has shown, by its identity. */
   readonly #rows = new Map<string, Values>();
 
-  completed({ shape: table, logsOldRows }: StoredTable, decoded: DecodedChange): RowChange {
+  completed({ shape: table, forms, logsOldRows }: StoredTable, decoded: DecodedChange): RowChange {
     const { kind } = decoded;
-    const [logged, written] = [decoded.before && valuesOf(decoded.before), decoded.after && valuesOf(decoded.after)];
+    const [logged = null, written = null] = [decoded.before, decoded.after].map(
+      (cells) => cells && valuesOf(cells, forms),
+    );
     const hasKey = table.primaryKey.length > 0;
     const identity = hasKey ? identityOf(table, logged ?? written ?? {}) : "";
     const whole = logsOldRows && logged !== null ? { ...nullsOf(table.columns), ...logged } : undefined;
@@ -23,10 +26,12 @@ export class RowMemory {
   }
 }
 
-function valuesOf(cells: readonly Cell[]): Values {
+function valuesOf(cells: readonly Cell[], forms: StoredTable["forms"]): Values {
   const values: Record<string, string | null> = {};
   for (const { column, text } of cells) {
-    values[column.startsWith('"') ? column.slice(1, -1).replaceAll('""', '"') : column] = text;
+    const name = column.startsWith('"') ? column.slice(1, -1).replaceAll('""', '"') : column;
+    const form = forms.get(name);
+    values[name] = text === null || form === undefined ? text : plainValue(text, form);
   }
   return values;
 }

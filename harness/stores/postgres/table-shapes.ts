@@ -1,11 +1,14 @@
 /** The columns, keys, and references of the target's tables. */
-import { baseNameOf } from "../../model/run/writes.ts";
 import type { TableShape } from "../../probes/tables/change-log.ts";
+import { withGuessedReferences } from "../guessed-references.ts";
+import type { ValueForm } from "./plain-values.ts";
 import type { PostgresSession } from "./session.ts";
 
 export interface StoredTable {
   /** A partition has the shape of its table. */
   readonly shape: TableShape;
+  /** For the columns of `money` and of arrays. */
+  readonly forms: ReadonlyMap<string, ValueForm>;
   readonly isUnlogged: boolean;
   /** The log shows the whole row as it was before an update or a delete. */
   readonly logsOldRows: boolean;
@@ -22,6 +25,11 @@ const TABLES = `
     relpersistence = 'u' as is_unlogged, relreplident = 'f' as is_full, pg_relation_size(t.oid) > 0 as has_rows,
     (select json_object_agg(attname, typcategory order by attnum) from pg_attribute join pg_type on pg_type.oid = atttypid
       where attrelid = t.oid and attnum > 0 and not attisdropped) as columns,
+    (select json_object_agg(attname, json_build_object('isArray', own.typcategory = 'A', 'isNumber', part.typcategory = 'N',
+        'moneyScale', case when part.typoutput = 'cash_out'::regproc then scale(1::money::numeric) end))
+      from pg_attribute join pg_type own on own.oid = atttypid
+        join pg_type part on part.oid = coalesce(nullif(own.typelem, 0), own.oid)
+      where attrelid = t.oid and attnum > 0 and own.typoutput in ('cash_out'::regproc, 'array_out'::regproc)) as forms,
     (select json_agg(attname) from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
       where conrelid = t.oid and contype = 'p') as primary_key,
     (select json_object_agg(attname, ${nameOf("confrelid")})
@@ -37,6 +45,7 @@ interface Row {
   readonly is_full: boolean;
   readonly has_rows: boolean | null;
   readonly columns: Readonly<Record<string, string>> | null;
+  readonly forms: Readonly<Record<string, ValueForm>> | null;
   readonly primary_key: readonly string[] | null;
   readonly foreign_keys: Readonly<Record<string, string>> | null;
 }
@@ -51,25 +60,16 @@ export async function storedTables(session: PostgresSession): Promise<ReadonlyMa
   return new Map(
     rows.map((row) => {
       const columns = Object.entries(row.columns ?? {});
-      const others = names.filter((name) => name !== row.name);
-      const guessed = columns.flatMap(([column]) => tableNamedBy(column, others).map((table) => [column, table]));
-      const shape = {
+      const declared = {
         name: row.name ?? row.stored,
         columns: Object.fromEntries(columns.map(([column, category]) => [column, KINDS[category] ?? "other"])),
         primaryKey: row.primary_key ?? [],
-        references: { ...Object.fromEntries(guessed), ...row.foreign_keys },
+        references: row.foreign_keys ?? {},
       };
+      const shape = withGuessedReferences(declared, names);
+      const forms = new Map(Object.entries(row.forms ?? {}));
       const needsOldRows = row.primary_key === null || row.has_rows === true;
-      return [row.stored, { shape, isUnlogged: row.is_unlogged, logsOldRows: row.is_full, needsOldRows }];
+      return [row.stored, { shape, forms, isUnlogged: row.is_unlogged, logsOldRows: row.is_full, needsOldRows }];
     }),
   );
-}
-
-/** Many schemas declare no foreign keys: `order_id` and `order` refer to `orders`. */
-function tableNamedBy(column: string, tables: readonly string[]): readonly string[] {
-  const noun = column.replace(/(_id|Id)$/, "").toLowerCase();
-  // A column `credits` or `balance` beside a table of that name is an amount.
-  if (noun === column && /s$|balance|amount|stock|price|total|credit|fee|tax/.test(noun)) return [];
-  const forms = [noun, `${noun}s`, `${noun}es`, noun.replace(/y$/, "ies")];
-  return tables.filter((table) => forms.includes(baseNameOf(table))).slice(0, 1);
 }

@@ -1,0 +1,38 @@
+/** What the tests of all change logs share. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect } from "vitest";
+import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
+
+/** Bounds must exclude writes that are this far away, even on a busy machine. */
+const PAUSE_MS = 300;
+
+export async function commitsIn(log: ChangeLog): Promise<readonly Commit[]> {
+  const found: Commit[] = [];
+  for await (const commits of log.read()) found.push(...commits);
+  return found;
+}
+
+/** The table of each change, and its row before and after. */
+export async function changesIn(log: ChangeLog): Promise<readonly unknown[]> {
+  return (await commitsIn(log)).flatMap(({ changes }) => changes.map((one) => [one.table.name, one.before, one.after]));
+}
+
+/** `write` makes one commit. Its times must meet the time of the call, and positions must enclose it. */
+export async function expectBounds(log: ChangeLog, write: () => Promise<unknown>): Promise<void> {
+  const before = await log.position();
+  await sleep(PAUSE_MS);
+  const sentMs = Date.now();
+  await write();
+  const doneMs = Date.now();
+  const after = await log.position();
+  await sleep(PAUSE_MS);
+  const commits = await commitsIn(log);
+  expect(commits).toHaveLength(1);
+  for (const { position, fromMs, atMs } of commits) {
+    expect([before < position, position <= after]).toEqual([true, true]);
+    expect(fromMs).toBeLessThanOrEqual(Math.min(doneMs, atMs));
+    expect(atMs).toBeGreaterThanOrEqual(sentMs);
+    expect(fromMs).toBeGreaterThan(sentMs - PAUSE_MS);
+    expect(atMs).toBeLessThan(doneMs + PAUSE_MS);
+  }
+}

@@ -1,0 +1,20 @@
+/** Many schemas declare no foreign keys: `order_id` and `order` refer to `orders`. */
+import { baseNameOf } from "../model/run/writes.ts";
+import type { TableShape } from "../probes/tables/change-log.ts";
+
+/** `tables`: the names of all tables of the database. */
+export function withGuessedReferences(shape: TableShape, tables: readonly string[]): TableShape {
+  const others = tables.filter((name) => name !== shape.name);
+  const guessed = Object.keys(shape.columns).flatMap((column) =>
+    tableNamedBy(column, others).map((table) => [column, table]),
+  );
+  return { ...shape, references: { ...Object.fromEntries(guessed), ...shape.references } };
+}
+
+function tableNamedBy(column: string, tables: readonly string[]): readonly string[] {
+  const noun = column.replace(/(_id|Id)$/, "").toLowerCase();
+  // A column `credits` or `balance` beside a table of that name is an amount.
+  if (noun === column && /s$|balance|amount|stock|price|total|credit|fee|tax/.test(noun)) return [];
+  const forms = [noun, `${noun}s`, `${noun}es`, noun.replace(/y$/, "ies")];
+  return tables.filter((table) => forms.includes(baseNameOf(table))).slice(0, 1);
+}

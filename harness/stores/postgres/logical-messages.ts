@@ -1,0 +1,32 @@
+/** A message of `pg_logical_emit_message`, such as that of an outbox without a table, counts as an inserted row. */
+import { MESSAGE_TABLE, type RowChange, type TableShape } from "../../probes/tables/change-log.ts";
+
+const MESSAGE = /^message: transactional: [01] prefix: (.*?), sz: \d+ content:(.*)$/s;
+
+export class LogicalMessages {
+  readonly #tables = new Map<string, TableShape>();
+
+  /** One for each prefix so far. */
+  tables(): readonly TableShape[] {
+    return [...this.#tables.values()];
+  }
+
+  /** Null: this line of `test_decoding` is not a message. */
+  changeIn(line: string): RowChange | null {
+    const [, prefix, content = ""] = MESSAGE.exec(line) ?? [];
+    if (prefix === undefined) return null;
+    const table = this.#tables.get(prefix) ?? {
+      name: `${MESSAGE_TABLE}${prefix}`,
+      columns: { prefix: "other", content: "other" },
+      primaryKey: [],
+      references: {},
+    };
+    this.#tables.set(prefix, table);
+    return { table, kind: "insert", before: null, after: { prefix, content } };
+  }
+}
+
+/** Such a message has no transaction around it, and stays after a rollback. */
+export function isLoneMessage(line: string): boolean {
+  return line.startsWith("message: transactional: 0");
+}

@@ -1,0 +1,43 @@
+/** Translates times of a server's clock, which may be ahead or behind, into times of this process. */
+import type { Commit } from "../probes/tables/change-log.ts";
+
+/** The server's clock is ahead by at least `least` and at most `most` milliseconds. */
+interface Offset {
+  readonly least: number;
+  readonly most: number;
+}
+
+/** `Date.now()` has whole milliseconds, so further questions would gain little. */
+const CLOSE_ENOUGH_MS = 1.5;
+const QUESTIONS_MAX = 20;
+
+export class ServerClock {
+  readonly #ask: () => Promise<number>;
+  #offsets: readonly Offset[] = [];
+
+  /** `ask` resolves to the server's time, in milliseconds with their fraction. */
+  constructor(ask: () => Promise<number>) {
+    this.#ask = ask;
+  }
+
+  /** Clocks drift and are set, so call it before and after the times that `bounds` gets. */
+  async compare(): Promise<void> {
+    let [least, most] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+    for (let asked = 0; asked < QUESTIONS_MAX && most - least > CLOSE_ENOUGH_MS; asked += 1) {
+      const sentMs = Date.now();
+      const serverMs = await this.#ask();
+      least = Math.max(least, serverMs - Date.now() - 1);
+      most = Math.min(most, serverMs - sentMs);
+    }
+    this.#offsets = [...this.#offsets.slice(-1), { least, most }];
+  }
+
+  /** What `Date.now()` was between these times of the server. */
+  bounds(fromServerMs: number, untilServerMs = fromServerMs): Pick<Commit, "fromMs" | "atMs"> {
+    const offsets = this.#offsets.flatMap(({ least, most }) => [least, most]);
+    return {
+      fromMs: Math.floor(fromServerMs - Math.max(...offsets)),
+      atMs: Math.floor(untilServerMs - Math.min(...offsets)),
+    };
+  }
+}
