@@ -3,9 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
 import { recordCalls } from "./record-calls.ts";
-import { jobsOf } from "./sending/jobs.ts";
 import type { Stage } from "./stage.ts";
-import { tableWatchOf } from "./tables/watch-tables.ts";
 
 /** The longest wait for the ground truth to stop changing. */
 const QUIET_WITHIN_MS = 10_000;
@@ -16,9 +14,9 @@ export async function readGroundTruth(stage: Stage): Promise<void> {
   // An interrupted run does not wait until the ground truth stops changing.
   if (signal.aborted) return;
   try {
-    await jobsOf(stage).finish(stage);
+    await stage.jobs.finish(stage);
     await recordCalls(stage);
-    const tables = tableWatchOf(stage);
+    const { tables } = stage.state;
     if (!books.exists && tables === undefined) return;
     // A handler whose client hung up may still be running, for as long as a slow request can take.
     const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));

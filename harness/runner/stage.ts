@@ -1,43 +1,36 @@
 /** Everything that a plan needs to run: the running target, its ground truth, the clock, and the history writer. */
 
 import { randomBytes } from "node:crypto";
-import type { RunningTarget } from "../environment/running-target.ts";
-import type { StageName } from "../model/run/event.ts";
-import type { LoadLimits } from "../model/run/load.ts";
 import type { Micros } from "../model/target/operation.ts";
-import type { Target } from "../model/target/target.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
-import type { Journal } from "../recording/journal.ts";
 import { sqlAt } from "../stores/list.ts";
+import { RequestHabits } from "./interleavings/request-habits.ts";
 import { CallerSessions } from "./sending/caller-sessions.ts";
-import type { OperationSetups } from "./sending/operation-setups.ts";
+import { Jobs } from "./sending/jobs.ts";
 import { BackgroundClients } from "./sending/retrying-client.ts";
 import { SentNames } from "./sending/sent-names.ts";
 import { SetupRows } from "./sending/setup-rows.ts";
+import type { StageParts } from "./stage-parts.ts";
+import type { TableWatch } from "./tables/table-watch.ts";
 
-export interface Stage {
-  readonly name: StageName;
-  readonly runId: string;
-  readonly target: Target;
-  readonly running: RunningTarget;
-  readonly journal: Journal;
-  readonly books: GroundTruthProbe;
-  readonly secrets: readonly string[];
-  readonly now: () => Micros;
-  /** Aborts when the run must stop. */
-  readonly signal: AbortSignal;
-  /** How long to wait for a response. */
-  readonly timeoutMs: number;
-  readonly load?: LoadLimits;
-  /** Keys that were sent, to find their records. */
-  readonly keys: SentNames;
-  /** The callers' logins in this environment. */
-  readonly sessions: CallerSessions;
-  /** What the operations act on, and how the ground truth shows it. */
-  readonly setups: OperationSetups;
-  readonly setupRows: SetupRows;
+export interface Stage extends StageParts {
   /** Clients that still wait for a key after their scenario. */
   readonly background: BackgroundClients;
+  /** The jobs that the target has accepted. */
+  readonly jobs: Jobs;
+  /** All scenarios send the same requests, so each interleaving reuses what earlier ones have learned. */
+  readonly habits: RequestHabits;
+  readonly state: StageState;
+}
+
+/** What changes during a run. A run copies a `Stage` to give it another signal or timeout, and the copies share this. */
+interface StageState {
+  /** When the target last responded, in any scenario. */
+  respondedAt: Micros;
+  /** It did not recover from a fault. Further checks would take as long and show the same. */
+  isBroken: boolean;
+  /** Left out until the tables are watched, and if there is no database to watch. */
+  tables?: TableWatch;
 }
 
 /** Makes the markers of a run unique. The ground truth may hold rows of other runs. */
@@ -46,9 +39,7 @@ export function newRunId(): string {
 }
 
 /** The only way to create a `Stage`. It adds the target's ground truth and an empty list of sent keys. */
-export function openStage(
-  parts: Omit<Stage, "books" | "keys" | "background" | "sessions" | "setups" | "setupRows">,
-): Stage {
+export function openStage(parts: Omit<StageParts, "books" | "keys" | "sessions" | "setups" | "setupRows">): Stage {
   const { target, running, secrets, signal, runId, timeoutMs } = parts;
   const keys = new SentNames();
   const sessions = new CallerSessions({ target, running, url: running.urls[0], secrets, timeoutMs, signal });
@@ -61,7 +52,18 @@ export function openStage(
     isOurs: (reference) => reference.startsWith(runId),
     isOurKey: (key) => keys.has(key),
   });
-  return { ...parts, books, keys, sessions, setups, setupRows, background: new BackgroundClients() };
+  return {
+    ...parts,
+    books,
+    keys,
+    sessions,
+    setups,
+    setupRows,
+    background: new BackgroundClients(),
+    jobs: new Jobs(),
+    habits: new RequestHabits(),
+    state: { respondedAt: -Infinity, isBroken: false },
+  };
 }
 
 /** Reads `effects` and `totals` as their sources return them. */

@@ -3,6 +3,8 @@ import { hash } from "node:crypto";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import { LoneRetries } from "./lone-retries.ts";
 
+export { formsOfKey } from "../../model/target/key-forms.ts";
+
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 /** Shorter words can be equal by chance. */
 const WORD = /[\w-]{12,}/g;

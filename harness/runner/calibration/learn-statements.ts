@@ -32,7 +32,6 @@ import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { withIds } from "../sending/request-identity.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
-import { tableWatchOf } from "../tables/watch-tables.ts";
 import { plainWritesOf } from "./plain-writes.ts";
 
 const SCENARIO = "statements";
@@ -140,7 +139,7 @@ class Lesson {
   }
 
   async #sampledTables(): Promise<readonly string[]> {
-    return (await tableWatchOf(this.#stage)?.effectTablesOf(this.#endpoint)) ?? [];
+    return (await this.#stage.state.tables?.effectTablesOf(this.#endpoint)) ?? [];
   }
 
   async #twoUses(): Promise<Sightings & { readonly replay: readonly Sighting[] }> {

@@ -37,25 +37,20 @@ interface Sent extends Probe {
   readonly hasSucceeded: boolean;
 }
 
-/**
- * Environments that did not recover, keyed by their ground truth. Further checks would take as long and show the same.
- */
-const broken = new WeakSet<Stage["books"]>();
-
 /** `cut`: for each replica, how many connections the scenario has cut. */
 export async function checkRecovery(parts: Parts, cut: readonly number[]): Promise<void> {
   const { stage, scenario, sender } = parts;
-  if (broken.has(stage.books) || sender.callers.size === 0) return;
+  if (stage.state.isBroken || sender.callers.size === 0) return;
   const checks = stage.running.urls.map(async (_, replica) => {
     const deadConnections = cut[replica] ?? 0;
     const { sent, hasRecovered } = await probe(parts, replica, deadConnections);
     const check = { replica, attempts: sent.map(({ id }) => id), hasRecovered, deadConnections };
     stage.journal.record({ type: "recovery", at: stage.now(), scenario, check });
     if (hasRecovered) await retry(parts, sent.filter(hasFailed));
-    else broken.add(stage.books);
+    else stage.state.isBroken = true;
   });
   await settleAll(checks);
-  if (parts.operations.failure !== null && !broken.has(stage.books)) throw parts.operations.failure;
+  if (parts.operations.failure !== null && !stage.state.isBroken) throw parts.operations.failure;
 }
 
 async function probe(parts: Parts, replica: number, deadConnections: number) {

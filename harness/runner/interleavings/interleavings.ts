@@ -9,29 +9,20 @@ import { EMPTY_CATALOGUE, UNKNOWN_CATALOGUE } from "../../store-proxy/catalogue.
 import type { Stage } from "../stage.ts";
 import { type CaseTools, InterleavingCase } from "./interleaving-case.ts";
 import type { InterleavingTools } from "./interleaving-tools.ts";
-import { RequestHabits } from "./request-habits.ts";
 
 /** An interleaving that began in time may end this much later. */
 const LAST_MS = 1_000;
 /** After this many interleavings the next case has its turn. A fresh key shows most races. */
 const TURN = { fresh: 12, used: 4, manySwitches: 50 };
 
-/**
- * Keyed by the proxies of an environment. The scenarios send the same requests, so each reuses what the previous one
- * learned.
- */
-const knownHabits = new WeakMap<object, RequestHabits>();
-
 export async function runInterleavings(
   { cases, limits }: Extract<Step, { do: "orders" }>,
   given: InterleavingTools,
 ): Promise<void> {
-  const { running, signal } = given.stage;
+  const { running, signal, habits } = given.stage;
   await using waits = await running.lockWaits(signal);
   // Without a catalogue no interleavings are merged, which costs time and hides nothing.
   const catalogues = await waits.catalogues().catch(() => null);
-  const habits = knownHabits.get(running.storeProxies) ?? new RequestHabits();
-  knownHabits.set(running.storeProxies, habits);
   const catalogueOf = (database: string) =>
     catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
   const tools: CaseTools = { ...given, habits, catalogueOf, blockersOf: oneAtATime(waits.blockersOf) };

@@ -9,7 +9,7 @@ import { type Attempt, excerpt, type Outcome, type Responded } from "../../model
 import { filledPath } from "../../model/target/payload-format.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import type { Stage } from "../stage.ts";
+import type { StageParts } from "../stage-parts.ts";
 import { lowerCased } from "./attempt-headers.ts";
 
 /** A job that has ended may redirect to its result. */
@@ -25,7 +25,12 @@ export interface JobLink {
   readonly path: string | null;
 }
 
-export function linkIn({ running, sessions }: Stage, pending: Pending, attempt: Attempt, response: Responded): JobLink {
+export function linkIn(
+  { running, sessions }: StageParts,
+  pending: Pending,
+  attempt: Attempt,
+  response: Responded,
+): JobLink {
   const job = jobNamedIn(pending, response);
   if (!job) return { attempt, pending, path: null };
   const base = urlOf(running.urls, attempt.replica);
@@ -60,7 +65,7 @@ function pathOf(link: string, from: string): string | null {
 
 /** Asks once, as the caller of the operation. `waitMs`: when to ask again. */
 export async function lookAt(
-  stage: Stage,
+  stage: StageParts,
   { attempt, pending, path }: JobLink,
   replica: number,
 ): Promise<{ readonly sight: JobSight; readonly waitMs: number }> {
@@ -88,7 +93,7 @@ function redirectIn(outcome: Outcome, from: string): string | null {
   return location === undefined ? null : pathOf(location, from);
 }
 
-export function sightOf({ secrets, target, timeoutMs }: Stage, pending: Pending, outcome: Outcome): JobSight {
+export function sightOf({ secrets, target, timeoutMs }: StageParts, pending: Pending, outcome: Outcome): JobSight {
   if (outcome.kind !== "responded") return { ending: "unknown", got: lossInWords(outcome, timeoutMs) };
   const { status, body } = outcome;
   const got = `${status} ${excerpt(redacted(withHashesAt(body.text, target.file.redact ?? []), secrets))}`.trim();

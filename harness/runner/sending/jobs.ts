@@ -10,7 +10,7 @@ import { hasEnded, type JobSight } from "../../model/target/job.ts";
 import { meaningOf } from "../../model/target/meaning.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import type { Stage } from "../stage.ts";
+import type { StageParts } from "../stage-parts.ts";
 import { type JobLink, linkIn, lookAt, sightOf } from "./job-link.ts";
 
 const LOOKS_AT_ONCE = 4;
@@ -30,30 +30,16 @@ export interface Followed extends JobLink {
   isAwaited?: true;
 }
 
-/** A run creates several `Stage` objects for one environment. They share their sessions. */
-const known = new WeakMap<Stage["sessions"], Jobs>();
-
-export function jobsOf(stage: Stage): Jobs {
-  const jobs = known.get(stage.sessions) ?? new Jobs(stage);
-  known.set(stage.sessions, jobs);
-  return jobs;
-}
-
-class Jobs {
-  readonly #stage: Stage;
+export class Jobs {
   /** By scenario and operation. */
   readonly #jobs = new Map<string, Followed[]>();
   #busyUntil = 0;
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
-  }
-
-  note(attempt: Attempt, outcome: Outcome): void {
-    const { pending } = this.#stage.target.file.operations[attempt.endpoint] ?? {};
+  note(stage: StageParts, attempt: Attempt, outcome: Outcome): void {
+    const { pending } = stage.target.file.operations[attempt.endpoint] ?? {};
     if (pending === undefined) return;
     this.#busyUntil = Math.max(this.#busyUntil, performance.now() + Math.min(pending.withinMs, UNNAMED_MS_MAX));
-    const job = jobIn(this.#stage, attempt, outcome);
+    const job = jobIn(stage, attempt, outcome);
     if (job === null) return;
     const jobs = this.#jobs.get(nameOf(attempt)) ?? [];
     const same = jobs.find(
@@ -64,21 +50,21 @@ class Jobs {
   }
 
   /** Waits for the jobs of the attempt's operation, but only while a retry is safely within the retention. */
-  async untilEnded(attempt: Attempt): Promise<void> {
+  async untilEnded(stage: StageParts, attempt: Attempt): Promise<void> {
     const jobs = this.#jobs.get(nameOf(attempt)) ?? [];
     const [first] = jobs;
     if (first === undefined) return;
-    const { retentionMs } = this.#stage.target.contract;
+    const { retentionMs } = stage.target.contract;
     const until =
       first.acceptedAt + Math.min(first.pending.withinMs, retentionMs === "undocumented" ? Infinity : retentionMs / 2);
     if (first.isAwaited || performance.now() >= until) return;
     first.isAwaited = true;
-    await follow(this.#stage, jobs, until);
-    await sleep(TIDY_UP_MS, undefined, { signal: this.#stage.signal });
+    await follow(stage, jobs, until);
+    await sleep(TIDY_UP_MS, undefined, { signal: stage.signal });
   }
 
   /** Follows every job to its end and records it. `stage`: with the signal of the whole run. */
-  async finish(stage: Stage): Promise<void> {
+  async finish(stage: StageParts): Promise<void> {
     const { journal, now, secrets, signal, books } = stage;
     const jobs = [...this.#jobs.values()].flat();
     await follow(stage, jobs);
@@ -99,7 +85,7 @@ function nameOf({ scenario, operation }: Attempt): string {
 /**
  * Null: the response leaves nothing to wait for. A replay with another status may show the current state of its job.
  */
-export function jobIn(stage: Stage, attempt: Attempt, outcome: Outcome): Followed | null {
+export function jobIn(stage: StageParts, attempt: Attempt, outcome: Outcome): Followed | null {
   const { file, contract } = stage.target;
   const operation = file.operations[attempt.endpoint];
   if (operation?.pending === undefined || outcome.kind !== "responded") return null;
@@ -120,7 +106,7 @@ export function jobIn(stage: Stage, attempt: Attempt, outcome: Outcome): Followe
  * Polls until all jobs have ended, or until no job has ended for its `withinMs`. A worker with a long queue is slow,
  * not stuck.
  */
-export async function follow(stage: Stage, jobs: readonly Followed[], until = Infinity): Promise<void> {
+export async function follow(stage: StageParts, jobs: readonly Followed[], until = Infinity): Promise<void> {
   let open = jobs.filter(({ path, sight }) => path !== null && !hasEnded(sight));
   let movedAt = performance.now();
   for (let round = 0; open.length > 0; round += 1) {
@@ -135,7 +121,7 @@ export async function follow(stage: Stage, jobs: readonly Followed[], until = In
 }
 
 /** Resolves to the longest wait that a response asked for. */
-async function lookAtAll(stage: Stage, jobs: readonly Followed[], round: number): Promise<number> {
+async function lookAtAll(stage: StageParts, jobs: readonly Followed[], round: number): Promise<number> {
   const queue = jobs.values();
   let longestMs = 0;
   const lookAtEach = async (): Promise<void> => {

@@ -16,9 +16,6 @@ const CHANCES = 2;
 
 const SILENT = "the target no longer responds: the last attempts in a row got no response";
 
-/** When each environment, keyed by its ground truth, last responded in any scenario. */
-const respondedAt = new WeakMap<Stage["books"], Micros>();
-
 export class Liveness {
   readonly #stage: Stage;
   #weight = 0;
@@ -36,7 +33,7 @@ export class Liveness {
     this.#weight = 0;
     this.#chances = CHANCES;
     this.loss = null;
-    respondedAt.set(this.#stage.books, this.#stage.now());
+    this.#stage.state.respondedAt = this.#stage.now();
   }
 
   /** For an attempt without a response that no fault explains. */
@@ -63,7 +60,7 @@ export class Liveness {
   }
 
   #hasRespondedSince(at: Micros): boolean {
-    return (respondedAt.get(this.#stage.books) ?? -Infinity) > at;
+    return this.#stage.state.respondedAt > at;
   }
 
   async #responds(ready: string): Promise<boolean> {

@@ -10,7 +10,6 @@ import type { Stage } from "../stage.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import { expectCalls } from "./call-owners.ts";
 import { refusesToken } from "./caller-sessions.ts";
-import { jobsOf } from "./jobs.ts";
 import { Liveness } from "./liveness.ts";
 import { conditionAtStore, type Landed, MessageRecord } from "./message-record.ts";
 import { renewingBurst, withNewTokens } from "./renewing-burst.ts";
@@ -133,7 +132,8 @@ export class Sender {
   }
 
   async #whenReady(built: readonly BuiltAttempt[]): Promise<readonly BuiltAttempt[]> {
-    for (const { attempt, isAfterJob } of built) if (isAfterJob) await jobsOf(this.#stage).untilEnded(attempt);
+    for (const { attempt, isAfterJob } of built)
+      if (isAfterJob) await this.#stage.jobs.untilEnded(this.#stage, attempt);
     return withNewTokens(this.#stage.sessions, built);
   }
 
@@ -141,7 +141,7 @@ export class Sender {
     const { target, books } = this.#stage;
     if (isFinal(target.contract, outcome) && !isWithoutToken) this.responded.add(attempt.operation);
     if (isAcknowledged(target, attempt, outcome)) books.expect(attempt.reference);
-    jobsOf(this.#stage).note(attempt, outcome);
+    this.#stage.jobs.note(this.#stage, attempt, outcome);
   }
 }
 

@@ -5,7 +5,7 @@ import { baseNameOf, type TableReading, type TableRules, type Trait } from "../.
 import { redacted } from "../../model/target/secrets.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { Lateness, TableProbe } from "../../probes/tables/table-probe.ts";
-import type { Stage } from "../stage.ts";
+import type { StageParts } from "../stage-parts.ts";
 
 /** A handler whose client has hung up gets this long for its last statements. */
 const QUIET_MS = 250;
@@ -14,7 +14,7 @@ const QUIET_MS_MAX = 6_000;
 const QUIET_WITHIN_MS = 15_000;
 
 interface Parts {
-  readonly stage: Stage;
+  readonly stage: StageParts;
   /** Null: no database of this environment has a stream. */
   readonly probe: TableProbe | null;
   readonly rules: TableRules;

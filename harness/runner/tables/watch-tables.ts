@@ -15,13 +15,6 @@ import type { Stages } from "../running-order.ts";
 import type { Stage } from "../stage.ts";
 import { TableWatch } from "./table-watch.ts";
 
-/** Keyed by the probe of an environment, which all its `Stage` objects share. */
-const watches = new WeakMap<Stage["books"], TableWatch>();
-
-export function tableWatchOf({ books }: Stage): TableWatch | undefined {
-  return watches.get(books);
-}
-
 /** Call it after the first plain requests, which may write more than later ones. Dispose of it after the last reading. */
 export async function watchTables(stages: Stages, backends?: Partial<Backends>): Promise<AsyncDisposable> {
   const opened: ChangeLog[] = [];
@@ -48,12 +41,12 @@ async function begin(stages: Stages, found: readonly (readonly (ChangeLog | stri
     const probe = logs.length > 0 && logs.length === all.length ? new TableProbe(logs, shared) : null;
     const omitted = () =>
       all.flatMap((one) => (typeof one === "string" ? withoutStream(one, target.file) : one.omitted));
-    const first = tableWatchOf(stages[0]) ?? null;
-    if (all.length > 0) watches.set(stage.books, new TableWatch({ stage, probe, rules, omitted, first }));
+    const first = stages[0].state.tables ?? null;
+    if (all.length > 0) stage.state.tables = new TableWatch({ stage, probe, rules, omitted, first });
     if (probe !== null && index === 0) checkCounted(target.file, logs);
     return probe;
   });
-  const watch = tableWatchOf(stages[0]);
+  const watch = stages[0].state.tables;
   if (!probes[0] || watch === undefined) return;
   const open = new Map<string, Attempt>();
   journal.listen((event) => {

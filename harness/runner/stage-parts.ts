@@ -1,0 +1,35 @@
+/** What is needed to reach the target of one environment and its ground truth. The members of a `Stage` build on it. */
+import type { RunningTarget } from "../environment/running-target.ts";
+import type { StageName } from "../model/run/event.ts";
+import type { LoadLimits } from "../model/run/load.ts";
+import type { Micros } from "../model/target/operation.ts";
+import type { Target } from "../model/target/target.ts";
+import type { GroundTruthProbe } from "../probes/ground-truth.ts";
+import type { Journal } from "../recording/journal.ts";
+import type { CallerSessions } from "./sending/caller-sessions.ts";
+import type { OperationSetups } from "./sending/operation-setups.ts";
+import type { SentNames } from "./sending/sent-names.ts";
+import type { SetupRows } from "./sending/setup-rows.ts";
+
+export interface StageParts {
+  readonly name: StageName;
+  readonly runId: string;
+  readonly target: Target;
+  readonly running: RunningTarget;
+  readonly journal: Journal;
+  readonly books: GroundTruthProbe;
+  readonly secrets: readonly string[];
+  readonly now: () => Micros;
+  /** Aborts when the run must stop. */
+  readonly signal: AbortSignal;
+  /** How long to wait for a response. */
+  readonly timeoutMs: number;
+  readonly load?: LoadLimits;
+  /** Keys that were sent, to find their records. */
+  readonly keys: SentNames;
+  /** The callers' logins in this environment. */
+  readonly sessions: CallerSessions;
+  /** What the operations act on, and how the ground truth shows it. */
+  readonly setups: OperationSetups;
+  readonly setupRows: SetupRows;
+}
