@@ -1,5 +1,6 @@
 /** Writes the calls of an environment into the history, tied to their operations and without secrets. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { grouped } from "../core/grouped.ts";
 import type { Dependencies } from "../environment/dependencies/dependencies.ts";
 import { candidatesOf, type SettledCall, settledCalls } from "../environment/dependencies/settled-calls.ts";
 import { digestOf } from "../environment/processor/keyed-request.ts";
@@ -57,10 +58,18 @@ function outboundOf(
   return {
     calls: kept.map((one) => callOf(stage, one, clean)),
     uncertain: [...new Set(untied.map(({ reference }) => reference))],
+    markers: markersByEndpoint(log),
     footprints,
     called: [...new Set(log.calls.map(({ dependency }) => dependency))],
     refusedHosts: [...log.refusedHosts].map(clean),
   };
+}
+
+function markersByEndpoint({ owners }: Dependencies["log"]): Record<string, number> {
+  const endpoints = [...owners.byReference.values()].flatMap((all) => [
+    ...new Set(all.map(({ endpoint }) => endpoint)),
+  ]);
+  return Object.fromEntries([...grouped(endpoints, (endpoint) => endpoint)].map(([name, all]) => [name, all.length]));
 }
 
 function callOf({ now }: Stage, { call, tie, sharedWith }: SettledCall, clean: (text: string) => string): OutboundCall {

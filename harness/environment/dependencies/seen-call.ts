@@ -13,6 +13,8 @@ export interface Arrival extends Route {
   /** Null: it is a read, or safe to repeat. */
   readonly noun: string | null;
   readonly key: string | null;
+  /** Equal for calls that differ only in their provider key. */
+  readonly digest: string;
   isGuarded: boolean;
   readonly replica: number | null;
   readonly names: readonly string[];

@@ -21,7 +21,7 @@ function environment() {
     },
     call(text = "", key: string | null = null, replica = 0) {
       const route = { dependency: "mail", route: "POST /send", noun: "call", isGuarded: false };
-      const call = log.add({ ...route, key, replica, names: namesInText(text) });
+      const call = log.add({ ...route, key, digest: text, replica, names: namesInText(text) });
       call.result = "executed";
       log.end(call);
     },

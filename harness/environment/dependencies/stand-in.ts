@@ -10,6 +10,7 @@ import { KeyStore, type KeyUse } from "../processor/key-store.ts";
 import { digestOf, unpacked, valueIn } from "../processor/keyed-request.ts";
 import type { Incoming, Reaction, Reply } from "../processor/processor-server.ts";
 import { withHeader } from "../processor/replies.ts";
+import { digestWithoutKey } from "./call-digest.ts";
 import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";
 import { handlerOf, isRead, routeOf } from "./declared-routes.ts";
@@ -53,6 +54,7 @@ export class StandIn {
       route: handler?.route ?? routeOf(request),
       noun: handler === null ? (isRead(request, text) ? null : "call") : handler.noun,
       key: (this.keyPlace && valueIn(request, text, fields, this.keyPlace)) || null,
+      digest: digestWithoutKey(request, fields, this.keyPlace),
       isGuarded: handler?.isGuarded ?? false,
       replica,
       names: namesInCall(request, text),

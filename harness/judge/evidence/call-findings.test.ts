@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
-import type { Outbound, OutboundCall } from "../../model/run/outbound.ts";
+import type { CallSite, Outbound, OutboundCall } from "../../model/run/outbound.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { watchedCalls } from "../../report/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
@@ -33,12 +33,12 @@ const retried = (first = answer(201), second = answer(201)) =>
 function judged(
   sketch: HistorySketch,
   calls: OutboundCall[],
-  more: Partial<Outbound> & { atMostOnce?: true; mails?: number } = {},
+  more: Partial<Outbound> & { atMostOnce?: true; mails?: number; sites?: CallSite[] } = {},
 ) {
   const { atMostOnce = false, mails = 1 } = more;
   const usual = { count: 1, isAwaited: true, isNamed: true };
   const footprints = {
-    create: [
+    create: more.sites ?? [
       { ...CHARGE, ...usual },
       { ...MAIL, ...usual, count: mails },
     ],
@@ -60,6 +60,7 @@ function judged(
     kinds: callFindings(history).findings.map(({ kind }) => kind),
     verdict: oneDownstreamOperation.check(history),
     warnings: watchedCalls(run).warnings.map(({ message }) => message),
+    openHarms: watchedCalls(run).warnings.flatMap(({ harms = [] }) => harms),
   };
 }
 
@@ -107,6 +108,34 @@ test("a capture whose retries are refused under new keys fails permanently", () 
 test("a repeated mail fails, unless a fault-free operation sends as many", () => {
   expect(judged(retried(), [mail(10), mail(40)]).verdict).toMatchObject({ violations: [{ harm: "twice" }] });
   expect(judged(retried(), [mail(10), mail(11)], { mails: 2 }).verdict.result).toBe("pass");
+});
+
+const TWO = { count: 2, isAwaited: true, isNamed: true };
+
+test("two charges of a fault-free operation are allowed only if they differ", () => {
+  const calls = [charge(10), charge(11, { key: "other" })];
+  expect(judged(retried(), calls, { sites: [{ ...CHARGE, ...TWO }] }).verdict.result).toBe("pass");
+  expect(judged(retried(), calls, { sites: [{ ...CHARGE, ...TWO, repeats: 1 }] }).verdict).toMatchObject({
+    violations: [{ harm: "twice", message: expect.stringContaining("repeats an identical charge") }],
+  });
+});
+
+test("an identical second call to an unknown API is a question, and `atMostOnce` answers it", () => {
+  const [calls, sites] = [[mail(10), mail(11)], [{ ...MAIL, ...TWO, repeats: 1 }]];
+  expect(judged(retried(), calls, { sites })).toMatchObject({ kinds: [], openHarms: ["twice"] });
+  expect(judged(retried(), calls, { sites, atMostOnce: true })).toMatchObject({ kinds: ["twice"], openHarms: [] });
+});
+
+test.each<[number, number, string[]]>([
+  [1, 2, ["lost"]],
+  [2, 2, []],
+  [3, 2, ["twice"]],
+  [3, 3, []],
+])("%i untied charges of two acknowledged operations, with %i markers in all, leave open %j", (count, all, harms) => {
+  const { tie: _, ...untied } = charge(10);
+  const sketch = retried().attempt({ operation: "b", reference: "b", key: "b" }, 60, 70, answer(201));
+  const calls = Array.from({ length: count }, (_, index) => ({ ...untied, key: `k${index}` }));
+  expect(judged(sketch, calls, { markers: { create: all } }).openHarms).toEqual(harms);
 });
 
 test("after a fault a repeated mail is advice, unless the file demands at most once", () => {

@@ -4,7 +4,14 @@ import { grouped } from "../../core/grouped.ts";
 import { cutsConnections, natureOf } from "../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import { type CallSite, movesMoney, type OutboundCall, siteOf, standingCalls } from "../../model/run/outbound.ts";
+import {
+  type CallSite,
+  movesMoney,
+  type OutboundCall,
+  siteOf,
+  standingCalls,
+  unitOf,
+} from "../../model/run/outbound.ts";
 import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import { wasDeclined } from "./declines.ts";
 import { oncePerHistory } from "./once.ts";
@@ -25,6 +32,8 @@ export interface CallFinding {
   /** How many effects it may have there. */
   readonly allowed: number;
   readonly honoursKeys: boolean;
+  /** Even a fault-free operation without retries makes an identical call twice. */
+  readonly isAlwaysRepeated: boolean;
   /** A fault-free operation responds only after this call. */
   readonly isAwaited: boolean;
   /** It has too many effects, and a fault explains each repeat. */
@@ -49,10 +58,13 @@ export const callFindings = oncePerHistory((history): CallFindings => {
     const standing = standingCalls(writes, (call) => usualSiteOf(history, call) !== undefined);
     for (const calls of grouped(standing, siteOf).values()) {
       const effects = calls.filter(({ result }) => result === "executed");
-      const allowed = Math.max(1, ...calls.map((call) => usualSiteOf(history, call)?.count ?? 0)) * use.requests;
+      const facts = history.run.dependencies?.[calls[0].dependency];
+      const sites = calls.flatMap((call) => usualSiteOf(history, call) ?? []);
+      const allowed = Math.max(1, ...sites.map((site) => unitOf(site, facts))) * use.requests;
       const subject = {
         ...{ use, calls, effects, allowed },
-        honoursKeys: history.run.dependencies?.[calls[0].dependency]?.honoursKeys ?? false,
+        honoursKeys: facts?.honoursKeys ?? false,
+        isAlwaysRepeated: sites.some((site) => unitOf(site, facts) < site.count),
         isAwaited: usualSiteOf(history, calls[0])?.isAwaited ?? false,
         followsFault: effects.length > allowed && areRepeatsExplained(history, use, effects, allowed),
       };

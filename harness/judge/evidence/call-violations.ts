@@ -37,9 +37,10 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
     case "twice": {
       const times = effects.length === 2 ? "twice" : `${effects.length} times`;
       const deed = noun in VERBS ? `was ${VERBS[noun]} ${times} by ${site}` : `called ${site} ${times}`;
+      const clean = finding.isAlwaysRepeated ? `; even one request without a fault repeats an identical ${noun}` : "";
       return {
         harm: "twice",
-        message: `${reference} ${deed} after ${sent}`,
+        message: `${reference} ${deed} after ${sent}${clean}`,
         expected: `at most ${counted(allowed, noun)}`,
         actual: `${counted(effects.length, noun)} at ${dependency}`,
         ...(mayBeSafe(first) && { permit: safeLine(first) }),

@@ -54,6 +54,8 @@ export interface CallSite extends Route {
   readonly noun: string;
   /** Its effects for one operation. 0: the dependency replayed the call of another operation. */
   readonly count: number;
+  /** How many of them are identical to an earlier one, apart from the provider key. Left out: none, or not recorded. */
+  readonly repeats?: number;
   /** The response to the client waits for the call. */
   readonly isAwaited: boolean;
   /** The call shows its operation, so that several operations may be in flight. */
@@ -65,6 +67,8 @@ export interface Outbound {
   readonly calls: readonly OutboundCall[];
   /** The markers of operations that may have made a call without a tie. */
   readonly uncertain: readonly string[];
+  /** How many markers were sent to each endpoint, also outside the scenarios. Left out by older releases. */
+  readonly markers?: Readonly<Record<string, number>>;
   /** By endpoint. */
   readonly footprints: Readonly<Record<string, readonly CallSite[]>>;
   /** The dependencies that got any call. */
@@ -89,6 +93,11 @@ export function siteOf({ dependency, route }: Route): string {
 
 export function movesMoney({ noun }: { readonly noun: string }): boolean {
   return noun === "charge" || noun === "refund" || noun === "capture";
+}
+
+/** The effects of one execution at a route. An identical second charge is a defect, even if every operation makes it. */
+export function unitOf(site: CallSite, facts: DependencyFacts | undefined): number {
+  return site.count - (movesMoney(site) || facts?.atMostOnce ? (site.repeats ?? 0) : 0);
 }
 
 /** Without failpoints, these phases are before and after the main call. */

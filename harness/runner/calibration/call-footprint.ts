@@ -11,6 +11,7 @@ export function footprintOf({ log, plans }: Dependencies, samples: readonly stri
   );
   // In the order of the operation, even if its setup calls the same route.
   const inOrder = writes.toSorted((one, other) => Number(one.tie?.owner.isSetup) - Number(other.tie?.owner.isSetup));
+  const undone = new Set(writes.flatMap(({ call }) => call.made.undoes ?? []));
   return [...grouped(inOrder, ({ call }) => siteOf(call))].flatMap(([site, all]) => {
     const isAwaited = !plans.isLate(site) && all.every(({ call }) => call.isAwaited);
     const own = isAwaited ? all.filter(({ tie }) => !tie?.owner.isSetup) : all;
@@ -18,10 +19,21 @@ export function footprintOf({ log, plans }: Dependencies, samples: readonly stri
     if (first === undefined) return [];
     const { dependency, route, noun } = first.call;
     const effects = own.filter(({ call }) => call.result === "executed");
-    const count = Math.max(...samples.map((one) => effects.filter(({ tie }) => referenceOf(tie) === one).length));
+    const callsOf = (sample: string) => effects.filter(({ tie }) => referenceOf(tie) === sample);
+    const count = Math.max(...samples.map((one) => callsOf(one).length));
+    // A background job may make one call for the setup, and an identical one for the operation.
+    const ofSetup = (sample: string): number =>
+      Number(!isAwaited && (log.owners.byReference.get(sample) ?? []).some(({ isSetup }) => isSetup));
+    const distinct = Math.max(...samples.map((one) => distinctAmong(callsOf(one), undone) + ofSetup(one)));
+    const repeats = count - distinct;
     const isNamed = own.every(({ call: { guess } }) => guess?.by === "name" || guess?.by === "id");
-    return { dependency, route, noun: noun ?? "call", count, isAwaited, isNamed };
+    return { dependency, route, noun: noun ?? "call", count, ...(repeats > 0 && { repeats }), isAwaited, isNamed };
   });
+}
+
+/** A charge that the operation took back may be made again. */
+function distinctAmong(calls: readonly SettledCall[], undone: ReadonlySet<string>): number {
+  return new Set(calls.map(({ call }) => (undone.has(call.made.id ?? "") ? call : call.digest))).size;
 }
 
 function referenceOf(tie: SettledCall["tie"]): string {

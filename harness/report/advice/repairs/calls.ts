@@ -135,7 +135,7 @@ function found({ history, violation }: Incident, kind: CallFinding["kind"]): Cal
 
 function withoutKeys(incident: Incident): CallFinding | undefined {
   const finding = found(incident, "twice");
-  return finding?.honoursKeys ? undefined : finding;
+  return finding?.honoursKeys || finding?.isAlwaysRepeated ? undefined : finding;
 }
 
 function isDuring({ at }: OutboundCall, { invokedAt, completedAt }: Recorded): boolean {

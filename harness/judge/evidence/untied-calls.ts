@@ -1,0 +1,83 @@
+/**
+ * Counts the writing calls that are tied to no operation. They still have to add up: all operations of an environment
+ * together may make only so many calls to a route, and the acknowledged ones must make theirs.
+ */
+import { grouped } from "../../core/grouped.ts";
+import type { History } from "../../model/run/history.ts";
+import {
+  type CallSite,
+  movesMoney,
+  type Outbound,
+  type OutboundCall,
+  siteOf,
+  standingCalls,
+  unitOf,
+} from "../../model/run/outbound.ts";
+import { acceptanceByReference } from "./acceptance.ts";
+import { acknowledgementsByReference } from "./acknowledgement.ts";
+import { referenceUses } from "./reference-use.ts";
+
+/** The untied calls of one environment to one route. */
+export interface UntiedCalls {
+  readonly call: OutboundCall;
+  /** How many took effect. */
+  readonly count: number;
+  /** How many the operations may make, beside their tied calls. Infinity: there is no known limit. */
+  readonly may: number;
+  /** How many they must make. */
+  readonly must: number;
+}
+
+export function untiedCalls(scenarios: readonly History[]): readonly UntiedCalls[] {
+  return [...grouped(scenarios, ({ outbound }) => outbound)].flatMap(([outbound, histories]) => {
+    if (outbound === null) return [];
+    const usual = new Set(Object.values(outbound.footprints).flat().map(siteOf));
+    const standing = standingCalls(outbound.calls, (call) => usual.has(siteOf(call)));
+    return [...grouped(standing, siteOf).values()].flatMap((calls) => {
+      const untied = calls.filter(({ tie, result }) => tie === undefined && result === "executed");
+      const [call] = untied;
+      return call === undefined ? [] : { call, count: untied.length, ...boundsOf(histories, outbound, calls) };
+    });
+  });
+}
+
+function boundsOf(
+  histories: readonly [History, ...History[]],
+  { footprints, markers }: Outbound,
+  calls: readonly [OutboundCall, ...OutboundCall[]],
+): Pick<UntiedCalls, "may" | "must"> {
+  const facts = histories[0].run.dependencies?.[calls[0].dependency];
+  const sites = new Map<string, CallSite>();
+  for (const [endpoint, all] of Object.entries(footprints))
+    for (const site of all) if (siteOf(site) === siteOf(calls[0])) sites.set(endpoint, site);
+  // No fault-free operation calls this route, so the calls may be background work.
+  if (sites.size === 0) return { may: Infinity, must: 0 };
+  const unitAt = (endpoint: string): number => {
+    const site = sites.get(endpoint);
+    return site === undefined ? 0 : unitOf(site, facts);
+  };
+  const byMarker = grouped(calls, ({ tie }) => tie?.reference);
+  const tied = (marker: string | undefined, ...results: string[]): number =>
+    byMarker.get(marker)?.filter(({ result }) => results.includes(result)).length ?? 0;
+  const elsewhere = new Map(Object.entries(markers ?? {}));
+  let [may, must] = [0, 0];
+  for (const history of histories) {
+    for (const { reference, attempts, requests } of referenceUses(history)) {
+      const endpoints = [...new Set(attempts.map(({ attempt }) => attempt.endpoint))];
+      for (const endpoint of endpoints) elsewhere.set(endpoint, (elsewhere.get(endpoint) ?? 0) - 1);
+      const units = endpoints.map(unitAt);
+      const executions = acceptanceByReference(history).get(reference)?.allowed ?? requests;
+      const acknowledged = acknowledgementsByReference(history).get(reference)?.witnesses.length ?? 0;
+      may += Math.max(0, executions * Math.max(...units) - tied(reference, "executed"));
+      must += Math.max(0, acknowledged * Math.min(...units) - tied(reference, "executed", "declined"));
+    }
+    history.putAway();
+  }
+  // The samples before the scenarios are in no history.
+  for (const [endpoint, count] of elsewhere) may += Math.max(0, count) * unitAt(endpoint);
+  const mayRepeat = !facts?.honoursKeys && !facts?.atMostOnce && histories.some(({ faults }) => faults.length > 0);
+  return {
+    may: markers === undefined || mayRepeat ? Infinity : may,
+    must: movesMoney(calls[0]) ? Math.max(0, must - tied(undefined, "declined")) : 0,
+  };
+}
