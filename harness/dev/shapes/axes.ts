@@ -1,0 +1,65 @@
+/** The ways in which generated services differ. With `DEFECT=none`, every combination takes effect exactly once. */
+
+export const AXES = {
+  STORE: ["postgres", "mysql", "sqlite"],
+  MECHANISM: ["unique", "lease", "advisory", "column", "none"],
+  SHAPE: [
+    "insert",
+    "balance",
+    "ledger",
+    "event",
+    "json-array",
+    "json-number",
+    "cart",
+    "voucher",
+    "status",
+    "outbox",
+    "worker",
+    "partition",
+    "message",
+    "capture",
+    "redeem",
+  ],
+  SIDE: ["none", "fee", "percent-fee", "random-fee", "points", "mail", "message"],
+  MONEY: ["integer", "numeric", "text", "money", "huge"],
+  IDS: ["serial", "uuid"],
+  LINKS: ["none", "foreign-keys"],
+  FAILURES: ["none", "state", "table"],
+  NAMES: ["english", "german", "loglike", "opaque"],
+  NOISE: ["none", "audit", "request-log", "last-seen", "invoice", "sweep", "interest", "stamp"],
+  RESPONSE: ["echo", "id", "empty", "envelope"],
+  DEFECT: [
+    "none",
+    "check-then-act",
+    "key-after-commit",
+    "release-on-error",
+    "side-on-replay",
+    "side-after-commit",
+    "side-before-claim",
+    "respond-before-commit",
+    "no-keys",
+  ],
+} as const;
+
+export type Axis = keyof typeof AXES;
+export type Axes = { readonly [Name in Axis]: (typeof AXES)[Name][number] };
+
+/** Reads `SHAPE=balance,DEFECT=none`. */
+export function parseAxes(text: string): Partial<Axes> {
+  const pairs = text.split(",").filter((pair) => pair !== "");
+  return Object.fromEntries(
+    pairs.map((pair) => {
+      const [axis = "", value = ""] = pair.split("=");
+      if (!Object.hasOwn(AXES, axis)) throw new Error(`found ${axis}, expected one of: ${Object.keys(AXES).join(" ")}`);
+      const values: readonly string[] = AXES[axis as Axis];
+      if (!values.includes(value)) throw new Error(`found ${pair}, expected one of: ${values.join(" ")}`);
+      return [axis, value];
+    }),
+  );
+}
+
+export function axesInWords(axes: Partial<Axes>): string {
+  return Object.entries(axes)
+    .map((pair) => pair.join("="))
+    .join(",");
+}

@@ -1,0 +1,56 @@
+/** The combinations that make no sense, or that a store cannot run. */
+import type { Axes, Axis } from "./axes.ts";
+
+type Values = { readonly [Name in Axis]?: readonly Axes[Name][] };
+
+/** Shapes whose row is deleted, or that have no row. */
+const FLEETING = ["voucher", "outbox", "message", "redeem"] as const;
+const OTHER_STORES = ["mysql", "sqlite"] as const;
+
+/** A rule forbids the services that match all of `when`, unless they match any of `unless`. */
+const RULES: readonly { readonly when: Values; readonly unless?: Values; readonly reason: string }[] = [
+  { when: { STORE: OTHER_STORES, MECHANISM: ["advisory"] }, reason: "only PostgreSQL locks a name until the commit" },
+  { when: { STORE: OTHER_STORES, SHAPE: ["partition", "message"] }, reason: "this shape needs PostgreSQL" },
+  { when: { STORE: OTHER_STORES, SIDE: ["message"] }, reason: "only PostgreSQL has logical messages" },
+  { when: { STORE: OTHER_STORES, MONEY: ["money"] }, reason: "only PostgreSQL has the type money" },
+  { when: { STORE: ["sqlite"], MONEY: ["numeric", "huge"] }, reason: "SQLite has no exact decimals" },
+  {
+    when: { MECHANISM: ["column"] },
+    unless: { SHAPE: ["insert", "ledger", "event", "status", "worker"] },
+    reason: "no lasting row can hold the key",
+  },
+  { when: { MECHANISM: ["none"] }, unless: { DEFECT: ["no-keys"] }, reason: "a service without keys is broken" },
+  { when: { DEFECT: ["no-keys"] }, unless: { MECHANISM: ["none"] }, reason: "this defect has no mechanism" },
+  {
+    when: { DEFECT: ["key-after-commit"], MECHANISM: ["unique", "column"] },
+    reason: "this mechanism commits the key with the effect",
+  },
+  { when: { DEFECT: ["release-on-error"], MECHANISM: ["column"] }, reason: "there is no key record to release" },
+  {
+    when: { DEFECT: ["side-on-replay", "side-after-commit", "side-before-claim"], SIDE: ["none"] },
+    reason: "this defect needs a secondary write",
+  },
+  { when: { LINKS: ["foreign-keys"], SHAPE: FLEETING }, reason: "there is no lasting row to refer to" },
+  {
+    when: { LINKS: ["foreign-keys"], SIDE: ["none", "points", "message"] },
+    unless: { SHAPE: ["worker"] },
+    reason: "no row could hold the foreign key",
+  },
+  {
+    when: { FAILURES: ["state"] },
+    unless: { SHAPE: ["insert", "partition", "worker"] },
+    reason: "the rows of this shape have no failed state",
+  },
+  { when: { NOISE: ["audit", "sweep"], SHAPE: ["message"] }, reason: "this noise needs a table" },
+  { when: { NOISE: ["sweep"], SHAPE: ["voucher", "status"] }, reason: "the sweep would rewrite the whole stock" },
+  { when: { NOISE: ["stamp"], SHAPE: FLEETING }, reason: "there is no lasting row to stamp" },
+  { when: { NOISE: ["interest"] }, unless: { SHAPE: ["balance"], SIDE: ["points"] }, reason: "there is no balance" },
+];
+
+/** Why a combination makes no sense, or undefined. */
+export function conflictOf(axes: Axes): string | undefined {
+  const matches = (values: Values): boolean[] =>
+    Object.entries<readonly string[]>(values).map(([axis, listed]) => listed.includes(axes[axis as Axis]));
+  return RULES.find(({ when, unless = {} }) => !matches(when).includes(false) && !matches(unless).includes(true))
+    ?.reason;
+}

@@ -1,0 +1,78 @@
+/** Compares the verdicts of Idemproof with the tally of the same run. */
+import { isAboutRequestLog } from "./answers.ts";
+import type { Axes } from "./axes.ts";
+import type { Judgement, Trial } from "./trial.ts";
+
+/** `unprovoked`: the service has a defect, but this run never made it do harm. No verdict is wrong then. */
+export type Truth = "broken" | "correct" | "unprovoked";
+
+/** The repairs that would remove each defect. */
+const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
+  none: [],
+  "check-then-act": ["atomic-claim"],
+  "key-after-commit": ["commit-key-with-effect", "find-earlier-effect"],
+  "release-on-error": ["find-earlier-effect", "release-own-claim"],
+  "side-on-replay": ["count-once"],
+  "side-after-commit": ["commit-writes-together"],
+  "side-before-claim": ["count-once"],
+  "respond-before-commit": ["confirm-after-commit"],
+  "no-keys": ["recognise-retries"],
+};
+
+const RESULTS = {
+  broken: { fail: "found", pass: "missed", inconclusive: "inconclusive", error: "error" },
+  correct: { pass: "passed", fail: "accused", inconclusive: "inconclusive", error: "error" },
+  unprovoked: { pass: "passed", fail: "failed", inconclusive: "inconclusive", error: "error" },
+} as const satisfies Record<Truth, Record<Judgement["verdict"], string>>;
+
+export function truthOf({ axes, tally }: Trial): Truth {
+  if (axes.DEFECT === "none") return "correct";
+  return Object.keys(tally.harms).length > 0 ? "broken" : "unprovoked";
+}
+
+export function resultOf(trial: Trial, stage: "first" | "answered"): string {
+  return RESULTS[truthOf(trial)][trial[stage].verdict];
+}
+
+/** Undefined unless the defect was found. */
+export function adviceOf(trial: Trial): "right" | "wrong" | "absent" | undefined {
+  if (resultOf(trial, "answered") !== "found") return undefined;
+  const { repair } = trial.answered;
+  if (repair === undefined) return "absent";
+  return REPAIRS[trial.axes.DEFECT].includes(repair) ? "right" : "wrong";
+}
+
+export function requestLogQuestions({ axes, first, answers }: Trial): readonly string[] {
+  return [...new Set([...first.questions, ...answers.ignore])].filter((name) => isAboutRequestLog(name, axes));
+}
+
+/** What makes the command exit with 1. `original` is the same service under its first names. */
+export function mistakesOf(trial: Trial, original?: Trial): readonly string[] {
+  const truth = truthOf(trial);
+  const result = resultOf(trial, "answered");
+  const hasMoved = (stage: "first" | "answered"): boolean =>
+    original !== undefined &&
+    truth !== "unprovoked" &&
+    truth === truthOf(original) &&
+    (trial[stage].verdict === "pass") !== (original[stage].verdict === "pass");
+  const checks: readonly (readonly [boolean, string])[] = [
+    [
+      truth === "correct" && Object.keys(trial.tally.harms).length > 0,
+      "THE GENERATOR IS WRONG: the tally of a correct service shows harm",
+    ],
+    [result !== "error" && trial.tally.operations === 0, "THE GENERATOR IS WRONG: the tally is empty"],
+    [result === "error", "Idemproof gave no verdict"],
+    [result === "missed", "a broken service passed"],
+    [result === "accused", "a correct service failed"],
+    [result === "inconclusive" && truth !== "unprovoked", "no answer settles the verdict"],
+    [requestLogQuestions(trial).length > 0, "a request log raised a question"],
+    [hasMoved("first") || hasMoved("answered"), "other names changed whether the service passes"],
+  ];
+  return checks.filter(([isMade]) => isMade).map(([, mistake]) => mistake);
+}
+
+/** A stalled machine can leave a run inconclusive. No other wrong result gets a second try. */
+export function mayRetry(trial: Trial): boolean {
+  const { verdict, questions } = trial.answered;
+  return verdict === "inconclusive" && questions.length === 0 && mistakesOf(trial).length === 1;
+}

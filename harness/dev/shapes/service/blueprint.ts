@@ -1,0 +1,28 @@
+/** Puts a service together from one part for each axis. It opens nothing, so the scorer can read it too. */
+import type { Axes } from "../axes.ts";
+import type { Part } from "./part.ts";
+import { FAILURES } from "./parts/failures.ts";
+import { MECHANISMS } from "./parts/mechanisms.ts";
+import { NOISES } from "./parts/noises.ts";
+import { SHAPES } from "./parts/shapes.ts";
+import { SIDES } from "./parts/sides.ts";
+import { tablesOf } from "./tables.ts";
+
+export type Blueprint = ReturnType<typeof blueprintOf>;
+
+export function blueprintOf(axes: Axes) {
+  const tables = tablesOf(axes);
+  const users = {
+    schema: [
+      `create table {users} ({id} integer primary key, {last_order_at} ${tables.dialect.types.time})`,
+      "insert into {users} ({id}) values (1), (2)",
+    ],
+  };
+  const shape = SHAPES[axes.SHAPE](tables);
+  const side = SIDES[axes.SIDE](tables, shape);
+  const mechanism = MECHANISMS[axes.MECHANISM](tables, shape);
+  const failures = FAILURES[axes.FAILURES](tables, shape);
+  const noise = NOISES[axes.NOISE](tables, shape);
+  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise];
+  return { axes, dialect: tables.dialect, shape, side, mechanism, failures, noise, parts };
+}

@@ -1,0 +1,43 @@
+/** Statements and transactions of a service, under its names, with each business write in the tally. */
+import { randomUUID } from "node:crypto";
+import type { BusinessWrite, Note } from "../tally.ts";
+import type { Driver } from "./drivers/driver.ts";
+import { type Database, KeyTaken, type Query } from "./part.ts";
+
+/** Duplicates that wait for a key can deadlock when its holder rolls back. One of them wins each time. */
+const MOST_DEADLOCKS = 20;
+
+export function databaseOf(driver: Driver, named: (sql: string) => string, note: (note: Note) => void): Database {
+  async function withConnection<Out>(work: (query: Query) => Promise<Out>, deadlocks = 0): Promise<Out> {
+    const connection = await driver.connect();
+    try {
+      const result = await work((sql, ...values) => connection.query(named(sql), ...values));
+      connection.release(false);
+      return result;
+    } catch (error) {
+      await connection.query("rollback").then(
+        () => connection.release(false),
+        () => connection.release(true),
+      );
+      const kind = driver.kindOf(error);
+      if (kind === "deadlock" && deadlocks < MOST_DEADLOCKS) return withConnection(work, deadlocks + 1);
+      throw kind === "duplicate" ? new KeyTaken() : error;
+    }
+  }
+
+  return {
+    query: (sql, ...values) => withConnection((query) => query(sql, ...values)),
+    transaction: (work) =>
+      withConnection(async (query) => {
+        const transaction = randomUUID();
+        const writes: BusinessWrite[] = [];
+        await query(driver.begin);
+        const result = await work(query, (write) => writes.push(write));
+        if (writes.length > 0)
+          note({ kind: "committing", transaction, receipt: await driver.receiptOf(query), writes });
+        await query("commit");
+        if (writes.length > 0) note({ kind: "ended", transaction, outcome: "committed" });
+        return result;
+      }),
+  };
+}

@@ -1,0 +1,38 @@
+/** SQLite commits within the process. Only a kill during the commit hides an outcome, which then stays unknown. */
+import { setTimeout as sleep } from "node:timers/promises";
+import Database from "libsql";
+import type { Query, Result } from "../part.ts";
+import type { Driver } from "./driver.ts";
+
+export function open(file: string): Driver {
+  const database = new Database(file);
+  database.exec(
+    "pragma busy_timeout = 10000; pragma journal_mode = wal; pragma synchronous = off; pragma foreign_keys = on",
+  );
+  const query: Query = async (sql, ...values) => {
+    const statement = database.prepare(sql);
+    if (sql.startsWith("select")) return { rows: statement.all([...values]) as Result["rows"], changed: 0, id: 0 };
+    const { changes, lastInsertRowid } = statement.run([...values]);
+    return { rows: [], changed: changes, id: Number(lastInsertRowid) };
+  };
+  let free = Promise.resolve();
+  return {
+    /** Requests take turns on the one connection. */
+    async connect() {
+      // Without a pause, a request would never overlap with another, and no fault could fall between its transactions.
+      await sleep(5);
+      const previous = free;
+      let release = (): void => {};
+      free = new Promise((resolve) => {
+        release = resolve;
+      });
+      await previous;
+      return { query, release: () => release() };
+    },
+    begin: "begin immediate",
+    tallySchema: [],
+    receiptOf: async () => "",
+    outcomeOf: async () => "unknown",
+    kindOf: (error) => (/UNIQUE constraint failed/.test((error as Error).message) ? "duplicate" : undefined),
+  };
+}

@@ -1,0 +1,113 @@
+/**
+ * The truth about a run, kept outside the database: one file for each environment. A service notes the business writes
+ * of a transaction before it commits, and the outcome afterwards. `service/settle.ts` adds the outcomes that a fault hid.
+ */
+import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { grouped } from "../../core/grouped.ts";
+
+export interface BusinessWrite {
+  readonly operation: string;
+  readonly part: "main" | "side";
+  /** The id that a response gives to a main write. */
+  readonly id?: string;
+}
+
+export type Outcome = "committed" | "aborted" | "unknown";
+
+export type Note =
+  /** The store can tell from the `receipt` whether the transaction has committed. */
+  | {
+      readonly kind: "committing";
+      readonly transaction: string;
+      readonly receipt: string;
+      readonly writes: readonly BusinessWrite[];
+    }
+  | { readonly kind: "ended"; readonly transaction: string; readonly outcome: Outcome }
+  | { readonly kind: "acknowledged"; readonly operation: string; readonly id?: string }
+  | { readonly kind: "refused"; readonly operation: string };
+
+/** All that happened to one operation: a caller, a key, and a payload. */
+interface Fate {
+  readonly main: readonly BusinessWrite[];
+  readonly sides: number;
+  /** The id in each success. Undefined for a success without one. */
+  readonly told: readonly (string | undefined)[];
+  readonly isRefused: boolean;
+  /** The outcome of one of its transactions is unknown. */
+  readonly isInDoubt: boolean;
+}
+
+const HARMS = {
+  twice: ({ main }) => main.length > 1,
+  lost: ({ main, told, isInDoubt }) =>
+    !isInDoubt && told.some((id) => !main.some((write) => id === undefined || write.id === id)),
+  denied: ({ main, isRefused }) => isRefused && main.length > 0,
+  sideExtra: ({ main, sides, isInDoubt }) => !isInDoubt && sides > main.length,
+  sideLost: ({ main, sides, told, isInDoubt }, hasSide) =>
+    hasSide && !isInDoubt && told.length > 0 && sides < main.length,
+} satisfies Record<string, (fate: Fate, hasSide: boolean) => boolean>;
+
+export interface Tally {
+  readonly operations: number;
+  readonly inDoubt: number;
+  /** How many operations suffered each harm. A harm that none suffered is left out. */
+  readonly harms: Readonly<Partial<Record<keyof typeof HARMS, number>>>;
+}
+
+export function addNote(file: string, note: Note): void {
+  appendFileSync(file, `${JSON.stringify(note)}\n`);
+}
+
+export function readNotes(file: string): readonly Note[] {
+  const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1) : [];
+  return lines.map((line) => JSON.parse(line) as Note);
+}
+
+export function readTally(folder: string, hasSide: boolean): Tally {
+  const environments = readdirSync(folder).map((name) => readNotes(join(folder, name)));
+  return tallyOf(environments, hasSide);
+}
+
+export function tallyOf(environments: readonly (readonly Note[])[], hasSide: boolean): Tally {
+  const fates = environments.flatMap(fatesOf);
+  const counts = Object.entries(HARMS).map(
+    ([harm, isSuffered]) => [harm, fates.filter((fate) => isSuffered(fate, hasSide)).length] as const,
+  );
+  return {
+    operations: fates.length,
+    inDoubt: fates.filter(({ isInDoubt }) => isInDoubt).length,
+    harms: Object.fromEntries(counts.filter(([, count]) => count > 0)),
+  };
+}
+
+/** By transaction. An outcome that is known wins over `unknown`. */
+export function outcomesOf(notes: readonly Note[]): ReadonlyMap<string, Outcome> {
+  const outcomes = new Map<string, Outcome>();
+  for (const note of notes) {
+    if (note.kind === "ended" && outcomes.get(note.transaction) !== "committed") {
+      outcomes.set(note.transaction, note.outcome);
+    }
+  }
+  return outcomes;
+}
+
+function fatesOf(notes: readonly Note[]): readonly Fate[] {
+  const outcomes = outcomesOf(notes);
+  const writes = notes.flatMap((note) =>
+    note.kind === "committing"
+      ? note.writes.map((write) => ({ ...write, kind: outcomes.get(note.transaction) ?? "unknown" }))
+      : [],
+  );
+  const responses = notes.filter((note) => note.kind === "acknowledged" || note.kind === "refused");
+  return [...grouped([...writes, ...responses], ({ operation }) => operation).values()].map((facts) => {
+    const committed = facts.flatMap((fact) => (fact.kind === "committed" ? [fact] : []));
+    return {
+      main: committed.filter(({ part }) => part === "main"),
+      sides: committed.filter(({ part }) => part === "side").length,
+      told: facts.flatMap((fact) => (fact.kind === "acknowledged" ? [fact.id] : [])),
+      isRefused: facts.some(({ kind }) => kind === "refused"),
+      isInDoubt: facts.some(({ kind }) => kind === "unknown"),
+    };
+  });
+}

@@ -1,0 +1,52 @@
+/** The target file of a generated service: the minimal file of the README, with no query and no list of tables. */
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { type Axes, axesInWords } from "./axes.ts";
+import { blueprintOf } from "./service/blueprint.ts";
+
+const placeholder = (name: string): string => `\${${name}}`;
+
+const DATABASES: Record<Axes["STORE"], string> = {
+  postgres: placeholder("postgres"),
+  mysql: placeholder("mysql"),
+  sqlite: `${placeholder("scratch")}/app.db`,
+};
+
+export function targetFileOf(name: string, axes: Axes, tallyFolder: string): string {
+  const reference = placeholder("operation");
+  const { resource } = blueprintOf(axes).shape;
+  const path = resource ? `${resource.path}/${placeholder("resource")}/${resource.action}` : "/orders";
+  return stringify({
+    name,
+    start: {
+      directory: join(import.meta.dirname, "service"),
+      migrate: "node main.js migrate",
+      command: "exec node main.js serve",
+      beside: { tally: "exec node main.js settle" },
+      env: {
+        AXES: axesInWords(axes),
+        PORT: placeholder("port"),
+        DATABASE: DATABASES[axes.STORE],
+        ENVIRONMENT: placeholder("scratch"),
+        TALLY: tallyFolder,
+      },
+      ready: "GET /health",
+    },
+    callers: {
+      alice: { headers: { authorization: "Bearer alice-token" } },
+      bob: { headers: { authorization: "Bearer bob-token" } },
+    },
+    operations: {
+      [resource?.action ?? "create-order"]: {
+        ...(resource && {
+          setup: { resource: { request: { path: resource.path, body: { reference } }, value: "/id" } },
+        }),
+        request: { method: "POST", path, body: { amount: 1999, currency: "usd", reference } },
+        success: [201, 204],
+        outcome: ["/amount"],
+      },
+    },
+    contract: "neutral",
+    tables: { undecided: "inconclusive" },
+  });
+}

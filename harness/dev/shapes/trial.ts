@@ -1,0 +1,97 @@
+/** Runs Idemproof on one generated service, answers its questions, and reads the tally of that run. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import { shellWord } from "../../core/shell-word.ts";
+import type { Report } from "../../report/report.ts";
+import { type Answers, answersTo, questionsOf, withAnswers } from "./answers.ts";
+import type { Axes } from "./axes.ts";
+import { readTally, type Tally } from "./tally.ts";
+import { targetFileOf } from "./target-file.ts";
+
+export interface Judgement {
+  /** `error`: Idemproof gave no verdict. */
+  readonly verdict: "pass" | "fail" | "inconclusive" | "error";
+  /** The repair of the first cause. */
+  readonly repair?: string | undefined;
+  readonly questions: readonly string[];
+}
+
+export interface Trial {
+  readonly axes: Axes;
+  readonly tally: Tally;
+  readonly first: Judgement;
+  /** Equal to `first` if there was nothing to answer. */
+  readonly answered: Judgement;
+  readonly answers: Answers;
+  readonly seconds: number;
+}
+
+export interface TrialPlan {
+  readonly axes: Axes;
+  /** An absolute path, which the trial empties first. */
+  readonly folder: string;
+  /** The `main.js` of the build under test. */
+  readonly main: string;
+  /** Further options of `idemproof run`. */
+  readonly options: readonly string[];
+}
+
+const VERDICTS: Readonly<Record<number, Judgement["verdict"]>> = { 0: "pass", 1: "fail", 3: "inconclusive" };
+/** An answer can uncover another question. A user would not answer more often than this. */
+const MOST_ROUNDS = 3;
+
+export async function runTrial(plan: TrialPlan): Promise<Trial> {
+  const { axes, folder, options } = plan;
+  const began = performance.now();
+  const tallyFolder = join(folder, "tally");
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(tallyFolder, { recursive: true });
+  writeFileSync(join(folder, "target.yaml"), targetFileOf(`shapes-${basename(folder)}`, axes, tallyFolder));
+  const first = await judgementOf(plan, "run", ["run", "target.yaml", "--quick", ...options]);
+  const tally = readTally(tallyFolder, axes.SIDE !== "none");
+  return { axes, tally, first, ...(await answer(plan, first)), seconds: (performance.now() - began) / 1000 };
+}
+
+/** Starts the run of a trial by hand. */
+export function commandOf({ folder, main, options }: TrialPlan): string {
+  const [program, target] = [relative("", main), relative("", join(folder, "target.yaml"))];
+  return ["node", program, "run", target, "--quick", ...options].map(shellWord).join(" ");
+}
+
+/** Removes the large files of a trial. Its target file still runs. */
+export function dropReports({ folder }: TrialPlan): void {
+  for (const name of ["run", "answered", "answered.ndjson"])
+    rmSync(join(folder, name), { recursive: true, force: true });
+}
+
+async function answer(plan: TrialPlan, first: Judgement): Promise<Pick<Trial, "answered" | "answers">> {
+  const asked = new Set<string>();
+  let answered = first;
+  for (let round = 0; round < MOST_ROUNDS; round += 1) {
+    if (answered.verdict !== "inconclusive" || answered.questions.every((name) => asked.has(name))) break;
+    for (const name of answered.questions) asked.add(name);
+    const history = readFileSync(join(plan.folder, "run", "history.ndjson"), "utf8");
+    writeFileSync(join(plan.folder, "answered.ndjson"), withAnswers(history, answersTo([...asked], plan.axes)));
+    answered = await judgementOf(plan, "answered", ["check", "answered.ndjson"]);
+  }
+  return { answered, answers: answersTo([...asked], plan.axes) };
+}
+
+/** Writes the reports to the folder `name`, and what Idemproof prints to `name.txt`. */
+async function judgementOf({ folder, main }: TrialPlan, name: string, args: readonly string[]): Promise<Judgement> {
+  const output = openSync(join(folder, `${name}.txt`), "w");
+  const child = spawn(process.execPath, [main, ...args, "--report-dir", name], {
+    cwd: folder,
+    stdio: ["ignore", output, output],
+  });
+  closeSync(output);
+  const [status] = (await once(child, "exit")) as [number | null];
+  const verdict = VERDICTS[status ?? -1];
+  const path = join(folder, name, "report.json");
+  // Node.js also exits with 1 when it cannot load the program.
+  if (verdict === undefined || !existsSync(path)) return { verdict: "error", questions: [] };
+  const report = JSON.parse(readFileSync(path, "utf8")) as Report;
+  return { verdict, repair: report.causes?.[0]?.repair, questions: questionsOf(report) };
+}
