@@ -4,7 +4,14 @@ import { combine, type Invariant, type Level, type Result, type Verdict, verdict
 import { historyOf } from "../recording/history-builder.ts";
 import { judge } from "./judge.ts";
 
-const violated = { message: "it broke", expected: "whole", actual: "broken", key: null, attempts: ["a1"] };
+const violated = {
+  kind: "other-response" as const,
+  message: "it broke",
+  expected: "whole",
+  actual: "broken",
+  key: null,
+  attempts: ["a1"],
+};
 const verdicts = {
   pass: { result: "pass", checked: 3 },
   fail: { result: "fail", checked: 2, violations: [violated] },

@@ -5,6 +5,7 @@ import type { KeyClass } from "../judge/reconciliation.ts";
 import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
 import { replaySettingsSchema } from "../model/run/replay-settings.ts";
 import { shardStartSchema } from "../model/run/shard.ts";
+import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
@@ -67,6 +68,14 @@ const violation = z.strictObject({
   /** Unique in the report. `idemproof replay` takes it. at-most-one-effect.2 is the second violation in the list. */
   id: z.string(),
   invariant: z.string(),
+  /** What was found. Left out by older releases. */
+  kind: z.enum(VIOLATION_KINDS).optional(),
+  /** For a kind that counts: how many there are of `noun`, and how many are right. */
+  count: z.strictObject({ noun: z.string(), found: z.int(), due: z.int() }).optional(),
+  /** For a kind about a header: its name. */
+  header: z.string().optional(),
+  /** For a kind about time: how long the client waited, or how long the lock was held. */
+  durationMs: z.number().optional(),
   message: z.string(),
   scenario: z.string(),
   /** The name of the operation in the target file. Left out by older releases. */

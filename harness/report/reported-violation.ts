@@ -25,6 +25,10 @@ export function reportedViolation(
   return {
     id,
     invariant,
+    kind: found.kind,
+    ...(found.count !== undefined && { count: found.count }),
+    ...(found.header !== undefined && { header: found.header }),
+    ...(found.durationMs !== undefined && { durationMs: found.durationMs }),
     message: found.message,
     scenario: history?.scenario.id ?? "",
     ...(named && { operation: named.attempt.endpoint }),

@@ -40,6 +40,7 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
       const clean = finding.isAlwaysRepeated ? `; even one request without a fault repeats an identical ${noun}` : "";
       return {
         harm: "twice",
+        kind: "extra-call",
         message: `${reference} ${deed} after ${sent}${clean}`,
         expected: `at most ${counted(allowed, noun)}`,
         actual: `${counted(effects.length, noun)} at ${dependency}`,
@@ -50,6 +51,7 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
       const keys = [...new Set(calls.map(({ key }) => key))];
       const list = excerpt(keys.map((key) => (key === null ? "none" : JSON.stringify(key))).join(", "));
       return {
+        kind: "changed-provider-key",
         message: `${site} was called ${counted(calls.length, "time")} for ${reference}, with these provider keys: ${list}`,
         ...(isLockedOut(history, finding) && { harm: "fails-for-good" as const }),
         expected: "the same provider key in every retry",
@@ -59,6 +61,7 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
     case "changed-payload":
       return {
         harm: "fails-for-good",
+        kind: "changed-provider-payload",
         message: `${site} took effect for ${reference}, and then refused its provider key with another payload, after ${sent}`,
         expected: "the same payload in every retry",
         actual: "the provider refused the retry",
@@ -70,6 +73,7 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
       const other = shared.sharedWith === reference ? "another operation with this marker" : shared.sharedWith;
       return {
         harm: isReplay ? "lost" : "fails-for-good",
+        kind: "shared-provider-key",
         message: `${reference} called ${site} with the provider key ${JSON.stringify(excerpt(shared.key ?? ""))}, which ${other} had used, after ${sent}`,
         expected: "a different provider key for each operation",
         actual: `the provider ${isReplay ? `replayed the ${noun} of the other operation` : "refused the key"}`,

@@ -26,6 +26,8 @@ export function outlastedLeases(history: History): Violation[] {
     const lock = holder === null ? "it kept its key" : `a lock of ${holder} blocked other sessions`;
     return violation([first, waiter], {
       harm: "stuck",
+      kind: holder === null ? "key-outlasts-lease" : "lock-outlasts-lease",
+      durationMs: Math.round(ms),
       message: `${name(waiter)} waited for a request that Idemproof froze on replica ${freeze.replica}: ${lock} for at least ${(ms / 1000).toFixed(1)} s, which outlasts the lease of ${leaseMs} ms`,
       expected: `a frozen request loses its locks after the lease of ${leaseMs} ms (contract.leaseMs)`,
       actual: `still locked after ${Math.round(ms)} ms`,

@@ -52,7 +52,7 @@ describe("of two bodies it names the first place in which they differ, and shows
     ["text that is no JSON", "order é1", "order é2", "body from byte 8 on", "order é1", "order é2"],
     ["no body", '{"id":1}', "", "body from byte 0 on", '{"id":1}', ""],
   ])("%s", (_, one, other, what, expected, actual) => {
-    expect(between(one, other)).toEqual({ what, expected, actual });
+    expect(between(one, other)).toMatchObject({ what, expected, actual });
   });
 
   test("what was not recorded of a long one", () => {

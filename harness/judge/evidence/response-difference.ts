@@ -8,6 +8,9 @@ import { type Contract, matchesAny, matchesByCode } from "../../model/target/con
 import { type Body, EXCERPT_CHARACTERS, type Responded, sameBody } from "../../model/target/operation.ts";
 
 export interface Difference {
+  readonly kind: "other-status" | "other-body" | "other-header" | "missing-header" | "other-job";
+  /** The name of the header that differs. */
+  readonly header?: string;
   /** Continues "a different …": `status`, `body at /amount`, `header location`. */
   readonly what: string;
   readonly expected: string;
@@ -24,11 +27,11 @@ export function difference(
   // If two attempts overlap, the replay may arrive first. So either response may be the replay.
   const { statuses } = contract.replay;
   if (first.status !== later.status && !matchesAny(statuses, later) && !matchesAny(statuses, first)) {
-    return { what: "status", expected: String(first.status), actual: String(later.status) };
+    return { kind: "other-status", what: "status", expected: String(first.status), actual: String(later.status) };
   }
   if (isGarbled(later.body, first.body) || isGarbled(first.body, later.body)) {
     const what = "body: one is JSON and the other is unreadable, as with a missing or wrong Content-Encoding";
-    return { what, ...aroundDifference(first.body.text, later.body.text) };
+    return { kind: "other-body", what, ...aroundDifference(first.body.text, later.body.text) };
   }
   // A response that says "already done" by an error code cannot repeat the first one.
   if (matchesByCode(statuses, later) || matchesByCode(statuses, first)) return null;
@@ -39,7 +42,13 @@ export function difference(
     const expected = first.headers[name.toLowerCase()];
     const actual = later.headers[name.toLowerCase()];
     if (expected !== undefined && expected !== actual) {
-      return { what: `header ${name}`, expected, actual: actual ?? "no such header" };
+      return {
+        kind: actual === undefined ? "missing-header" : "other-header",
+        header: name,
+        what: `header ${name}`,
+        expected,
+        actual: actual ?? "no such header",
+      };
     }
   }
   return null;
@@ -56,7 +65,7 @@ const MARKUP_START = /^\s*[{[<]/;
 /** Like `difference`, but ignores bodies that differ only in their serialization. */
 export function otherResponse(first: Responded, later: Responded, contract: Contract): Difference | null {
   const found = difference(first, later, contract, []);
-  return found === null || found.what === "status" || sayOther(first.body, later.body) ? found : null;
+  return found === null || found.kind === "other-status" || sayOther(first.body, later.body) ? found : null;
 }
 
 /** True if the bodies are certainly different JSON values, or different texts if they are not JSON. */
@@ -96,7 +105,7 @@ function isMap(value: unknown): value is Record<string, unknown> {
 
 /** The first place at which two bodies differ, and what each has there. */
 export function bodyDifference({ text: one }: Body, { text: other }: Body): Difference {
-  const shown = aroundDifference(one, other);
+  const shown = { kind: "other-body", ...aroundDifference(one, other) } as const;
   const [first, second] = [parseJson(one), parseJson(other)];
   if (one === other) return { what: `body after the ${bytesOf(one)} bytes that were recorded`, ...shown };
   if (first === undefined || second === undefined) {
@@ -106,7 +115,7 @@ export function bodyDifference({ text: one }: Body, { text: other }: Body): Diff
   if (pointer === null) return { what: "body: the same JSON, serialized differently", ...shown };
   const what = pointer === "" ? "body" : `body at ${pointer}`;
   if (Math.max(one.length, other.length) <= EXCERPT_CHARACTERS) return { what, ...shown };
-  return { what, ...aroundDifference(textAt(first, pointer), textAt(second, pointer)) };
+  return { kind: "other-body", what, ...aroundDifference(textAt(first, pointer), textAt(second, pointer)) };
 }
 
 /** The first place at which two values differ, as a JSON pointer; null where they do not. */

@@ -21,6 +21,8 @@ test("an acknowledged operation without an effect is lost, shown by its first ac
     violations: [
       {
         harm: "lost",
+        kind: "missing-effect",
+        count: { noun: "effect", found: 0, due: 1 },
         message: "op got a success response in a2 (201), but Idemproof found 0 effects of it in the database",
         expected: "1 effect",
         actual: "0 effects in the database",

@@ -29,6 +29,8 @@ export const acknowledgedEffectExists = {
       violations.push(
         violation(witnesses, {
           harm: "lost",
+          kind: what === "charge" ? "missing-charge" : "missing-effect",
+          count: { noun: what, found: count, due: witnesses.length },
           message:
             `${reference} got a success response in ${witnesses.map(name).join(", ")}, but Idemproof found ` +
             `${counted(count, what)} of it in ${where}`,

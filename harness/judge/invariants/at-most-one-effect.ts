@@ -35,6 +35,8 @@ export const atMostOneEffect = {
       violations.push(
         violation(attempts, {
           harm: "twice",
+          kind: "extra-effect",
+          count: { noun: "effect", found, due: requests },
           message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
           expected: `at most ${counted(requests, "effect")}`,
           actual: `${found} effects in the database`,
@@ -76,6 +78,8 @@ function perKey(
 ): Violation {
   return violation(attempts, {
     harm: "twice",
+    kind: "several-payloads-executed",
+    count: { noun: "effect", found, due: 1 },
     message: `${found} effects of ${references.join(" and ")}, which were all sent with the key ${key}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
     expected: "at most 1 effect for the key",
     actual: `${found} effects in the database`,

@@ -21,6 +21,7 @@ test("an effect with an unfinished record is a violation that says when the data
     checked: 1,
     violations: [
       {
+        kind: "effect-without-record",
         message:
           "a2 (201): 20 ms after the last response for key key, the database held 1 effect and an unfinished record",
         expected: "a completed record",

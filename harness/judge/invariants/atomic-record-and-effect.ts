@@ -118,6 +118,7 @@ function accuse(
     ? `${Math.round((reading.at - endedAt) / 1000)} ms after the last response for key ${subject.group.key}`
     : "after all writes had stopped";
   return violation([witness], {
+    kind: effects === 0 ? "record-without-effect" : "effect-without-record",
     message: `${name(witness)}: ${when}, the database held ${seen}`,
     expected,
     actual: states === undefined ? "no record" : `${counted(effects, "effect")}, record ${states.join(", ")}`,

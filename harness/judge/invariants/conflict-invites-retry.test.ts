@@ -27,6 +27,7 @@ test("a conflict without the promised Retry-After is a violation", () => {
     checked: 1,
     violations: [
       {
+        kind: "unusable-retry-after",
         message: 'a1 (409) got an "in progress" response without Retry-After',
         expected: "a Retry-After header",
         actual: "no Retry-After",

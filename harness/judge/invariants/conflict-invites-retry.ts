@@ -44,6 +44,7 @@ function firstFault(contract: Contract, conflicts: readonly RecordedResponse[]):
     const expected = value === undefined ? missing(contract) : fault(contract, value);
     if (expected === null) continue;
     return violation([conflict], {
+      kind: "unusable-retry-after",
       message:
         `${name(conflict)} got an "in progress" response ` +
         `${value === undefined ? "without Retry-After" : `with Retry-After: ${value}`}`,

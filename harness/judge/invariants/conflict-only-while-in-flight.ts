@@ -138,6 +138,7 @@ function accuse(contract: Contract, use: KeyUse, conflict: RecordedResponse): Vi
   if (before !== undefined && mismatch !== "undocumented") {
     const promised = patternsText(mismatch);
     return violation([conflict], {
+      kind: "conflict-for-mismatch",
       message:
         `${name(conflict)} reused the key ${key} of ${name(before)} with a different payload and got ` +
         `${conflict.outcome.status}, which means "in progress", but the contract promises ${promised} for a ` +
@@ -152,6 +153,7 @@ function accuse(contract: Contract, use: KeyUse, conflict: RecordedResponse): Vi
     return isBefore && (latest === null || one.completedAt > latest.completedAt) ? one : latest;
   }, null);
   return violation([...(last === null ? [] : [last]), conflict], {
+    kind: "conflict-without-duplicate",
     message:
       `${name(conflict)} got an "in progress" response, but among ${counted(attempts.length, "attempt")} with key ` +
       `${key}, no other one can have been running`,

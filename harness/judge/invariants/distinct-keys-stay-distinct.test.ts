@@ -32,6 +32,7 @@ test("a mismatch for a key that only one request used is a violation", () => {
     checked: 2,
     violations: [
       {
+        kind: "new-key-refused",
         message: "a2 (422) was refused as a payload mismatch, but no other request ever used the key k2",
         expected: "no mismatch error, because only one request used the key",
         actual: '422 {"error":"mismatch"}',

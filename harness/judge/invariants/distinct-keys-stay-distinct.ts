@@ -56,6 +56,7 @@ function mistaken(history: History, group: KeyGroup): Violation | null {
     if (isConflict(contract, recorded) || !isMismatch(contract, recorded)) continue;
     if (mayBeInvalid(history, recorded)) continue;
     return violation([recorded], {
+      kind: "new-key-refused",
       message:
         `${name(recorded)} was refused as a payload mismatch, but no other ` + `request ever used the key ${group.key}`,
       expected: "no mismatch error, because only one request used the key",
@@ -79,6 +80,7 @@ function markedWithoutReplay(history: History, group: KeyGroup): Violation | nul
   const first = loneFirst(history, group);
   if (first === null || first.attempt.forged || isMarkedReplay(contract, first) !== true) return null;
   return violation([first], {
+    kind: "wrong-replay-marker",
     message:
       `${name(first)} was the first attempt with the key ${group.key}, but its response is marked as a ` +
       `replay${ofOtherKey(history, group, first)}`,
@@ -97,6 +99,7 @@ function foreign(history: History, group: KeyGroup, references: ReadonlySet<stri
     if (shown === undefined || !showsResponseOf(history, recorded, shown)) continue;
     return violation([recorded], {
       harm: "wrong-answer",
+      kind: "foreign-response",
       message:
         `${name(recorded)} was the only operation with the key ${group.key}, but its response shows another ` +
         `operation, ${shown}${sentWith(history, shown)}`,

@@ -38,6 +38,8 @@ test("server errors and hangs of one key are one violation with a few witnesses"
     checked: 8,
     violations: [
       {
+        count: { due: 0, found: 7, noun: "failed request" },
+        kind: "server-error",
         message:
           "7 attempts of key key failed, and no fault explains it: a2 (no response: timeout), a3 (500), a4 (500), a5 (500), a6 (500) and 2 more",
         expected: "a status below 500",

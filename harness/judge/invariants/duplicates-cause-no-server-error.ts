@@ -71,8 +71,11 @@ function accuse(failed: readonly Recorded[]): Violation {
   const witnesses = failed.slice(0, WITNESSES_MAX);
   const more = failed.length > WITNESSES_MAX ? ` and ${failed.length - WITNESSES_MAX} more` : "";
   const hung = failed.filter(isTimeout).length;
+  const noun = hung === 0 ? "server error" : hung === failed.length ? "timeout" : "failed request";
   const said = failed.find(hasResponse)?.outcome;
   return violation(witnesses, {
+    kind: hung === failed.length ? "timeout" : "server-error",
+    count: { noun, found: failed.length, due: 0 },
     message: `${counted(failed.length, "attempt")} of ${what(failed)} failed, and no fault explains it: ${witnesses.map(name).join(", ")}${more}`,
     expected: "a status below 500",
     actual:

@@ -27,6 +27,7 @@ test("a duplicate of a valid request that is refused is a violation", () => {
     checked: 4,
     violations: [
       {
+        kind: "unpromised-response",
         message:
           "a2 (404), one of 4 identical requests with key key, got a response that the contract does not allow for a duplicate",
         expected: "a success (201), or 409 while the first request is in flight",

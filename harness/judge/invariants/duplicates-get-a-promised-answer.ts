@@ -99,6 +99,7 @@ function accuse(history: History, { key, attempts }: KeyGroup, unpromised: Recor
   const { contract } = history;
   const successes = patternsText([...endpointOf(history, unpromised).success, ...contract.replay.statuses]);
   return violation([unpromised], {
+    kind: "unpromised-response",
     message:
       `${name(unpromised)}, one of ${attempts.length} identical requests with key ${key}, got a response that the ` +
       "contract does not allow for a duplicate",

@@ -97,6 +97,7 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
     checked += 1;
     if (index.holds(shown)) continue;
     const proof = {
+      kind: "response-without-its-effect" as const,
       message:
         `${name(recorded)} returned ${words(shown)}, but no effect of ` +
         `${reference} in the database has these values`,

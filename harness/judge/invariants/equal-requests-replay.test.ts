@@ -18,6 +18,7 @@ test("a spelling that is refused is a violation that names it", () => {
     checked: 1,
     violations: [
       {
+        kind: "not-replayed",
         message:
           'a2 (422) repeated the request of a1 (201) with a different serialization ("spaced") and was not treated as the same request',
         expected: "the response of a1 (201)",

@@ -69,6 +69,7 @@ function faultOf(history: History, owner: RecordedResponse, later: Recorded): Pa
     `("${spellingOf(later.attempt.payload)}")`;
   if (!isSuccess(history, later)) {
     return {
+      kind: "not-replayed",
       message: `${sentence} and was not treated as the same request`,
       expected: `the response of ${name(owner)}`,
       actual: describe(later.outcome),
@@ -77,6 +78,7 @@ function faultOf(history: History, owner: RecordedResponse, later: Recorded): Pa
   const found = otherResponse(owner.outcome, later.outcome, history.contract);
   if (found === null) return null;
   return {
+    kind: "other-response",
     message: `${sentence} and got a different ${found.what}`,
     expected: found.expected,
     actual: found.actual,

@@ -34,6 +34,7 @@ test("a stored validation error that a retry does not get is a violation", () =>
     checked: 1,
     violations: [
       {
+        kind: "unpromised-response",
         message:
           "a2 (400) reused the key after the error in a1 (400), and did not get the response that the contract promises",
         expected: "the stored 400 again, and no success for a corrected request",

@@ -336,6 +336,7 @@ function accuse(contract: Contract, { error, expected }: Trial, broken: Recorded
   const found =
     error.outcome.status === broken.outcome.status ? difference(error.outcome, broken.outcome, contract, []) : null;
   return violation([error, broken], {
+    kind: "unpromised-response",
     message:
       `${name(broken)} reused the key after the error in ${name(error)}, and did not get ` +
       "the response that the contract promises",

@@ -46,6 +46,8 @@ test('a client that gets "in progress" beyond lease and margin is a violation', 
     violations: [
       {
         harm: "stuck",
+        durationMs: 4000,
+        kind: "no-final-response",
         message: "a4 (409): after 4.0 s of retries since a2, the key still has no final response",
         expected: "a final response within 4000 ms",
         actual: "409",

@@ -81,6 +81,7 @@ function endlessJobs(history: History): Violation[] {
     if (job?.ending !== "open" || job.attempts[0] !== accepted.attempt.id || pending === undefined) return [];
     return violation([accepted], {
       harm: "stuck",
+      kind: "endless-job",
       message:
         `${name(accepted)} led to the job ${job.path}, which was still unfinished ${pending.withinMs} ms after the ` +
         "last scenario and all other jobs had ended",
@@ -182,6 +183,7 @@ function reasonOf(history: History, last: Recorded): string {
 function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
     harm: "fails-for-good",
+    kind: "endless-throttling",
     message:
       `${name(last)}: this key was throttled ${tries.length} times although its client waited for Retry-After, ` +
       "while requests with new keys succeeded",
@@ -194,6 +196,7 @@ function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
 function neverExpires(history: History, tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
     harm: "stuck",
+    kind: "record-never-expires",
     message:
       `${name(last)}: the key is still in progress and its record has no expiry, so it stays ` +
       `locked forever${reasonOf(history, last)}`,
@@ -205,6 +208,8 @@ function neverExpires(history: History, tries: readonly Recorded[], last: Record
 function accuse(history: History, first: Recorded, last: Recorded, waited: Micros, limitMs: number): Violation {
   return violation([first, last], {
     harm: isServerError(last) ? "fails-for-good" : "stuck",
+    kind: "no-final-response",
+    durationMs: limitMs,
     message:
       `${name(last)}: after ${seconds(waited)} of retries since ${first.attempt.id}, the key still has no final ` +
       `response${reasonOf(history, last)}`,

@@ -20,6 +20,7 @@ test("a changed field that gets a success is a violation that names it, once", (
     checked: 2,
     violations: [
       {
+        kind: "not-refused",
         message: "changing /amount alone was not refused as a mismatch: a2 (201) succeeded after a1 (201)",
         expected: "422",
         actual: '201 {"id":1}',

@@ -125,6 +125,7 @@ function count(
   else if (isSuccess(history, later)) {
     tries.judged += 1;
     tries.violation ??= violation([owner, later], {
+      kind: "not-refused",
       message: `${tries.what} was not refused as a mismatch: ${name(later)} succeeded after ${name(owner)}`,
       expected: patternsText(mismatch),
       actual: `${later.outcome.status} ${excerpt(later.outcome.body.text)}`,

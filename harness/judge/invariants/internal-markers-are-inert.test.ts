@@ -18,6 +18,7 @@ test("a first request that is refused for its internal headers is a violation th
     checked: 1,
     violations: [
       {
+        kind: "unpromised-response",
         message: "a1 (422) was the first attempt with its key, carried idempotency-replayed, and did not succeed",
         expected: "a success that is not marked as a replay",
         actual: "422",

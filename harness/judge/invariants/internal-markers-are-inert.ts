@@ -27,6 +27,7 @@ export const internalMarkersAreInert = {
       if (fault === null) continue;
       violations.push(
         violation([first], {
+          kind: "unpromised-response",
           message: `${name(first)} was the first attempt with its key, carried ${contract.internalHeaders.join(", ")}, and ${fault.what}`,
           expected: "a success that is not marked as a replay",
           actual: fault.actual,

@@ -18,6 +18,7 @@ test("a malformed key that was taken is a violation that says what is wrong with
     checked: 4,
     violations: [
       {
+        kind: "not-refused",
         message:
           "a1 (201) was sent to create with a key longer than the contract allows and was not refused as promised",
         expected: "400",

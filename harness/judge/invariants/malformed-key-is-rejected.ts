@@ -36,6 +36,7 @@ export const malformedKeyIsRejected = {
       const id = JSON.stringify([endpoint, malformed]);
       if (isRight || byCase.has(id)) continue;
       const proof = {
+        kind: "not-refused" as const,
         message: `${name(recorded)} was sent to ${endpoint} with ${REASONS[malformed]} and was not refused as promised`,
         expected: patternsText(allowed),
         actual: String(recorded.outcome.status),

@@ -30,6 +30,7 @@ export const missingKeyIsRejected = {
       checked += 1;
       if (isRight || byEndpoint.has(endpoint)) continue;
       const proof = {
+        kind: "not-refused" as const,
         message: `${name(recorded)} was sent to ${endpoint} without a key and was not refused as promised`,
         expected: patternsText(missing),
         actual: String(recorded.outcome.status),

@@ -43,6 +43,7 @@ export const noBlindReexecution = {
       if (blind === undefined) continue;
       violations.push(
         violation(attempts, {
+          kind: "blind-call",
           message:
             `the processor was called again for ${reference} without a status query for the earlier call: ` +
             `${calls.map(words).join(", ")}; attempts ${attempts.slice(0, 8).map(name).join(", ")}`,

@@ -22,6 +22,8 @@ test("an effect of a rejected operation is a ghost, shown with its first rejecti
     checked: 1,
     violations: [
       {
+        kind: "effect-of-refused-request",
+        count: { noun: "effect", found: 1, due: 0 },
         message: "a2 (422) rejected op, but Idemproof found 1 effect of it in the database",
         expected: "at most 0 effects",
         actual: "1 effect in the database",

@@ -29,6 +29,8 @@ export const noEffectWithoutAcceptance = {
       const hasFailed = rejections.some((one) => jobOf(history, one)?.ending === "failed");
       violations.push(
         violation(rejections, {
+          kind: hasFailed ? "effect-of-failed-job" : "effect-of-refused-request",
+          count: { noun: what, found: count, due: allowed },
           message:
             `${rejections.slice(0, 8).map(name).join(", ")} ${hasFailed ? "led to a failed job for" : "rejected"} ` +
             `${reference}, but Idemproof found ${counted(count, what)} of it in ${where}`,

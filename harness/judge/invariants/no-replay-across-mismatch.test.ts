@@ -34,6 +34,7 @@ test("two payloads that succeed under one key are a violation", () => {
     checked: 1,
     violations: [
       {
+        kind: "not-refused",
         message: "a2 (201) reused the key of a1 (201) with a different payload and succeeded",
         expected: "422",
         actual: '201 {"id":1}',

@@ -81,6 +81,7 @@ function leak(history: History, owner: RecordedResponse, other: RecordedResponse
   if (history.contract.mismatch === "undocumented") return null;
   if (isAccepted(history, other) || !text.includes(reference) || carries(other.attempt, reference)) return null;
   return {
+    kind: "foreign-response",
     message:
       `the response to ${name(other)} reveals ${reference}, which only ${name(owner)} had sent, with the same key ` +
       "and a different payload",
@@ -124,6 +125,7 @@ function wrongResponse(owner: RecordedResponse, other: RecordedResponse): Proof 
   return {
     harm: "wrong-answer",
     permit: "contract.fingerprint: none",
+    kind: "foreign-response",
     message:
       `${name(other)} reused the key of ${name(owner)} with a different payload ` +
       "and got the response of that request",
@@ -172,6 +174,7 @@ function notRefused({ contract }: History, owner: RecordedResponse, other: Recor
     ...(isAfter(other, owner) || mismatchInFlight === "undocumented" ? [] : mismatchInFlight),
   ];
   return {
+    kind: "not-refused",
     message: `${name(other)} reused the key of ${name(owner)} with a different payload and ${what}`,
     expected: patternsText(patterns),
     actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,

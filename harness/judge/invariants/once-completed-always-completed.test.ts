@@ -24,6 +24,7 @@ test("a conflict after the completed response is a violation that names both att
     checked: 2,
     violations: [
       {
+        kind: "other-response",
         message: "a1 (201) had completed the request, but the retry a3 (409) got a different status",
         expected: "201",
         actual: "409",

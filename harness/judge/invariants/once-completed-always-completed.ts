@@ -24,6 +24,7 @@ export const onceCompletedAlwaysCompleted = {
         if (found === null) continue;
         violations.push(
           violation([owner, one], {
+            kind: "other-response",
             message:
               `${name(owner)} had completed the request, but the retry ` + `${name(one)} got a different ${found.what}`,
             expected: found.expected,

@@ -66,6 +66,8 @@ function chargeWithoutEffect(history: History, use: ReferenceUse): Violation | "
   if (charged <= effects) return "none";
   return violation(attempts, {
     harm: "twice",
+    kind: "charge-without-effect",
+    count: { noun: "charge", found: charged, due: Math.max(effects, requests) },
     message:
       `the processor charged ${reference} ${charged} times, but the database has ${counted(effects, "effect")}: no ` +
       `attempt succeeded before its key expired; ${attempts.slice(0, 8).map(name).join(", ")}`,
@@ -79,6 +81,8 @@ function severalCharges({ reference, attempts, requests }: ReferenceUse, downstr
   if (charged <= requests) return null;
   return violation(attempts, {
     harm: "twice",
+    kind: "extra-charge",
+    count: { noun: "charge", found: charged, due: requests },
     message: `the processor charged ${reference} ${charged} times after ${counted(attempts.length, "attempt")}: ${attempts.slice(0, 8).map(name).join(", ")}`,
     expected: `at most ${counted(requests, "charge")}`,
     actual: `${charged} charges in the processor's records`,
@@ -97,6 +101,7 @@ function severalKeys({ reference, attempts, requests }: ReferenceUse, calls: rea
   if (!isKeyless && keys.size <= requests) return null;
   const sent = [...keys].map((key) => (key === null ? "none" : JSON.stringify(key))).join(", ");
   return violation(attempts, {
+    kind: isKeyless ? "missing-provider-key" : "changed-provider-key",
     message: `the processor was called ${counted(calls.length, "time")} for ${reference}, with these keys: ${sent}`,
     expected: `at most ${counted(requests, "key")}, and no call without a key`,
     actual: isKeyless ? "a call without a key" : `${keys.size} keys`,

@@ -26,6 +26,7 @@ test("an original that is lost after a rejection is a violation that names all t
     checked: 1,
     violations: [
       {
+        kind: "other-response",
         message:
           "a1 (201) succeeded, a2 (422) was rejected with the same key, and then the retry a4 (422) got a different status than the original",
         expected: "201",

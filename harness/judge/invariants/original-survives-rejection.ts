@@ -52,6 +52,7 @@ function accuse(
 ): Violation {
   const found = deviation(history, owner, lost);
   return violation([owner, rejection, lost], {
+    kind: "other-response",
     message:
       `${name(owner)} succeeded, ${name(rejection)} was rejected with the same key, and then the retry ` +
       `${name(lost)} got a different ${found?.what} than the original`,

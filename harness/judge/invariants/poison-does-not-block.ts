@@ -46,6 +46,7 @@ function accuse(poison: Recorded, attempts: readonly Recorded[]): Violation {
   const last = attempts.at(-1) ?? poison;
   return violation([poison, ...attempts], {
     harm: "stuck",
+    kind: "blocked-message",
     message: `${name(last)} was never acknowledged while ${name(poison)}, which cannot be processed, was delivered again and again`,
     expected: "an acknowledgement",
     actual: describe(last.outcome),

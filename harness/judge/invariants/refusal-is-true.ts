@@ -2,11 +2,20 @@
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
+import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { errorCodeOf } from "../../model/target/error-code.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { type FalseRefusal, falseRefusals } from "../evidence/false-refusals.ts";
 import { validOperations } from "../evidence/final-refusal.ts";
 import { isConflict, name } from "../evidence/responses.ts";
+
+const KINDS: Readonly<Record<FalseRefusal["extent"], ViolationKind>> = {
+  acknowledged: "refused-after-success",
+  whole: "refused-despite-effect",
+  part: "refused-after-partial-effect",
+  nothing: "valid-request-refused",
+  unknown: "valid-request-refused",
+};
 
 export const refusalIsTrue = {
   id: "refusal-is-true",
@@ -34,6 +43,7 @@ function accuse({ contract }: History, found: FalseRefusal): Violation {
   const code = isConflict(contract, refusal) ? errorCodeOf(outcome) : null;
   return violation([...(earlier === null ? [] : [earlier]), refusal], {
     harm: extent === "acknowledged" || extent === "whole" ? "wrong-answer" : "fails-for-good",
+    kind: KINDS[extent],
     message: messageOf(found),
     expected: "a success, or a response that tells the client to retry",
     actual: `${outcome.status} ${excerpt(outcome.body.text)}`,

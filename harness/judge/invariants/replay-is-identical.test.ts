@@ -21,6 +21,7 @@ test("another body for the same request is a violation that shows both responses
     checked: 2,
     violations: [
       {
+        kind: "other-body",
         message: "a1 (201) and a3 (201) sent the same key and payload, but their responses differ in the body at /id",
         expected: '{"id":1}',
         actual: '{"id":2}',

@@ -42,6 +42,8 @@ export const replayIsIdentical = {
         if (found === null) continue;
         violations.push(
           violation([first, later], {
+            kind: found.kind,
+            ...(found.header !== undefined && { header: found.header }),
             message:
               `${name(first)} and ${name(later)} sent the same key and payload, but their ` +
               `responses differ in the ${found.what}`,
@@ -73,7 +75,7 @@ function isDone(history: History, first: RecordedResponse, recorded: Recorded): 
 function otherJob(history: History, first: RecordedResponse, later: RecordedResponse): Difference | null {
   const [one, other] = [jobOf(history, first), jobOf(history, later)];
   return areTwoJobs(one, other)
-    ? { what: "job", expected: `the job ${one?.path}`, actual: `the job ${other?.path}` }
+    ? { kind: "other-job", what: "job", expected: `the job ${one?.path}`, actual: `the job ${other?.path}` }
     : null;
 }
 
@@ -93,9 +95,9 @@ function permitOf(
   history: History,
   first: RecordedResponse,
   later: RecordedResponse,
-  { what }: Difference,
+  { kind }: Difference,
 ): Pick<Violation, "permit"> {
-  if (jobOf(history, first) === undefined || !/^(status|body)/.test(what)) return {};
-  const statuses = what === "status" ? `, statuses: [${later.outcome.status}]` : "";
+  if (jobOf(history, first) === undefined || (kind !== "other-status" && kind !== "other-body")) return {};
+  const statuses = kind === "other-status" ? `, statuses: [${later.outcome.status}]` : "";
   return { permit: `contract.replay: { body: current-state${statuses} }` };
 }

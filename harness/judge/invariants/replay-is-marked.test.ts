@@ -26,6 +26,7 @@ test("a replay without the marker is a violation that names the first response a
     checked: 3,
     violations: [
       {
+        kind: "missing-replay-marker",
         message: "a2 (201) repeats the response of a1 (201) but is not marked as a replay",
         expected: "idempotency-replayed: true",
         actual: "no such header",

@@ -40,6 +40,7 @@ function isReplay(history: History, owner: RecordedResponse, later: RecordedResp
 
 function notMarked({ contract }: History, owner: RecordedResponse, replay: RecordedResponse): Violation {
   return violation([owner, replay], {
+    kind: "missing-replay-marker",
     message: `${name(replay)} repeats the response of ${name(owner)} but is not marked as a replay`,
     expected: markerText(contract.replay.marker),
     actual: foundText(contract.replay.marker, replay),
@@ -48,6 +49,7 @@ function notMarked({ contract }: History, owner: RecordedResponse, replay: Recor
 
 function wronglyMarked({ contract }: History, owner: RecordedResponse): Violation {
   return violation([owner], {
+    kind: "wrong-replay-marker",
     message: `${name(owner)} was the first request with its key but is marked as a replay`,
     expected: `not ${markerText(contract.replay.marker)}`,
     actual: foundText(contract.replay.marker, owner),

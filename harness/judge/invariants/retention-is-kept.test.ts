@@ -39,6 +39,7 @@ test("a response that is gone before its retention ends is a violation", () => {
     checked: 1,
     violations: [
       {
+        kind: "forgotten-early",
         message:
           "a2 (201) came within retention but did not get the response of a1 (201): it got a different body at /id",
         expected: '{"reference":"op"}',

@@ -110,6 +110,7 @@ function firstLost(history: History, original: RecordedResponse, late: readonly 
     const found = deviation(history, original, one);
     if (found === null) continue;
     return violation([original, one], {
+      kind: "forgotten-early",
       message:
         `${name(one)} came within retention but did not get the response of ` +
         `${name(original)}: it got a different ${found.what}`,
@@ -199,6 +200,7 @@ function firstWronglyTreated(
     const isOld = isOldResponse(history, original, response, isAlone);
     if (isPromised(history, response, isOld)) continue;
     return violation([original, response], {
+      kind: "unpromised-after-expiry",
       message:
         `${name(response)} reused the key of ${name(original)} after it had ` +
         `expired${isOld ? ", and got the old response" : ""}`,

@@ -36,6 +36,7 @@ test("a response that shows the owner's marker elsewhere is a violation that say
     checked: 1,
     violations: [
       {
+        kind: "foreign-response",
         message:
           "a2 (201) used the key of a1 (201) (sent with caller alice) with caller bob and got the response of that request: it shows op, which only the first request had sent",
         harm: "wrong-answer",

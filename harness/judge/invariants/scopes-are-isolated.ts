@@ -215,7 +215,7 @@ function isAccepted(history: History, responded: Recorded): boolean {
   return isSuccess(history, responded) && !isMismatch(history.contract, responded);
 }
 
-type Fault = Pick<Proof, "message" | "actual" | "harm" | "permit">;
+type Fault = Pick<Proof, "kind" | "message" | "actual" | "harm" | "permit">;
 
 function successFault(
   history: History,
@@ -227,11 +227,17 @@ function successFault(
   const { status, body } = responded.outcome;
   const actual = `${status} ${excerptAround(body.text, pair.owner.attempt.reference)}`;
   const sentence = sentenceOf(pair, responded);
-  if (!pair.allowed.includes("separate")) return { message: `${sentence} and succeeded`, actual };
+  if (!pair.allowed.includes("separate")) return { kind: "not-refused", message: `${sentence} and succeeded`, actual };
   const sign = signOfReplay(history, pair, responded, bodies);
   if (sign === null) return "right";
   const permit = `contract.scope.${isOnTwoResources(pair) ? "endpoint" : pair.dimension}: [shared]`;
-  return { message: `${sentence} and got the response of that request: ${sign}`, actual, harm: "wrong-answer", permit };
+  return {
+    kind: "foreign-response",
+    message: `${sentence} and got the response of that request: ${sign}`,
+    actual,
+    harm: "wrong-answer",
+    permit,
+  };
 }
 
 /** The evidence that a success is the owner's response and not its own, or null. */
@@ -272,7 +278,7 @@ function errorFault(history: History, pair: Pair, responded: RecordedResponse): 
   if (mayMismatch && isMismatch(contract, responded)) return "right";
   if (responded !== lone || responded.attempt.payload.kind === "invalid") return "unjudged";
   const actual = `${responded.outcome.status} ${excerpt(responded.outcome.body.text)}`;
-  return { message: `${sentenceOf(pair, responded)} and was refused`, actual };
+  return { kind: "new-key-refused", message: `${sentenceOf(pair, responded)} and was refused`, actual };
 }
 
 function sentenceOf({ owner, first, other, dimension }: Pair, responded: RecordedResponse): string {

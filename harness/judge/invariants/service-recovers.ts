@@ -49,6 +49,7 @@ function accuse({ run }: History, { replica }: RecoveryCheck, proofs: readonly R
   const witnesses = proofs.slice(-LATE_FAILURES_MIN);
   const seconds = recoversWithinMs(run.patienceMs) / 1000;
   return violation(witnesses, {
+    kind: "no-recovery",
     message: `replica ${replica} did not recover: more than ${seconds} s after the last fault was healed, requests with new keys still failed: ${witnesses.map(name).join(", ")}`,
     expected: `fresh operations succeed within ${seconds} s; if the service needs longer by design, set \`patienceMs\``,
     actual,

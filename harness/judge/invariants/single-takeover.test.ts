@@ -28,6 +28,8 @@ test("two effects while the holder was paused are a violation", () => {
     violations: [
       {
         harm: "twice",
+        count: { due: 1, found: 2, noun: "effect" },
+        kind: "extra-effect",
         message:
           "while a1 held the key and was paused, a3 (201) took the key over, and the database then had 2 effects of op",
         expected: "at most 1 effect of op during the pause",

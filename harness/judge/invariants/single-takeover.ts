@@ -61,6 +61,8 @@ function twoEffects(
     if (found <= allowed) continue;
     return violation([...holders.slice(0, 1), taker], {
       harm: "twice",
+      kind: "extra-effect",
+      count: { noun: "effect", found, due: allowed },
       message:
         `while ${holders[0]?.attempt.id} held the key and was paused, ${name(taker)} took the key over, and the ` +
         `database then had ${found} effects of ${reference}`,
@@ -110,5 +112,5 @@ function accuse(
 ): Violation {
   const message =
     `while the request that held their key was ${kind}, ${name(one)} and ` + `${name(other)} were both executed`;
-  return violation([one, other], { message, expected, actual });
+  return violation([one, other], { kind: "two-responses", message, expected, actual });
 }

@@ -52,6 +52,7 @@ function accuse({ reference, attempts }: ReferenceUse, wrong: WrongTotal, harm: 
   const named: readonly Recorded[] = attempts.slice(0, NAMED_MAX);
   return violation(attempts, {
     harm,
+    kind: "wrong-total",
     message:
       `${column} of ${reference} is ${found} after ${counted(attempts.length, "attempt")}, but ${expected} after a ` +
       `single attempt: ${named.map(name).join(", ")}`,

@@ -26,6 +26,7 @@ test("a control request that does not succeed during a pause is a violation", ()
     checked: 1,
     violations: [
       {
+        kind: "unrelated-request-failed",
         message:
           "a1 (503) had an unrelated key and went to replica 1, but failed while pause-replica was active on replica 0",
         expected: "a success, as without the fault",

@@ -68,6 +68,7 @@ function accuse({ faults }: History, only: Recorded): Violation {
   const found = faults.find(({ from, until }) => from <= invokedAt && invokedAt <= until);
   const where = found?.replica === null || found === undefined ? "elsewhere" : `on replica ${found.replica}`;
   return violation([only], {
+    kind: "unrelated-request-failed",
     message:
       `${name(only)} had an unrelated key and went to replica ${attempt.replica}, but failed while ` +
       `${found?.fault ?? "a fault"} was active ${where}`,

@@ -27,6 +27,7 @@ test("a zombie that responds with its own success is a violation", () => {
     checked: 1,
     violations: [
       {
+        kind: "other-response",
         message:
           "a1 (201) was paused and lost its key to a3 (201), and when it resumed it responded with a different body at /id",
         expected: '{"id":1}',

@@ -71,6 +71,7 @@ function respondedOtherwise(history: History, { holders, taker, kind }: Takeover
     const found = otherResponse(taker.outcome, holder.outcome, history.contract);
     if (found === null) continue;
     return violation([taker, holder], {
+      kind: "other-response",
       message:
         `${name(holder)} was ${kind} and lost its key to ${name(taker)}, and when it resumed it responded with a ` +
         `different ${found.what}`,
@@ -85,6 +86,8 @@ function lateEffect({ holders: [holder], taker }: Takeover, counts: Counts | nul
   if (counts === null || holder === undefined || counts.final <= counts.during + counts.ofRetries) return null;
   return violation([taker, holder], {
     harm: "twice",
+    kind: "extra-effect",
+    count: { noun: "effect", found: counts.final, due: counts.during },
     message: `${name(holder)} was paused and lost its key to ${name(taker)}, but still took effect after it resumed`,
     expected: `${counted(counts.during, "effect")} of ${taker.attempt.reference}, as during the pause`,
     actual: `${counts.final} effects in the database`,

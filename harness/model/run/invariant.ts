@@ -7,6 +7,7 @@ import type { LEVELS } from "../target/contract.ts";
 import type { Harm } from "../target/harm.ts";
 import type { GroundTruth, History, Recorded } from "./history.ts";
 import type { Route } from "./outbound.ts";
+import type { ViolationKind } from "./violation-kind.ts";
 
 export type Level = (typeof LEVELS)[number];
 
@@ -61,6 +62,8 @@ export interface Invariant<Evidence = History> {
 }
 
 export interface Violation {
+  /** What was found. Code decides by this and by the other fields, never by the sentences. */
+  readonly kind: ViolationKind;
   /** One proof sentence that names the attempts. */
   readonly message: string;
   readonly expected: string;
@@ -70,6 +73,12 @@ export interface Violation {
   readonly attempts: readonly string[];
   /** What the client suffers. Left out for a broken promise that causes no harm by itself. */
   readonly harm?: Harm;
+  /** For a kind that counts: how many there are of `noun`, such as `effect` or `charge`, and how many are right. */
+  readonly count?: { readonly noun: string; readonly found: number; readonly due: number };
+  /** For a kind about a header: its name. */
+  readonly header?: string;
+  /** For a kind about time: how long the client waited, or how long the lock was held. */
+  readonly durationMs?: number;
   /** The line of the target file that permits this behaviour, if it is intended. */
   readonly permit?: string;
   /** The route of a dependency that it is about. */
@@ -134,7 +143,7 @@ export function checkSafely<Evidence>(invariant: Invariant<Evidence>, history: E
 }
 
 /** What a violation says, beside the attempts that prove it. */
-export type Proof = Pick<Violation, "message" | "expected" | "actual" | "harm" | "permit">;
+export type Proof = Omit<Violation, "key" | "attempts" | "call" | "repair">;
 
 /** Builds a violation from the attempts that prove it. */
 export function violation(witnesses: readonly Recorded[], proof: Proof): Violation {

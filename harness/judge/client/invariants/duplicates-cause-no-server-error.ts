@@ -14,6 +14,7 @@ export const duplicatesCauseNoServerError: ClientInvariant = {
       const failed = request.apiAnswers?.find(({ kind }) => kind === "error" || kind === "unanswered");
       if (failed === undefined) return [];
       return shownBy([request], {
+        kind: "server-error",
         message: `the API failed on a duplicate of ${request.route}`,
         expected: "a replay, or a conflict",
         actual: String(failed.status ?? "no response"),

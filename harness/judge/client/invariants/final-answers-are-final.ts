@@ -19,6 +19,7 @@ export const finalAnswersAreFinal: ClientInvariant = {
       if (found === undefined) return [];
       const [{ status, answer }, retry] = found;
       return shownBy(found, {
+        kind: "retry-after-final-response",
         message: `the client sent the same request again after the final response ${status}`,
         expected: "no further attempt",
         actual: `another attempt, ${retry.id}`,

@@ -21,6 +21,7 @@ export const inProgressIsNotFailure: ClientInvariant = {
       if (last.answer !== "conflict" || end?.lookUp !== undefined || (end?.told === "unknown" && knowsUnknown))
         return [];
       return shownBy(requests, {
+        kind: "gave-up-on-conflict",
         message:
           `the client treated ${responseText(last)} as a final response, and never ` +
           "learned that the operation took effect",

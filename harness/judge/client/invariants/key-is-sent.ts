@@ -14,6 +14,7 @@ export const keyIsSent: ClientInvariant = {
       if (wrong === undefined) return [];
       const isTwice = !wrong.key && effectsOf(operation) > 1;
       return shownBy(operation.requests, {
+        kind: "no-usable-key",
         message: `${wrong.route} was sent ${wrong.key ? "with a key that the API does not accept" : "without a key"}`,
         expected: `a key at ${placeText(run.key)}`,
         actual: wrong.key === null ? "no key" : JSON.stringify(wrong.key),

@@ -32,6 +32,7 @@ export const keyIsUnguessable: ClientInvariant = {
       const shown = sent.slice(0, KEYS_SHOWN);
       if (weakness === null) return [];
       return shownBy(shown, {
+        kind: "guessable-key",
         message: `the keys of ${sent.length} operations ${weakness}`,
         expected: "random keys, such as UUIDs of version 4 or 7",
         actual: shown.map(({ key }) => key).join(", "),

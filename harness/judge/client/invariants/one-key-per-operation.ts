@@ -40,6 +40,7 @@ function changedKey(operation: ClientOperation): readonly Violation[] {
   const isRestart = before.life !== retry.life;
   return [
     shownBy(found, {
+      kind: "new-key-for-retry",
       message: `after ${isRestart ? "SIGKILL and a restart" : responseText(before)}, the client sent the operation again with a new key`,
       expected: `the key ${before.key} again`,
       actual: `the key ${retry.key}${effects > 1 ? `, and ${counted(effects, "effect")}` : ""}`,

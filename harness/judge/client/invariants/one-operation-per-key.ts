@@ -35,6 +35,7 @@ function misuse({ operation: earlier, request: before }: Use, { operation, reque
     request.reference !== null && request.reference === before.reference && request.route === before.route;
   if (operation !== earlier && !operation.isResumed && !hasSameName) {
     return shownBy([before, request], {
+      kind: "key-for-two-operations",
       message: `the client used one key for two operations, and the API would ${isEqual ? "replay the result of the first for the second" : "refuse the second"}`,
       expected: "a new key for each operation",
       actual: `the same key in ${before.id} and ${request.id}`,
@@ -47,6 +48,7 @@ function misuse({ operation: earlier, request: before }: Use, { operation, reque
   // Many APIs free the key of a refused request, so that the client can correct it.
   if (isEqual || before.answer === "refusal") return null;
   return shownBy([before, request], {
+    kind: "changed-request",
     message: "the client changed its request and kept the key, so the API cannot replay the response",
     expected: "the same request in every attempt",
     actual: changeIn(before, request),

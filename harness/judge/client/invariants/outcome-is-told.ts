@@ -56,6 +56,7 @@ function falseSuccess({ end }: Round, operations: readonly ClientOperation[]): V
   const lost = operations.find((one) => effectsOf(one) === 0 && lastOf(one.requests).answer !== "success");
   if (end?.told !== "succeeded" || lost === undefined) return null;
   return shownBy(lost.requests, {
+    kind: "false-success",
     message:
       `after ${responseText(lastOf(lost.requests))}, the client reported a success, ` +
       "but the operation never took effect",
@@ -78,6 +79,7 @@ function falseFailure({ end }: Round, operations: readonly ClientOperation[]): V
   if (end.told !== "failed" && !(isConfirmed && end.told !== "succeeded")) return null;
   const { requests } = operations.find((one) => !isFinal(lastOf(one.requests))) ?? operation;
   return shownBy(requests, {
+    kind: "false-failure",
     message:
       `after ${responseText(lastOf(requests))}, the client reported ` +
       `${end.told === "failed" ? "a failure" : "no success"}, but the operation had taken effect`,

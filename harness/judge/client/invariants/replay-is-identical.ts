@@ -23,6 +23,7 @@ export const replayIsIdentical: ClientInvariant = {
       const actual = differenceIn(pair, run.contract);
       if (actual === null) return [];
       return shownBy(pair.requests, {
+        kind: "other-response",
         message: `the API got ${pair.requests[0]?.route} twice with one key, and returned two different responses`,
         expected: "the first response again",
         actual,

@@ -41,6 +41,7 @@ export const retriesBackOff: ClientInvariant = {
 
 function proofOf(chains: readonly (readonly ClientRequest[])[], what: string): Violation {
   return shownBy(chains[0] ?? [], {
+    kind: "no-backoff",
     message: `in ${chains.length} chains of retries, ${what}`,
     expected: "waits that grow, each with a random part",
     actual: `mean waits of ${meanWaits(chains.map(waitsOf)).map(secondsText).join(", ")}`,

@@ -17,6 +17,7 @@ export const retryAfterIsObeyed: ClientInvariant = {
       const toldMs = before.retryAfterMs ?? 0;
       if (waitedMs >= toldMs - EARLY_TIMER_MS) return [];
       return shownBy([before, retry], {
+        kind: "early-retry",
         message: `after ${responseText(before)}, the client retried too early`,
         expected: `a wait of at least ${secondsText(toldMs)}`,
         actual: `a wait of ${secondsText(waitedMs)}`,

@@ -43,6 +43,7 @@ function violationIn({ requests, end }: Round, control: readonly ClientRequest[]
       ? "No response shows which request is the cause; these are the first on each route"
       : `The first request with a different result is ${suspect.id} (${suspect.route})`;
   return shownBy(suspect ? [suspect] : routes.slice(0, WITNESSES_MAX).flatMap((same) => same.slice(0, 1)), {
+    kind: "tests-failed",
     message: `the tests failed with repeated requests, and passed before and after without them. ${where}`,
     expected: "the same result",
     actual: `they ${end?.words}`,

@@ -10,10 +10,8 @@ export const endIdleSessions: Repair = {
   code: "set idle_in_transaction_session_timeout = '…'   -- MariaDB: idle_transaction_timeout",
   text: "A frozen process cannot release a lock. Choose a timeout no longer than the lease. A lock that outlives transactions needs idle_session_timeout (MySQL: wait_timeout).",
   requires: "the database reported that a lock of a frozen request blocked others for longer than the lease",
-  evidence({ violation: { message }, witnesses }) {
-    return /blocked other sessions.*outlasts the lease/.test(message)
-      ? { facts: [`${message}.`], attempts: witnesses }
-      : null;
+  evidence({ violation: { kind, message }, witnesses }) {
+    return kind === "lock-outlasts-lease" ? { facts: [`${message}.`], attempts: witnesses } : null;
   },
 };
 

@@ -16,8 +16,8 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "totals-count-once": ({ harm }, { thing }) =>
     harm === "lost" ? `One ${thing} was not counted` : `One ${thing} left a wrong total`,
   "acknowledged-effect-exists": lost,
-  "no-effect-without-acceptance": ({ message }) =>
-    message.includes("failed job") ? "A failed job took effect" : "A refused request took effect",
+  "no-effect-without-acceptance": ({ kind }) =>
+    kind === "effect-of-failed-job" ? "A failed job took effect" : "A refused request took effect",
   "refusal-is-true": ({ harm }) =>
     harm === "fails-for-good"
       ? "After a failure, the retry of a valid request was refused"
@@ -25,8 +25,8 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "effect-matches-answer": (_, { thing }) => `A response does not match the ${thing} in the database`,
   "one-downstream-operation": ofProvider,
   "no-blind-reexecution": ofProvider,
-  "atomic-record-and-effect": ({ message }, { thing }) =>
-    /completed record and no effect/.test(message)
+  "atomic-record-and-effect": ({ kind }, { thing }) =>
+    kind === "record-without-effect"
       ? `A key was completed while its ${thing} did not exist`
       : `One ${thing} existed without a completed key`,
   "replay-is-identical": otherResponse,
@@ -56,8 +56,8 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "every-key-resolves": unresolved,
   "single-takeover": "After a request stalled, its key got more than one result",
   "zombie-is-fenced": "A stalled request finished differently after its retry had succeeded",
-  "duplicates-cause-no-server-error": ({ actual }) =>
-    actual.startsWith("0 ") ? "A request got no response" : "A request got a server error",
+  "duplicates-cause-no-server-error": ({ kind }) =>
+    kind === "timeout" ? "A request got no response" : "A request got a server error",
   "unrelated-keys-are-unaffected": "A request failed during a fault elsewhere",
   "service-recovers": "New operations still fail after a fault has ended",
   "retention-is-kept": "A key did not follow the promised retention",
@@ -76,14 +76,16 @@ function duplicated(_: ReportedViolation, { thing, effectCount, requests }: Stor
   return `One ${thing} was ${madeOf(thing)} ${effectCount > 1 ? timesOf(effectCount) : "more than once"}`;
 }
 
-function unresolved({ message }: ReportedViolation, { thing }: Story): string {
-  if (message.includes("led to the job")) return "An accepted job did not end in time";
-  if (message.includes("outlasts the lease")) return "A frozen request blocked others for longer than the lease";
+function unresolved({ kind }: ReportedViolation, { thing }: Story): string {
+  if (kind === "endless-job") return "An accepted job did not end in time";
+  if (kind === "lock-outlasts-lease" || kind === "key-outlasts-lease")
+    return "A frozen request blocked others for longer than the lease";
   return `The retries of one ${thing} got no final response in time`;
 }
 
-function lost({ actual }: ReportedViolation, { thing }: Story): string {
-  return `A confirmed ${thing} ${/processor|provider/.test(actual) ? "was never charged" : thing === "operation" ? "has no effect" : "does not exist"}`;
+function lost({ kind }: ReportedViolation, { thing }: Story): string {
+  if (kind === "missing-charge") return `A confirmed ${thing} was never charged`;
+  return `A confirmed ${thing} ${thing === "operation" ? "has no effect" : "does not exist"}`;
 }
 
 function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Story): string {
@@ -108,10 +110,9 @@ function changeOf({ requests: [first, second], thing }: Story): string {
   return field !== undefined && others.length === 0 ? `Another ${field.name}` : `A different ${thing}`;
 }
 
-function otherResponse({ message, actual }: ReportedViolation, story: Story): string {
-  if (message.includes("differ in the job")) return "A retry was sent to a second job";
-  const [, header] = /differ in the header ([\w-]+)/.exec(message) ?? [];
-  if (header !== undefined) return `A retry got ${/^no such/.test(actual) ? "no" : "another"} ${header} header`;
+function otherResponse({ kind, header }: ReportedViolation, story: Story): string {
+  if (kind === "other-job") return "A retry was sent to a second job";
+  if (header !== undefined) return `A retry got ${kind === "missing-header" ? "no" : "another"} ${header} header`;
   return isCut(story) ? "A retry got only a part of the response" : "A retry got a different response";
 }
 

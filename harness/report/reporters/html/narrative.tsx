@@ -42,8 +42,10 @@ const ENDINGS: Readonly<Record<InvariantId, Ending>> = {
   "original-survives-rejection": null,
   "error-policy-is-kept": null,
   "once-completed-always-completed": null,
-  "every-key-resolves": ({ message }) =>
-    /led to the job|outlasts the lease/.test(message) ? null : "The retrying client still had no final response",
+  "every-key-resolves": ({ kind }) =>
+    kind === "endless-job" || kind === "lock-outlasts-lease" || kind === "key-outlasts-lease"
+      ? null
+      : "The retrying client still had no final response",
   "single-takeover": null,
   "zombie-is-fenced": null,
   "duplicates-cause-no-server-error": null,
@@ -86,8 +88,8 @@ function duplicated(_: ReportedViolation, { effectCount, thing, requests, more }
   return `After ${counted(requests.length + more, "request")}, there are ${effectCount} ${pluralOf(thing)} in the database`;
 }
 
-function lost({ actual }: ReportedViolation, { thing, effectCount }: Story): string {
-  if (/processor|provider/.test(actual)) return "The provider has no charge for it";
+function lost({ kind }: ReportedViolation, { thing, effectCount }: Story): string {
+  if (kind === "missing-charge") return "The provider has no charge for it";
   return `The database has ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
 }
 

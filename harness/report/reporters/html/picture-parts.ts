@@ -90,12 +90,8 @@ function verbOf({ name }: StoryEffect): string {
   return name.startsWith("charge ") ? "makes" : "creates";
 }
 
-function isLost(
-  { harm, attempts, invariant, actual }: ReportedViolation,
-  { id, answer: { status } }: StoryRequest,
-): boolean {
-  const isRowMissing = harm === "lost" && invariant !== "totals-count-once" && !/processor|provider/.test(actual);
-  return isRowMissing && attempts.includes(id) && status !== null && status < 300;
+function isLost({ kind, attempts }: ReportedViolation, { id, answer: { status } }: StoryRequest): boolean {
+  return kind === "missing-effect" && attempts.includes(id) && status !== null && status < 300;
 }
 
 /** A broken promise without a mark of its own shows in the last response. */

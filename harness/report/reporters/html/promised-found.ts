@@ -11,19 +11,21 @@ export interface PromisedFound {
 }
 
 export function promisedFound(violation: ReportedViolation, story: Story | null): PromisedFound {
-  const { expected, actual } = violation;
+  const { kind, durationMs, expected, actual } = violation;
+  const isLate = kind === "no-final-response" && durationMs !== undefined;
   const thing = story?.thing ?? "operation";
   return (
-    (story === null ? null : special(violation, story)) ?? {
-      promised: plain(expected, thing),
-      found: plain(actual, thing),
+    (story === null ? null : special(violation, story)) ??
+    fromFigures(violation, thing) ?? {
+      promised: isLate ? `a final response within ${timeText(durationMs)}` : withoutBody(expected),
+      found: withoutBody(actual),
     }
   );
 }
 
 /** Null: the violation's own words are short enough. */
 function special(
-  { invariant, harm, message, expected, actual }: ReportedViolation,
+  { invariant, harm, kind, header, expected, actual }: ReportedViolation,
   story: Story,
 ): PromisedFound | null {
   const { requests, charges, thing } = story;
@@ -42,9 +44,8 @@ function special(
         ? { promised: "the decline is final", found: `a second call for one ${thing}` }
         : null;
     case "replay-is-identical": {
-      const [, header] = /differ in the header ([\w-]+)/.exec(message) ?? [];
       if (header !== undefined) {
-        const found = /^no such/.test(actual) ? `no ${header} header` : `${header}: ${actual}`;
+        const found = kind === "missing-header" ? `no ${header} header` : `${header}: ${actual}`;
         return { promised: `${header}: ${expected}`, found };
       }
       if (second === undefined) return null;
@@ -61,19 +62,28 @@ function special(
   }
 }
 
-/** Without JSON, plurals in brackets, and Idemproof's own terms. */
-function plain(text: string, thing: string): string {
+/** The figures of a violation in the words of the reader. Null: it has none. */
+function fromFigures({ kind, count, durationMs, expected }: ReportedViolation, thing: string): PromisedFound | null {
+  if (durationMs !== undefined && kind !== "no-final-response")
+    return { promised: expected, found: `still locked after ${timeText(durationMs)}` };
+  if (count === undefined) return null;
+  const { noun, found, due } = count;
+  if (kind === "timeout" || kind === "server-error") return { promised: expected, found: countedText(found, noun) };
+  const shown = noun === "effect" ? thing : noun;
+  return {
+    promised: `${found > due && due > 0 ? "at most " : ""}${countedText(due, shown)}`,
+    found: `${countedText(found, shown)} ${noun === "charge" ? "at the processor" : "in the database"}`,
+  };
+}
+
+/** A quoted response becomes its status. */
+function withoutBody(text: string): string {
   const [, status] = /^(\d{3})(?: [{["<].*)?$/s.exec(text) ?? [];
-  if (status !== undefined) return statusText(Number(status));
-  return text
-    .replace(/, 0 (?:hung|timed out)/, "")
-    .replace(/; the first error was .*/s, "")
-    .replace(/\b(\d+) (\w+?)(?:\(s\)|s)?\b(?= in the | under |$)/g, (_, count: string, noun: string) =>
-      countedText(Number(count), noun === "effect" ? thing : noun),
-    )
-    .replace(/ in the books/, " in the database")
-    .replace(/ in the processor's (?:books|records)/, " at the processor")
-    .replace(/\b(\d+) ms$/, (_, ms: string) => durationText(Number(ms) * 1_000).replace(".0", ""));
+  return status === undefined ? text : statusText(Number(status));
+}
+
+function timeText(ms: number): string {
+  return durationText(ms * 1_000).replace(".0", "");
 }
 
 function countedText(count: number, noun: string): string {
