@@ -1,6 +1,8 @@
 /** Finds the request that has sent a statement, by the key, the marker, or the id of a resource among its values. */
+
+import { NameIndex, type NameOwner } from "../model/run/name-index.ts";
+import { namesOfKey } from "../model/target/key-forms.ts";
 import type { Attempt } from "../model/target/operation.ts";
-import { namesOfKey } from "./key-names.ts";
 
 /** Markers of a run, UUIDs, and hashes. */
 const NAMES = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,128}/gi;
@@ -19,12 +21,13 @@ export function distinctNamesOf({ key, reference, ids = [] }: Sender): readonly 
 }
 
 /** The duplicates of a request have the same owner. */
-export function ownerIn({ key, reference }: Sender): string {
+export function ownerIn({ key, reference }: NameOwner): string {
   return key ?? reference;
 }
 
 export class RequestNames {
-  readonly #owners = new Map<string, string>();
+  /** A name counts only as a whole: a key that contains the UUID of another key must not take its statements. */
+  readonly #index = new NameIndex(wordsIn, (name) => [name.toLowerCase()]);
   readonly #endpoints = new Map<string, string>();
   /** Ids have no common form, so each one is searched for, and only while its request is in flight. */
   readonly #inFlight = new Set<{ readonly owner: string; readonly ids: readonly string[] }>();
@@ -32,7 +35,8 @@ export class RequestNames {
   /** Call the returned function when the request has ended. */
   expect(sender: Sender): () => void {
     const owner = ownerIn(sender);
-    for (const name of distinctNamesOf(sender)) this.#owners.set(name, owner);
+    this.#index.note(sender, null);
+    for (const id of sender.ids ?? []) this.#index.noteIds(sender, id);
     this.#endpoints.set(owner, sender.endpoint);
     // A key that was cut to the contract's length is no longer a UUID.
     const isOddKey = isDistinct(owner) && owner.search(NAMES) < 0;
@@ -46,9 +50,10 @@ export class RequestNames {
   }
 
   ownerOf(values: string): string | null {
-    for (const [name] of withBytesAsText(values).matchAll(NAMES)) {
-      const owner = this.#owners.get(name.toLowerCase());
-      if (owner !== undefined) return owner;
+    for (const { byMarker, byKey, byId } of this.#index.ownersOf(values)) {
+      // Of several requests with one name, the latest is the likeliest to be in flight.
+      const latest = byMarker.at(-1) ?? byKey.at(-1) ?? byId.at(-1);
+      if (latest !== undefined) return ownerIn(latest);
     }
     return this.#onlyOwnerWith((id) => isDistinct(id) && isWordOf(values, id));
   }
@@ -64,6 +69,14 @@ export class RequestNames {
     );
     return second === undefined ? first : null;
   }
+}
+
+function wordsIn(values: string): readonly string[] {
+  return (
+    withBytesAsText(values)
+      .match(NAMES)
+      ?.map((name) => name.toLowerCase()) ?? []
+  );
 }
 
 /** A stored response often has the type `bytea`, which drivers write as `\x` and hex digits. */

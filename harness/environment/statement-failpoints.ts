@@ -6,13 +6,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Directive } from "../model/run/injection.ts";
 import type { PlainWrite } from "../model/run/plain-write.ts";
+import { namesOfKey } from "../model/target/key-forms.ts";
 import type { Condition } from "../model/target/operation.ts";
 import { type HeldSession, mentions } from "../store-proxy/held-session.ts";
 import type { Moment, Moments } from "../store-proxy/moments.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../store-proxy/statement-watch.ts";
 import type { StoreProxy } from "../store-proxy/store-proxy.ts";
 import type { Injection, Placed } from "./failpoints.ts";
-import { namesOfKey } from "./key-names.ts";
 import type { Habits, Sighting } from "./own-statements.ts";
 import { RefusalLimit } from "./refusal-limit.ts";
 import { ownerIn, RequestNames, type Sender } from "./request-names.ts";

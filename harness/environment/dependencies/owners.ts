@@ -1,6 +1,7 @@
 /** The operations that can make calls: when each is in flight at which replica, and which names belong to it. */
+
+import { NameIndex } from "../../model/run/name-index.ts";
 import type { Attempt } from "../../model/target/operation.ts";
-import { namesOfKey } from "../key-names.ts";
 import { namesInText } from "./names.ts";
 
 /** After its client has left, a handler may continue for this long after its last call. */
@@ -41,10 +42,7 @@ export interface Landing {
 
 export class Owners {
   readonly byReference = new Map<string, Owner[]>();
-  /** The markers of the operations that sent a key, by each spelling and hash of that key. */
-  readonly keyNames = new Map<string, Set<string>>();
-  /** The same for ids in responses and in the values of `setup`. */
-  readonly ids = new Map<string, Set<string>>();
+  readonly names = new NameIndex(namesInText);
   readonly #flights = new Set<Flight>();
   readonly #interrupted = new Set<Owner>();
   readonly #abandoned = new WeakSet<Owner>();
@@ -54,8 +52,7 @@ export class Owners {
     const { operation, reference, endpoint, key, caller, query } = attempt;
     const scope = key === null ? operation : JSON.stringify([caller, endpoint, query, key]);
     const known = this.byReference.get(reference)?.find((one) => one.scope === scope);
-    if (known === undefined && key !== null)
-      for (const name of namesOfKey(key).flatMap(namesInText)) addTo(this.keyNames, name, reference);
+    if (known === undefined) this.names.note(attempt, null);
     return this.#fly(known ?? this.#add({ reference, endpoint, key, scope, isSetup: false }), replica);
   }
 
@@ -99,7 +96,7 @@ export class Owners {
     return ({ kind, text }) => {
       flight.isOver = true;
       this.#flights.delete(flight);
-      for (const name of namesInText(text)) addTo(this.ids, name, owner.reference);
+      this.names.noteIds(owner, text);
       owner.hasFinalResponse ||= kind === "final";
       if (kind === "final" || kind === "wait") return;
       owner.interruptedAt = performance.now();
@@ -107,8 +104,4 @@ export class Owners {
       if (kind === "abandoned") this.#abandoned.add(owner);
     };
   }
-}
-
-export function addTo(index: Map<string, Set<string>>, name: string, reference: string): void {
-  index.set(name, (index.get(name) ?? new Set<string>()).add(reference));
 }

@@ -2,9 +2,11 @@
  * Ties a call to its operation, by the strongest evidence that it has: a marker or a client's key, an id, the provider key
  * of an earlier call, or being the only operation that can have made it. A call without such evidence gets no tie.
  */
+
+import type { NameOwner } from "../../model/run/name-index.ts";
 import { siteOf, type TiedBy } from "../../model/run/outbound.ts";
 import { namesInText } from "./names.ts";
-import { addTo, type Owner, type Owners } from "./owners.ts";
+import type { Owner, Owners } from "./owners.ts";
 import type { SeenCall, Tie } from "./seen-call.ts";
 
 interface Options {
@@ -50,7 +52,8 @@ export class Ties {
       this.#firstUses.set(keyOf(call), tie);
     // A name in the calls of two operations identifies neither.
     for (const name of call.names)
-      if (tie.by === "name" || this.#ids.has(name) || this.#owners.ids.has(name)) addTo(this.#ids, name, reference);
+      if (tie.by === "name" || this.#ids.has(name) || this.#owners.names.ownersOfWord(name).byId.length > 0)
+        addTo(this.#ids, name, reference);
     // Among concurrent operations this tie would be missing, so faults cannot rely on it.
     if (this.#options.isGuess && tie.by === "flight") return;
     for (const name of madeNames(call)) addTo(this.#ids, name, reference);
@@ -62,15 +65,18 @@ export class Ties {
   }
 
   #named(call: SeenCall): readonly string[] {
-    const { byReference, keyNames } = this.#owners;
+    const { byReference, names } = this.#owners;
     const markers = call.names.filter((name) => byReference.has(name));
-    const all = markers.length > 0 ? markers : call.names.flatMap((name) => [...(keyNames.get(name) ?? [])]);
+    const all = markers.length > 0 ? markers : call.names.flatMap((name) => markersOf(names.ownersOfWord(name).byKey));
     return all.filter((reference) => this.#begun(reference, call).length > 0);
   }
 
   #byId(call: SeenCall): readonly string[] {
     return [...call.names, ...madeNames(call)].flatMap((name) => {
-      const references = new Set([...(this.#owners.ids.get(name) ?? []), ...(this.#ids.get(name) ?? [])]);
+      const references = new Set([
+        ...markersOf(this.#owners.names.ownersOfWord(name).byId),
+        ...(this.#ids.get(name) ?? []),
+      ]);
       return references.size === 1 && !this.#options.isCommon?.(name) ? [...references] : [];
     });
   }
@@ -107,6 +113,14 @@ export class Ties {
 function narrowed<Item>(all: readonly Item[], likely: readonly Item[]): readonly Item[] {
   const both = all.filter((one) => likely.includes(one));
   return both.length > 0 ? both : all;
+}
+
+function markersOf(owners: readonly NameOwner[]): readonly string[] {
+  return owners.map(({ reference }) => reference);
+}
+
+function addTo(index: Map<string, Set<string>>, name: string, reference: string): void {
+  index.set(name, (index.get(name) ?? new Set<string>()).add(reference));
 }
 
 function madeNames({ result, noun, made }: SeenCall): readonly string[] {

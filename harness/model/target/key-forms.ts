@@ -4,8 +4,13 @@ import { hash } from "node:crypto";
 const HASHES = ["md5", "sha1", "sha256", "sha512"] as const;
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
-/** The key, a UUID also without its hyphens, and its hashes in hexadecimal. */
+/** The key and its hashes in hexadecimal. For a UUID also its 16 bytes and the bytes of its text, as a binary column shows them. */
 export function formsOfKey(key: string): readonly string[] {
-  const compact = UUID.test(key) ? [key.toLowerCase().replaceAll("-", "")] : [];
-  return [key, ...compact, ...HASHES.map((name) => hash(name, key, "hex"))];
+  const bytes = UUID.test(key) ? [key.toLowerCase().replaceAll("-", ""), Buffer.from(key).toString("hex")] : [];
+  return [key, ...bytes, ...HASHES.map((name) => hash(name, key, "hex"))];
+}
+
+/** The same in lower case, for searches that ignore case. */
+export function namesOfKey(key: string): readonly string[] {
+  return formsOfKey(key).map((form) => form.toLowerCase());
 }

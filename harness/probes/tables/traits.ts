@@ -2,7 +2,7 @@
 import type { Trait } from "../../model/run/writes.ts";
 import type { Attempt, Responded } from "../../model/target/operation.ts";
 import type { OwnedChange } from "./change-log.ts";
-import { hashOfKey, idsIn, type OperationNames } from "./operation-names.ts";
+import { formsOfKey, idsIn, type OperationNames } from "./operation-names.ts";
 import { isAmount } from "./summed-writes.ts";
 
 export interface SentSample {
@@ -24,8 +24,9 @@ function traitsOfRow({ change, isLinked }: OwnedChange, sample: SentSample, name
   const { table, after } = change;
   const { reference, key, request } = sample.attempt;
   const cells = Object.entries(after ?? {}).flatMap(([column, text]) => (text === null ? [] : [{ column, text }]));
-  const keys = key === null ? [] : [key, hashOfKey(key)];
-  const holdsKey = (text: string): boolean => keys.some((one) => text.includes(one));
+  const keys = key === null ? [] : formsOfKey(key);
+  const holdsKey = (text: string): boolean =>
+    keys.some((one) => text.includes(one) || text.toLowerCase().includes(one));
   const isOwnId = (id: string): boolean => !holdsKey(id) && names.ownerOf(id) === reference;
   const hasMarker = cells.some(({ text }) => text === reference);
   const [path = ""] = request.path.split("?");

@@ -1,9 +1,9 @@
 /** One pair of requests and one start: runs its interleavings one at a time, and records them. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { namesOfKey } from "../../environment/key-names.ts";
 import { FLOOR_SWITCHES, type InterleavingLimits, type Side } from "../../model/run/interleaving.ts";
 import { assumedLeaseMs, isToldToWait } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan, InterleavingPair } from "../../model/run/scenario.ts";
+import { namesOfKey } from "../../model/target/key-forms.ts";
 import { type Interleaving, InterleavingSearch, levelOf } from "../../store-proxy/interleaving-search.ts";
 import type { BuiltAttempt } from "../sending/attempt-builder.ts";
 import { InterleavingCoverage } from "./interleaving-coverage.ts";

@@ -1,5 +1,6 @@
 /** Tells the stand-ins of dependencies which request is in flight, so that they can tie calls to it. */
 import type { Landing } from "../../environment/dependencies/owners.ts";
+import { textWithIds } from "../../model/run/name-index.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -17,6 +18,6 @@ export function expectCalls(
 
 function landingOf(contract: Contract, outcome: Outcome): Landing {
   if (outcome.kind !== "responded") return { kind: outcome.kind === "refused" ? "wait" : "abandoned", text: "" };
-  const text = `${outcome.headers["location"] ?? ""} ${outcome.body.text}`;
+  const text = textWithIds(outcome);
   return { kind: isFinal(contract, outcome) ? "final" : outcome.status >= 500 ? "error" : "wait", text };
 }

@@ -1,0 +1,80 @@
+/**
+ * Finds operations by their names: the marker, the key in each of its forms, and the ids of setups and responses. Rows,
+ * calls, and statements use it. Each of them says what a word is, and how it ranks the owners that it gets.
+ */
+import { formsOfKey } from "../target/key-forms.ts";
+import type { Attempt, Outcome } from "../target/operation.ts";
+
+export type NameOwner = Pick<Attempt, "reference" | "key">;
+type Kind = "byMarker" | "byKey" | "byId";
+
+/** The operations that have one name, in the order in which they were noted. An operation can occur several times. */
+export type NameOwners = Readonly<Record<Kind, readonly NameOwner[]>>;
+
+type Words = (text: string) => readonly string[];
+
+const NO_OWNERS: NameOwners = { byMarker: [], byKey: [], byId: [] };
+
+export class NameIndex {
+  readonly #wordsIn: Words;
+  readonly #wordsOfName: Words;
+  readonly #owners = new Map<string, Record<Kind, NameOwner[]>>();
+  /** Hashing and indexing wait for the next lookup, so that they do not slow down a burst. */
+  #waiting: (readonly [Kind, NameOwner, text: string])[] = [];
+
+  /** `wordsIn` splits a text that is searched, and `wordsOfName` one that is noted. */
+  constructor(wordsIn: Words, wordsOfName: Words = wordsIn) {
+    this.#wordsIn = wordsIn;
+    this.#wordsOfName = wordsOfName;
+  }
+
+  /** Call it when an attempt begins, and again with its outcome. */
+  note({ reference, key }: NameOwner, outcome: Outcome | null): void {
+    const owner = { reference, key };
+    if (outcome !== null) this.noteIds(owner, textWithIds(outcome));
+    else {
+      this.#waiting.push(["byMarker", owner, reference]);
+      if (key !== null) this.#waiting.push(["byKey", owner, key]);
+    }
+  }
+
+  /** For a text with ids of this operation, such as a value of its `setup`. */
+  noteIds({ reference, key }: NameOwner, text: string): void {
+    if (text !== "") this.#waiting.push(["byId", { reference, key }, text]);
+  }
+
+  /** For each word of the text, in their order. */
+  ownersOf(text: string): readonly NameOwners[] {
+    return this.#wordsIn(text).map((word) => this.ownersOfWord(word));
+  }
+
+  ownersOfWord(word: string): NameOwners {
+    if (this.#waiting.length > 0) this.#catchUp();
+    return this.#owners.get(word) ?? NO_OWNERS;
+  }
+
+  #catchUp(): void {
+    // The duplicates of a request have the same texts.
+    const known = new Map<string, readonly string[]>();
+    for (const [kind, owner, text] of this.#waiting) {
+      const words =
+        known.get(kind + text) ??
+        (kind === "byKey" ? formsOfKey(text) : [text]).flatMap((one) => this.#wordsOfName(one));
+      known.set(kind + text, words);
+      for (const word of words) this.#add(word, kind, owner);
+    }
+    this.#waiting = [];
+  }
+
+  #add(word: string, kind: Kind, owner: NameOwner): void {
+    const owners = this.#owners.get(word) ?? { byMarker: [], byKey: [], byId: [] };
+    this.#owners.set(word, owners);
+    const last = owners[kind].at(-1);
+    if (last?.reference !== owner.reference || last.key !== owner.key) owners[kind].push(owner);
+  }
+}
+
+/** The parts of a response that can have the id of what it made. */
+export function textWithIds(outcome: Outcome): string {
+  return outcome.kind === "responded" ? `${outcome.headers["location"] ?? ""} ${outcome.body.text}` : "";
+}
