@@ -1,0 +1,24 @@
+/** Programs of users import what earlier releases exported. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { PROJECT } from "../dev/testing/command.ts";
+import { FIXTURES } from "../dev/testing/released-files.ts";
+import * as api from "./index.ts";
+
+const textOf = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
+const released = JSON.parse(textOf(FIXTURES, "2ce031bd", "exports.json"));
+
+test("the API has every value and type that 2ce031bd exported", () => {
+  expect(Object.keys(api)).toEqual(expect.arrayContaining(released.values));
+  const lists = textOf(import.meta.dirname, "index.d.ts").match(/^export type \{[^}]*\}/gm);
+  expect(lists?.join().match(/\w+/g)).toEqual(expect.arrayContaining(released.types));
+});
+
+test("the package has every entry point and npm script of 2ce031bd", () => {
+  const { exports, bin, scripts } = JSON.parse(textOf(PROJECT, "package.json"));
+  expect({ exports, bin }).toMatchObject({ exports: released.paths, bin: released.bin });
+  expect(Object.keys(scripts)).toEqual(expect.arrayContaining(released.scripts));
+  const files = JSON.stringify(released.paths).match(/\.\/dist\/[^"*]+\.[jt]s/g) ?? [];
+  expect(files.filter((file) => !existsSync(join(PROJECT, file)))).toEqual([]);
+});

@@ -1,0 +1,33 @@
+/** What two builds must agree on when they judge one history. Wording is left out, because it may change freely. */
+import type { Report } from "../../report/report.ts";
+
+/** Each topic gives the facts of a report. They must be readable in the reports of earlier builds too. */
+const TOPICS: Readonly<Record<string, (report: Report) => readonly string[]>> = {
+  verdict: ({ verdict }) => [verdict],
+  "violated invariants": ({ invariants }) => invariants.flatMap(({ id, verdict }) => (verdict === "fail" ? id : [])),
+  harms: ({ invariants, limits = [] }) => [
+    ...invariants.flatMap(({ violations }) => violations.flatMap(({ harm }) => harm ?? [])),
+    ...limits.map(({ harm }) => `${harm} (a documented limit)`),
+  ],
+  keys: ({ reconciliation }) =>
+    Object.entries(reconciliation.counts).flatMap(([outcome, count]) => (count === 0 ? [] : `${count} ${outcome}`)),
+  "open questions": ({ weakEvidence = [] }) => weakEvidence.map(({ choices, message }) => choices[0]?.line ?? message),
+  repairs: ({ causes = [] }) => causes.flatMap(({ repair }) => repair ?? []),
+};
+
+/** One line for each topic that differs, with the facts that only one of the reports has. */
+export function differencesBetween(before: Report, after: Report): readonly string[] {
+  return Object.entries(TOPICS).flatMap(([topic, factsOf]) => {
+    const gone = onlyIn(factsOf(before), factsOf(after));
+    const added = onlyIn(factsOf(after), factsOf(before));
+    return gone.length + added.length === 0 ? [] : `${topic}: ${inWords(gone)} -> ${inWords(added)}`;
+  });
+}
+
+function onlyIn(facts: readonly string[], others: readonly string[]): readonly string[] {
+  return [...new Set(facts)].filter((fact) => !others.includes(fact));
+}
+
+function inWords(facts: readonly string[]): string {
+  return facts.join(", ") || "(none)";
+}
