@@ -47,10 +47,12 @@ const RULES: readonly { readonly when: Values; readonly unless?: Values; readonl
   { when: { NOISE: ["interest"] }, unless: { SHAPE: ["balance"], SIDE: ["points"] }, reason: "there is no balance" },
 ];
 
-/** Why a combination makes no sense, or undefined. */
-export function conflictOf(axes: Axes): string | undefined {
-  const matches = (values: Values): boolean[] =>
-    Object.entries<readonly string[]>(values).map(([axis, listed]) => listed.includes(axes[axis as Axis]));
-  return RULES.find(({ when, unless = {} }) => !matches(when).includes(false) && !matches(unless).includes(true))
-    ?.reason;
+/** Why a combination makes no sense, or undefined. A rule applies only when all its axes have a value. */
+export function conflictOf(axes: Partial<Axes>): string | undefined {
+  const all = (values: Values, isListed: boolean): boolean =>
+    Object.entries<readonly string[]>(values).every(([axis, listed]) => {
+      const value = axes[axis as Axis];
+      return value !== undefined && listed.includes(value) === isListed;
+    });
+  return RULES.find(({ when, unless = {} }) => all(when, true) && all(unless, false))?.reason;
 }

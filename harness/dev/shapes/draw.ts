@@ -1,36 +1,49 @@
 /** Draws services from a seed. A larger count only adds services to those of a smaller one. */
 import { type Random, randomOf } from "../../core/random.ts";
-import { AXES, type Axes, axesInWords } from "./axes.ts";
+import { AXES, type Axes, type Axis, axesInWords } from "./axes.ts";
 import { conflictOf } from "./conflicts.ts";
 
 /** Each deck is shuffled and dealt to its end, so that a dozen services already have about these shares. */
 const STORES = [...Array(6).fill("postgres"), ...Array(3).fill("mysql"), "sqlite"] as Axes["STORE"][];
 const BROKEN = AXES.DEFECT.filter((defect) => defect !== "none");
 const DEFECTS = [...BROKEN, ...Array(Math.round((BROKEN.length * 2) / 3)).fill("none")] as Axes["DEFECT"][];
-/** The candidate whose values were used least wins. More candidates spread the values more evenly. */
-const CANDIDATES = 12;
-/** Enough to find the rarest valid combination. */
-const MOST_TRIES = 20_000;
+/** Most conflicts involve the shape. If it came later, the shapes with many conflicts would be rare. */
+const ORDER = [...new Set(["SHAPE", ...Object.keys(AXES)])] as Axis[];
 
 export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): readonly Axes[] {
   const random = randomOf(seed);
   const stores = dealer(STORES, random.fork("stores"));
   const defects = dealer(DEFECTS, random.fork("defects"));
-  const used = new Map<string, number>();
-  const usesOf = (axes: Axes): number => marksOf(axes).reduce((sum, mark) => sum + (used.get(mark) ?? 0), 0);
-  return Array.from({ length: count }, () => {
+  const drawn: Axes[] = [];
+
+  /** In a random order that favours the values which have been rare beside this defect. */
+  function valuesOf(axis: Axis, { DEFECT }: Partial<Axes>): readonly string[] {
+    const usesOf = (value: string): number =>
+      drawn.filter((axes) => axes.DEFECT === DEFECT && axes[axis] === value).length;
+    const ranked = AXES[axis].map((value) => ({ value, rank: (1 + usesOf(value)) ** 3 * random.next() }));
+    return ranked.sort((one, other) => one.rank - other.rank).map(({ value }) => value);
+  }
+
+  /** The first of these choices that can be completed without a conflict. */
+  function completed(choices: readonly Partial<Axes>[]): Axes | undefined {
+    for (const axes of choices.filter((choice) => conflictOf(choice) === undefined)) {
+      const axis = ORDER.find((name) => axes[name] === undefined);
+      // The spread puts the axes in their usual order.
+      if (axis === undefined) return { ...AXES, ...axes } as Axes;
+      const found = completed(valuesOf(axis, axes).map((value) => ({ ...axes, [axis]: value })));
+      if (found) return found;
+    }
+    return undefined;
+  }
+
+  while (drawn.length < count) {
     const [STORE, DEFECT] = [stores(), defects()];
     // What the user has fixed may rule out the dealt store or defect.
-    const dealt = [{ STORE, DEFECT }, { DEFECT }, { STORE }, {}];
-    const candidates = dealt.reduce<readonly Axes[]>(
-      (found, values) => (found.length > 0 ? found : candidatesWith({ ...values, ...fixed }, random)),
-      [],
-    );
-    const [best] = candidates.toSorted((one, other) => usesOf(one) - usesOf(other));
-    if (!best) throw new Error(`no service has ${axesInWords(fixed)}: harness/dev/shapes/conflicts.ts says why`);
-    for (const mark of marksOf(best)) used.set(mark, (used.get(mark) ?? 0) + 1);
-    return best;
-  });
+    const axes = completed([{ STORE, DEFECT }, { DEFECT }, { STORE }, {}].map((dealt) => ({ ...dealt, ...fixed })));
+    if (!axes) throw new Error(`no service has ${axesInWords(fixed)}: ${conflictOf(fixed) ?? "these values conflict"}`);
+    drawn.push(axes);
+  }
+  return drawn;
 }
 
 function dealer<Card>(deck: readonly Card[], random: Random): () => Card {
@@ -39,19 +52,4 @@ function dealer<Card>(deck: readonly Card[], random: Random): () => Card {
     if (left.length === 0) left.push(...deck);
     return left.splice(random.below(left.length), 1)[0] as Card;
   };
-}
-
-function candidatesWith(fixed: Partial<Axes>, random: Random): readonly Axes[] {
-  const found: Axes[] = [];
-  for (let tries = 0; tries < MOST_TRIES && found.length < CANDIDATES; tries += 1) {
-    const picks = Object.entries(AXES).map(([axis, values]) => [axis, random.pick<string>(values)]);
-    const axes = { ...Object.fromEntries(picks), ...fixed } as Axes;
-    if (conflictOf(axes) === undefined) found.push(axes);
-  }
-  return found;
-}
-
-/** A value should be rare so far among the correct or the broken services, and beside this defect. */
-function marksOf(axes: Axes): readonly string[] {
-  return Object.entries(axes).flatMap((pair) => [`${axes.DEFECT === "none"} ${pair}`, `${axes.DEFECT} ${pair}`]);
 }

@@ -1,4 +1,5 @@
 /** What `npm run test:shapes` prints: a line for each service, and the totals. */
+import { counted } from "../../core/counted.ts";
 import { adviceOf, requestLogQuestions, resultOf, type Truth, truthOf } from "./score.ts";
 import type { Trial } from "./trial.ts";
 
@@ -29,7 +30,7 @@ export function totalsOf(trials: readonly Trial[]): readonly string[] {
   return [
     "before the answers",
     ...scoreOf(trials, "first"),
-    `after the answers to ${questions.length} questions`,
+    `after the answers to ${counted(questions.length, "question")}`,
     ...scoreOf(trials, "answered"),
     `questions about a request log: ${trials.flatMap(requestLogQuestions).length}`,
     `advice: ${adviceCounts.join(", ")}`,

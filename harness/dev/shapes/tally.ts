@@ -1,6 +1,6 @@
 /**
  * The truth about a run, kept outside the database: one file for each environment. A service notes the business writes
- * of a transaction before it commits, and the outcome afterwards. `service/settle.ts` adds the outcomes that a fault hid.
+ * of a transaction before it commits, and the outcome afterwards. A process beside it adds the outcomes that a fault hid.
  */
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

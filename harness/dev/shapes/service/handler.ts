@@ -1,15 +1,11 @@
 /** Handles one order. The defects are here, except that `check-then-act` and `no-keys` belong to the mechanisms. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { BusinessWrite, Note } from "../tally.ts";
-import type { Blueprint } from "./blueprint.ts";
-import { type Database, Gone, type Id, KeyTaken, type Order, type Query } from "./part.ts";
+import type { BusinessWrite } from "../tally.ts";
+import { Gone, type Id, KeyTaken, type Order, type Query } from "./part.ts";
 import type { KeyRecord } from "./parts/mechanisms.ts";
+import type { Service } from "./service.ts";
 
 export type Response = readonly [status: number, body?: object];
-
-export interface Service extends Blueprint, Database {
-  note(note: Note): void;
-}
 
 /** How long a service that responds before its commit takes for the rest of its work. */
 const LATE_COMMIT_MS = 20;

@@ -1,13 +1,11 @@
 /** A generated service. The argument is `migrate`, `serve`, or `settle`, and `../target-file.ts` sets the environment. */
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { hashOf } from "../../../core/random.ts";
 import { type Axes, parseAxes } from "../axes.ts";
-import { addNote, type Note } from "../tally.ts";
-import { blueprintOf } from "./blueprint.ts";
-import { databaseOf } from "./database.ts";
-import { namerOf } from "./names.ts";
+import { addNote, readNotes } from "../tally.ts";
 import { serve } from "./server.ts";
-import { settle } from "./settle.ts";
+import { serviceOf } from "./service.ts";
 
 /** A run starts many processes, so each loads only the library of its store. */
 const DRIVERS = {
@@ -15,18 +13,21 @@ const DRIVERS = {
   mysql: () => import("./drivers/mysql.ts"),
   sqlite: () => import("./drivers/sqlite.ts"),
 };
+/** Shorter than the time from the last fault of a run to its end. */
+const SETTLE_MS = 400;
 
 const { AXES = "", DATABASE = "", ENVIRONMENT = "", TALLY = "", PORT } = process.env;
 const axes = parseAxes(AXES) as Axes;
 const tallyFile = join(TALLY, `${hashOf(ENVIRONMENT)}.ndjson`);
-const note = (note: Note): void => addNote(tallyFile, note);
 const driver = (await DRIVERS[axes.STORE]()).open(DATABASE);
-const service = { ...blueprintOf(axes), ...databaseOf(driver, namerOf(axes.NAMES), note), note };
+const service = serviceOf(axes, driver, (note) => addNote(tallyFile, note));
 
 if (process.argv[2] === "migrate") {
-  for (const sql of [...driver.tallySchema, ...service.parts.flatMap(({ schema = [] }) => schema)])
-    await service.query(sql);
-  process.exit(0);
-}
-if (process.argv[2] === "settle") await settle(tallyFile, driver, service.query);
-serve(service, Number(PORT));
+  await service.migrate();
+  await driver[Symbol.asyncDispose]();
+} else if (process.argv[2] === "settle") {
+  for (;;) {
+    await sleep(SETTLE_MS);
+    await service.settle(readNotes(tallyFile));
+  }
+} else serve(service, Number(PORT));

@@ -3,8 +3,9 @@ import { createHash, randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { handle, type Response, type Service } from "./handler.ts";
+import { handle, type Response } from "./handler.ts";
 import type { Part } from "./part.ts";
+import type { Service } from "./service.ts";
 
 const USERS: Readonly<Record<string, number>> = { "Bearer alice-token": 1, "Bearer bob-token": 2 };
 const INVALID: Response = [400, { error: "invalid request" }];

@@ -8,7 +8,7 @@ export interface Connection {
   release(isBroken: boolean): void;
 }
 
-export interface Driver {
+export interface Driver extends AsyncDisposable {
   connect(): Promise<Connection>;
   readonly begin: string;
   /** What the tally needs in the store, outside the service's database. */

@@ -38,6 +38,7 @@ export function open(url: string): Driver {
       const { rows } = await query("select id from shapes_tally.receipts where id = ? lock in share mode", receipt);
       return rows.length > 0 ? "committed" : "aborted";
     },
+    [Symbol.asyncDispose]: () => pool.end(),
     kindOf: (error) => KINDS[(error as { errno?: number }).errno ?? 0],
   };
 }

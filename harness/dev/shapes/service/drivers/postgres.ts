@@ -37,6 +37,7 @@ export function open(url: string): Driver {
       // After a crash, another transaction can get the id of one that never reached the disk.
       return row?.["started"] === started ? "committed" : "unknown";
     },
+    [Symbol.asyncDispose]: () => pool.end(),
     kindOf: (error) => KINDS[(error as { code?: string }).code ?? ""],
   };
 }

@@ -33,6 +33,7 @@ export function open(file: string): Driver {
     tallySchema: [],
     receiptOf: async () => "",
     outcomeOf: async () => "unknown",
+    [Symbol.asyncDispose]: async () => void database.close(),
     kindOf: (error) => (/UNIQUE constraint failed/.test((error as Error).message) ? "duplicate" : undefined),
   };
 }

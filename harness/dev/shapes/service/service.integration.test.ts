@@ -1,0 +1,159 @@
+/** Checks the generator without Idemproof: its SQL runs on each store, and its tally tells the truth. */
+import { randomUUID } from "node:crypto";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { Reaper } from "../../../environment/process/reaper.ts";
+import { startMysql } from "../../../stores/mysql/mysql.ts";
+import { startPostgres } from "../../../stores/postgres/postgres.ts";
+import { type Axes, axesInWords } from "../axes.ts";
+import { draw } from "../draw.ts";
+import { type Note, outcomesOf, type Tally, tallyOf } from "../tally.ts";
+import type { Driver } from "./drivers/driver.ts";
+import { open as openMysql } from "./drivers/mysql.ts";
+import { open as openPostgres } from "./drivers/postgres.ts";
+import { open as openSqlite } from "./drivers/sqlite.ts";
+import { handle } from "./handler.ts";
+import type { Order } from "./part.ts";
+import { type Service, serviceOf } from "./service.ts";
+
+/** Enough to draw most values of each axis. SQLite is slow, because its service pauses before each statement. */
+const SERVICES = { postgres: 39, mysql: 39, sqlite: 13 };
+const FAULT = "the test broke this statement";
+const TIMEOUT_MS = 300_000;
+
+const options = { secrets: [], signal: new AbortController().signal };
+const reaper = new Reaper();
+let folder = "";
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "idemproof-shapes-"));
+});
+afterAll(async () => {
+  await reaper[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true, force: true });
+});
+
+test("on PostgreSQL, the tally shows harm for a defect and for nothing else", { timeout: TIMEOUT_MS }, async () => {
+  const { url } = await startPostgres(reaper, folder, options);
+  await checkServices("postgres", () =>
+    emptied(openPostgres(url), "drop schema public cascade", "create schema public"),
+  );
+});
+
+test("on MySQL, the tally shows harm for a defect and for nothing else", {
+  tags: "mysql",
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const { url } = await startMysql(reaper, folder, options);
+  const name = new URL(url).pathname.slice(1);
+  await checkServices("mysql", () =>
+    emptied(openMysql(url), `drop database ${name}`, `create database ${name}`, `use ${name}`),
+  );
+});
+
+test("on SQLite, the tally shows harm for a defect and for nothing else", { timeout: TIMEOUT_MS }, () =>
+  checkServices("sqlite", async () => openSqlite(join(folder, `${randomUUID()}.db`))),
+);
+
+async function emptied(driver: Driver, ...statements: readonly string[]): Promise<Driver> {
+  const { query, release } = await driver.connect();
+  for (const sql of statements) await query(sql);
+  release(false);
+  return driver;
+}
+
+async function checkServices(STORE: Axes["STORE"], openEmpty: () => Promise<Driver>): Promise<void> {
+  const errors = vi.spyOn(console, "error").mockImplementation(() => {});
+  for (const axes of draw(1, SERVICES[STORE], { STORE })) {
+    await using driver = await openEmpty();
+    errors.mockClear();
+    const { harms } = await provoke(axes, driver);
+    const name = axesInWords(axes);
+    expect
+      .soft(
+        [...new Set(errors.mock.calls.flat())].filter((message) => message !== FAULT),
+        name,
+      )
+      .toEqual([]);
+    if (axes.DEFECT === "none") expect.soft(harms, name).toEqual({});
+    else if (!mayStayHarmless(axes)) expect.soft(harms, name).not.toEqual({});
+  }
+  errors.mockRestore();
+}
+
+/** A voucher can be redeemed only once. SQLite cannot tell what became of a commit that the test broke. */
+function mayStayHarmless({ SHAPE, STORE, DEFECT }: Axes): boolean {
+  return SHAPE === "redeem" || (STORE === "sqlite" && DEFECT === "respond-before-commit");
+}
+
+/** Sends a burst, and then breaks each statement of an order in turn, before and after it runs, and retries. */
+async function provoke(axes: Axes, driver: Driver): Promise<Tally> {
+  const notes: Note[] = [];
+  let stepsLeft = Number.POSITIVE_INFINITY;
+  const step = (): void => {
+    if (stepsLeft-- === 0) throw new Error(FAULT);
+  };
+  const service = serviceOf(axes, withSteps(driver, step), (note) => notes.push(note));
+  async function send(order: Order): Promise<boolean> {
+    const statuses: number[] = [];
+    await handle(service, { ...order, attempt: randomUUID() }, ([status]) => statuses.push(status));
+    return statuses[0] === 201 || statuses[0] === 204;
+  }
+  await service.migrate();
+  // The first burst opens the connections.
+  for (const order of [await newOrder(service), await newOrder(service)]) {
+    await Promise.all([order, order, order].map(send));
+    await send(order);
+  }
+  for (let steps = 0, hasFired = true; hasFired; steps += 1) {
+    const order = await newOrder(service);
+    stepsLeft = steps;
+    const isDone = await send(order);
+    hasFired = stepsLeft < 0;
+    stepsLeft = Number.POSITIVE_INFINITY;
+    await service.settle(notes);
+    if (!isDone) await send(order);
+  }
+  for (const { job } of service.parts) await job?.run(service);
+  if (axes.STORE !== "sqlite") await expectRowsAsCounted(service, notes);
+  return tallyOf([notes], axes.SIDE !== "none");
+}
+
+function withSteps(driver: Driver, step: () => void): Driver {
+  return {
+    ...driver,
+    async connect() {
+      const { query, release } = await driver.connect();
+      return {
+        release,
+        async query(sql, ...values) {
+          step();
+          const result = await query(sql, ...values);
+          step();
+          return result;
+        },
+      };
+    },
+  };
+}
+
+async function newOrder({ shape, query }: Service): Promise<Order> {
+  const key = randomUUID();
+  const resource = String(await shape.resource?.create(query, 1, key));
+  const names = { operation: key, attempt: randomUUID(), key, scopedKey: key, fingerprint: key, reference: key };
+  return { ...names, user: 1, path: "/orders", resource, amount: 1999, currency: "usd" };
+}
+
+async function expectRowsAsCounted({ axes, query }: Service, notes: readonly Note[]): Promise<void> {
+  const outcomes = outcomesOf(notes);
+  const writes = notes.flatMap((note) =>
+    note.kind === "committing" && outcomes.get(note.transaction) === "committed" ? note.writes : [],
+  );
+  const tables = { main: axes.SHAPE === "event" && "{order_events}", side: axes.SIDE.endsWith("fee") && "{fees}" };
+  for (const [part, table] of Object.entries(tables)) {
+    if (!table) continue;
+    const { rows } = await query(`select 1 from ${table}`);
+    expect.soft(rows.length, axesInWords(axes)).toBe(writes.filter((write) => write.part === part).length);
+  }
+}

@@ -1,0 +1,38 @@
+/** A blueprint that is connected to its store and to its tally. */
+import type { Axes } from "../axes.ts";
+import { type Note, outcomesOf } from "../tally.ts";
+import { type Blueprint, blueprintOf } from "./blueprint.ts";
+import { databaseOf } from "./database.ts";
+import type { Driver } from "./drivers/driver.ts";
+import { namerOf } from "./names.ts";
+import type { Database } from "./part.ts";
+
+export interface Service extends Blueprint, Database {
+  note(note: Note): void;
+  migrate(): Promise<void>;
+  /** Asks the store about the transactions whose outcome a fault has hidden, and notes what it learns. */
+  settle(notes: readonly Note[]): Promise<void>;
+}
+
+export function serviceOf(axes: Axes, driver: Driver, note: Service["note"]): Service {
+  const blueprint = blueprintOf(axes);
+  const database = databaseOf(driver, namerOf(axes.NAMES), note);
+  return {
+    ...blueprint,
+    ...database,
+    note,
+    async migrate() {
+      const statements = [...driver.tallySchema, ...blueprint.parts.flatMap(({ schema = [] }) => schema)];
+      for (const sql of statements) await database.query(sql);
+    },
+    async settle(notes) {
+      const outcomes = outcomesOf(notes);
+      const open = notes.filter((one) => one.kind === "committing").filter((one) => !outcomes.has(one.transaction));
+      for (const { transaction, receipt } of open) {
+        // The store may be down. The next call asks again.
+        const outcome = await driver.outcomeOf(database.query, receipt).catch(() => undefined);
+        if (outcome) note({ kind: "ended", transaction, outcome });
+      }
+    },
+  };
+}
