@@ -3,6 +3,7 @@ import { readFile, stat } from "node:fs/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../core/fail.ts";
 import { type KnownFile, knownFileSchema } from "../report/known-file.ts";
+import { upToDate } from "../report/older-report.ts";
 import { type Report, type ReportedViolation, reportSchema } from "../report/report.ts";
 
 /** A report lists only a few violations of each invariant, so a larger file is something else. */
@@ -36,7 +37,7 @@ function reportIn(path: string, value: unknown): Report {
     );
   }
   const report = reportSchema.safeParse(value);
-  if (report.success) return report.data;
+  if (report.success) return upToDate(report.data);
   const [issue] = report.error.issues;
   throw new Failure(
     "usage",

@@ -3,6 +3,7 @@
 import { counted } from "../core/counted.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import { type Contract, patternsText, type ResponsePattern, type Storage } from "../model/target/contract.ts";
+import type { Harm } from "../model/target/harm.ts";
 import type { TargetFile } from "../model/target/target.ts";
 
 export interface Advice {
@@ -11,6 +12,10 @@ export interface Advice {
   /** A run verifies the statement if all of these invariants held, and one of the scenarios passed. */
   readonly invariants?: readonly InvariantId[];
   readonly scenarios?: readonly string[];
+  /** The statement says that this harm never happens, so the run's result for the harm is its result too. */
+  readonly denies?: Harm;
+  /** The statement may be untrue if one of these harms was found anywhere, or if a question about one is open. */
+  readonly doubts?: readonly Harm[];
 }
 
 /** False: the contract does not make this promise. */
@@ -39,8 +44,19 @@ export function adviceOn(
   );
 }
 
+/** The harms that can contradict a statement, by the invariant that checks it. */
+const DOUBTS: Partial<Record<InvariantId, readonly Harm[]>> = {
+  "scopes-are-isolated": ["wrong-answer"],
+  "no-replay-across-mismatch": ["wrong-answer"],
+  "duplicates-get-a-promised-answer": ["twice", "stuck"],
+  "conflict-only-while-in-flight": ["stuck"],
+  "every-key-resolves": ["stuck", "fails-for-good"],
+  "replay-is-identical": ["twice", "wrong-answer", "fails-for-good"],
+  "error-policy-is-kept": ["lost", "stuck", "fails-for-good"],
+};
+
 function checked(text: string, invariant: InvariantId, ...scenarios: readonly string[]): Advice {
-  return { text, invariants: [invariant], scenarios };
+  return { text, invariants: [invariant], scenarios, doubts: DOUBTS[invariant] ?? [] };
 }
 
 function ofKeys({ key: { placement, maxLength, format, missing, malformed }, scope }: Contract): Statements {
@@ -120,7 +136,7 @@ function ofReplays({ replay: { body, marker, statuses }, fingerprint, mismatch, 
   const conflicts = inFlight.answers === "undocumented" ? [] : inFlight.answers.map((one) => patternsText([one]));
   const isAmbiguous = isCompared && mismatch.some((one) => conflicts.includes(patternsText([one])));
   return [
-    checked("A retry never executes the operation again.", "at-most-one-effect", "duplicates-at-once"),
+    { ...checked("A retry never executes the operation again.", "at-most-one-effect", "duplicates-at-once"), denies: "twice" },
     checked(
       `It gets the ${body === "verbatim" ? "first response" : "present state of the operation"}${status}.`,
       "replay-is-identical",

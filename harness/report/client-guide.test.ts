@@ -15,6 +15,7 @@ test("a page says what each response means for a client", () => {
 test("a statement is verified only if its situation was run, and a failed one is marked", () => {
   const page = clientGuide(FILE, strict, {
     startedAt: "2026-12-01T10:00:00Z",
+    verdict: "fail",
     invariants: [
       { id: "no-replay-across-mismatch", verdict: "pass" },
       { id: "retention-is-kept", verdict: "pass" },

@@ -7,8 +7,7 @@ import type { Report } from "./report.ts";
 type Verdicts<Part extends "invariants" | "scenarios"> = readonly Pick<Report[Part][number], "id" | "verdict">[];
 
 /** The parts of a report that say what was verified. */
-export interface LastRun {
-  readonly startedAt: string;
+export interface LastRun extends Pick<Report, "startedAt" | "verdict" | "summary"> {
   readonly invariants: Verdicts<"invariants">;
   readonly scenarios: Verdicts<"scenarios">;
 }
@@ -18,7 +17,8 @@ export function clientGuide(
   contract: Contract,
   run: LastRun | null,
 ): string {
-  const sections = Object.entries(adviceOn(file, contract))
+  const statements = adviceOn(file, contract);
+  const sections = Object.entries(statements)
     .filter(([, all]) => all.length > 0)
     .map(([title, all]) =>
       [`## ${title}`, "", ...all.map((advice) => `- ${advice.text}${run === null ? "" : markOf(advice, run)}`)].join(
@@ -29,20 +29,24 @@ export function clientGuide(
     run === null
       ? []
       : [
-          legendOf(
-            run,
-            sections.some((section) => section.includes("✗")),
-          ),
+          legendOf(run, Object.values(statements).flat().some((advice) => markOf(advice, run) === " ✗")),
         ];
   return `${[`# Retry requests to ${plain(file.name)}`, ...sections, ...legend].join("\n\n")}\n`;
 }
 
 /** An invariant can hold in a run that never reached the situation, so its scenario must have passed too. */
-function markOf({ invariants = [], scenarios = [] }: Advice, run: LastRun): string {
+function markOf({ invariants = [], scenarios = [], denies, doubts = [] }: Advice, run: LastRun): string {
   const verdicts = invariants.map((id) => run.invariants.find((one) => one.id === id)?.verdict);
-  if (verdicts.includes("fail")) return " ✗";
+  const denied = denies && run.summary?.[denies];
+  if (denied && denied.scenarios.length > 0) return denied.state === "inconclusive" ? "" : " ✗";
+  // A violation in an inconclusive run may come from the test environment.
+  if (verdicts.includes("fail")) return run.verdict === "inconclusive" ? "" : " ✗";
+  if (denied && denied.state !== "held") return "";
+  const isDoubted = doubts
+    .flatMap((harm) => run.summary?.[harm] ?? [])
+    .some((result) => result.scenarios.length + result.questions.length > 0);
   const wasRun = run.scenarios.some(({ id, verdict }) => scenarios.includes(id) && verdict === "pass");
-  return wasRun && verdicts.every((verdict) => verdict === "pass") ? " ✓" : "";
+  return wasRun && !isDoubted && verdicts.every((verdict) => verdict === "pass") ? " ✓" : "";
 }
 
 function legendOf({ startedAt }: LastRun, hasFailure: boolean): string {

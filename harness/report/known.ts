@@ -5,6 +5,7 @@
 
 import { grouped } from "../core/grouped.ts";
 import type { KnownFile } from "./known-file.ts";
+import { reasonIdentity } from "./older-report.ts";
 import { type Report, VIOLATIONS_LISTED_MAX } from "./report.ts";
 
 type Known = NonNullable<Report["known"]>;
@@ -150,11 +151,6 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
     report.reasons.some((reason) => !knownReasons.includes(reasonIdentity(reason))) ||
     report.scenarios.some(({ id, verdict }) => verdict === "inconclusive" && !wasOpen(id));
   return isOpen ? "inconclusive" : "pass";
-}
-
-/** Older reports word this reason differently. */
-function reasonIdentity(reason: string): string {
-  return /^every operation (was answered alike|got the same response)/.test(reason) ? "equal responses" : reason;
 }
 
 function withoutRepetitions(seen: readonly Seen[]): Defect[] {

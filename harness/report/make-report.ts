@@ -5,6 +5,8 @@ import { together } from "../judge/reconciliation.ts";
 import { failuresOf, reportedLimits } from "./causes.ts";
 import { excusedIn } from "./excused.ts";
 import { searchIn, withSequence } from "./make-sequence-report.ts";
+import { foundIn } from "./found.ts";
+import { summaryOf } from "./make-summary.ts";
 import { watchedIn } from "./make-watched.ts";
 import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
@@ -12,6 +14,12 @@ import { reportedInterleavings } from "./reported-interleaving.ts";
 import { shardNote } from "./shard-report.ts";
 
 export function reportOf(judgement: Judgement): Report {
+  const report = withoutSummary(judgement);
+  const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
+  return { ...report, summary: summaryOf(report, { found: foundIn(judgement), abandoned }) };
+}
+
+function withoutSummary(judgement: Judgement): Report {
   const { history } = judgement;
   const { run } = history;
   const { violations: listed, causes } = failuresOf(judgement);
@@ -33,6 +41,7 @@ export function reportOf(judgement: Judgement): Report {
     format: 1,
     verdict: judgement.result,
     reasons: [...judgement.reasons],
+    ending: history.ending,
     target: run?.target ?? "unknown",
     contract: run?.contract.id ?? "unknown",
     seed: run?.seed ?? 0,

@@ -10,6 +10,7 @@ import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { mergedShards } from "./shard-report.ts";
+import { summarySchema } from "./summary.ts";
 import { TRIGGERS } from "./trigger.ts";
 import { warningSchema, watchedSchema } from "./watched.ts";
 
@@ -170,6 +171,10 @@ export const reportSchema = z.strictObject({
   format: z.literal(1),
   verdict: result,
   reasons: z.array(z.string()),
+  /** The result for each harm, and for the promises. Left out by older releases, and for clients. */
+  summary: summarySchema.optional(),
+  /** How the run ended. `cut`: its history ends before it does. Left out by older releases, and for clients. */
+  ending: z.enum(["done", "interrupted", "target-lost", "failed", "cut"]).optional(),
   target: z.string(),
   contract: z.string(),
   seed: z.number(),

@@ -5,7 +5,6 @@ import { PAGE, saveReports } from "../../api/save-reports.ts";
 import { shownPath } from "../../api/shown-path.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { storiesOf } from "../../report/make-story.ts";
-import { columnOf } from "../../report/matrix-column.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown.ts";
@@ -34,7 +33,6 @@ function readable(report: Report, judgement: Judgement | null, printing: Printin
     ...terminalOptions(judgement, printing.directory),
     ...(judgement && {
       stories: printing.stories ?? storiesOf(judgement, report),
-      cells: columnOf({ name: report.target, versions: {}, judgement, report }).cells,
     }),
   });
 }

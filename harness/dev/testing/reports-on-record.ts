@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BenchReport, type BenchTarget, benchSchema } from "../../report/bench-report.ts";
+import { upToDate } from "../../report/older-report.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { PROJECT } from "./command.ts";
 
@@ -13,7 +14,7 @@ function jsonIn(...path: readonly string[]): object {
 }
 
 export function reportOnRecord(name: "pass" | "fail" | "inconclusive"): Report {
-  return { ...reportSchema.parse(jsonIn(name, "report.json")), startedAt: STARTED_AT, durationMs: 1_000 };
+  return { ...upToDate(reportSchema.parse(jsonIn(name, "report.json"))), startedAt: STARTED_AT, durationMs: 1_000 };
 }
 
 const passing: BenchReport = {

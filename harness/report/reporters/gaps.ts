@@ -2,6 +2,7 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
+import { fewNames } from "./few-names.ts";
 import { GAP_TOPICS } from "./gap-topics.ts";
 import { receiverEntry } from "./receiver-entries.ts";
 
@@ -18,7 +19,6 @@ type Judged = Pick<Report["scenarios"][number], "id" | "verdict" | "reasons">;
 type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Pick<Report, "watched">;
 
 const INAPPLICABLE = "does not apply: ";
-const NAMES_MAX = 3;
 /** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
 
@@ -55,12 +55,6 @@ export function gapsOf({ scenarios, invariants, watched }: Checks): Gaps {
       ...declared.map(({ id }) => id),
     ],
   };
-}
-
-/** Such as `a, b, c, and 4 more`. */
-function fewNames(names: readonly string[]): string {
-  const more = names.length - NAMES_MAX;
-  return [...names.slice(0, NAMES_MAX), ...(more > 0 ? [`and ${more} more`] : [])].join(", ");
 }
 
 /** Without `start`, the stores of a service are unknown. Without Redis, a skipped Redis failover is not a gap. */

@@ -1,13 +1,19 @@
 /**
- * The report for CI servers, with one suite of scenarios and one of invariants. An inconclusive verdict is an error.
+ * The report for CI servers, with suites of scenarios, of invariants, and of the summary. It has a failure only if the
+ * run fails, and an error only if the run does not pass.
  */
 
 import library, { type Builder, type TestSuite } from "junit-report-builder";
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
-import { stateOf } from "./known-text.ts";
+import { resultOf, stateOf } from "./known-text.ts";
 import { printable } from "./printable.ts";
+import { questionLines, questionsOf } from "./questions.ts";
+import { countsText } from "./reconciled-keys.ts";
+import { remarksOf, remarkText } from "./remarks.ts";
+import { summaryRows } from "./summary-rows.ts";
+import { watchedText } from "./watched-text.ts";
 
 /** The types declare a default export, but this CommonJS module exports the builder itself. */
 const builder = library as unknown as Builder;
@@ -31,16 +37,16 @@ export function junitReport(given: Report): string {
   for (const { id, title, verdict, reasons, failed, durationMs = 0 } of report.scenarios) {
     addCase(scenarios, `${report.target}.scenarios`, {
       name: `${id}: ${title}`,
-      verdict: stateOf(report, verdict, "scenario", id) === "known" ? "pass" : verdict,
+      verdict: verdictIn(report, stateOf(report, verdict, "scenario", id)),
       message: failed.join(", "),
-      reasons,
+      reasons: verdict === "fail" ? report.reasons : reasons,
       text: textOf(violations.filter(({ scenario }) => scenario === id)),
       seconds: durationMs / 1000,
     });
   }
-  if (report.verdict === "inconclusive" && report.reasons.length > 0) {
+  if (resultOf(report) === "inconclusive" && report.reasons.length > 0) {
     // An interrupted run is inconclusive, even if every scenario that it ran passed.
-    const run = { name: "the whole run", verdict: report.verdict, message: "", reasons: report.reasons, text: "" };
+    const run = { name: "the whole run", verdict: resultOf(report), message: "", reasons: report.reasons, text: "" };
     addCase(scenarios, `${report.target}.run`, { ...run, seconds: report.durationMs / 1000 });
   }
   const invariants = junit.testSuite().name("invariants");
@@ -49,15 +55,44 @@ export function junitReport(given: Report): string {
     const isAdvice = verdict === "fail" && level !== "must";
     addCase(invariants, `${report.target}.invariants`, {
       name: `${id}: ${statement}`,
-      verdict: isAdvice || stateOf(report, verdict, "invariant", id) === "known" ? "pass" : verdict,
+      verdict: isAdvice ? "pass" : verdictIn(report, stateOf(report, verdict, "invariant", id)),
       message: verdict === "fail" ? `${counted(violationCount, "violation")}: ${violations[0]?.message ?? ""}` : "",
-      reasons,
+      reasons: verdict === "fail" ? report.reasons : reasons,
       text: textOf(violations),
       // Judging takes no time that matters to a reader.
       seconds: 0,
     });
   }
+  if (report.summary !== undefined) {
+    const summary = junit.testSuite().name("summary");
+    for (const one of summaryCases(report)) addCase(summary, `${report.target}.summary`, one);
+  }
   return junit.build().replaceAll(SKIPPED, "<skipped>$1</skipped>").replaceAll(MARKED_END, "]]]]><![CDATA[>");
+}
+
+/** A case says no more than the run does. A violation in an unreliable run is no failure. */
+function verdictIn(report: Report, state: Report["verdict"] | "known"): Report["verdict"] {
+  const result = resultOf(report);
+  if (state === "known") return "pass";
+  if (state !== "fail" && state !== "inconclusive") return state;
+  if (result === "fail") return state;
+  return result === "pass" ? "skip" : "inconclusive";
+}
+
+function summaryCases(report: Report): readonly Case[] {
+  const caseOf = (name: string, state: Report["verdict"] | "known", lines: readonly string[]): Case => {
+    const text = lines.join("\n");
+    return { name, verdict: verdictIn(report, state), message: text, reasons: [text], text, seconds: 0 };
+  };
+  return [
+    ...summaryRows(report).map(({ state, label, text }) => caseOf(`no ${label}`, state, [text])),
+    ...questionsOf(report).map((one) => caseOf(`question: ${one.name}`, "inconclusive", questionLines(one))),
+    caseOf("what was watched", "pass", [
+      watchedText(report),
+      `keys: ${countsText(report.reconciliation)}`,
+      ...remarksOf(report).map(remarkText),
+    ]),
+  ];
 }
 
 /** The library writes no text into this element, and GitLab reads nothing else. */

@@ -9,6 +9,8 @@ import { cell } from "./markdown-cell.ts";
 import { printable } from "./printable.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
+import { questionsOf } from "./questions.ts";
+import { summaryRows } from "./summary-rows.ts";
 import { limitText, permitText, sentence, toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
@@ -21,11 +23,13 @@ export function markdownReport(given: Report): string {
     "",
     `Contract ${report.contract}, ${report.starts ? counted(report.starts.length, "start") : `seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
+    ...summary(report),
     `**${cell(sentence(watchedText(report)))}.**`,
     "",
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
     ...knownLines(report).map((line) => `- ${cell(line)}`),
     ...openScenarios(report),
+    ...questions(report),
     ...remarksOf(report)
       .map(remarkText)
       .map((line) => `- ${cell(line)}`),
@@ -51,6 +55,18 @@ export function markdownReport(given: Report): string {
     ...failures(report),
   ];
   return `${lines.join("\n")}\n`;
+}
+
+function summary(report: Report): string[] {
+  const rows = summaryRows(report).map(({ state, label, text }) => `| ${MARKS[state]} ${label} | ${cell(text)} |`);
+  return rows.length === 0 ? [] : ["| Looked for | Result |", "| --- | --- |", ...rows, ""];
+}
+
+function questions(report: Report): string[] {
+  return questionsOf(report).flatMap(({ message, choices }) => [
+    `- ${MARKS.inconclusive} question: ${cell(message)}`,
+    ...choices.map(({ when, line }) => `  - ${cell(when)}: ${cell(line)}`),
+  ]);
 }
 
 function marked(state: keyof typeof MARKS): string {

@@ -6,15 +6,18 @@ import { interleavingRemarks } from "../interleaving-remarks.ts";
 import { loadRemarks } from "../load-remarks.ts";
 import type { Report } from "../report.ts";
 import { searchRemarks } from "../sequence-report.ts";
+import { fewNames } from "./few-names.ts";
+import { isQuestion } from "./questions.ts";
 
 export interface Remark {
   /**
    * - `warning`: the user should decide or change something.
+   * - `unwatched`: a store or a write in which harm would not show. No format leaves it out.
    * - `partial`: a part of a check was left out.
    * - `coverage`: how much was checked, such as a measured size.
    * - `detail`: the terminal prints it only with `--verbose`.
    */
-  readonly kind: "warning" | "partial" | "coverage" | "detail";
+  readonly kind: "warning" | "unwatched" | "partial" | "coverage" | "detail";
   /** One line. */
   readonly text: string;
   /** Each is one line of the target file, or a flag, that resolves it. */
@@ -28,21 +31,39 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
   firstOperationRemarks,
   interleavingRemarks,
   ({ weakEvidence = [] }) =>
-    weakEvidence.map(({ message, choices }) => ({
+    weakEvidence.filter((one) => !isQuestion(one)).map(({ message, choices }) => ({
       kind: "warning",
       text: message,
       fixes: choices.map(({ when, line }) => `${line} (${when})`),
     })),
-  ({ watched }) => (watched?.omitted ?? []).map((text) => ({ kind: "partial", text })),
+  ({ watched }) => (watched?.omitted ?? []).map((text) => ({ kind: "unwatched", text })),
+  unjudgedRemarks,
   ({ watched }) => (watched?.tables.length ? [{ kind: "detail", text: `tables: ${watched.tables.join(", ")}` }] : []),
   (report) => excusedLines(report).map((text) => ({ kind: "detail", text })),
 ];
+
+/** The roles of writes that no check counts. */
+const UNJUDGED = { background: "also written while idle", varies: "not the same for each request" };
+const UNJUDGED_NAMES_MAX = 4;
+
+/** One short line. If it leaves names out, a detail has all of them. */
+function unjudgedRemarks({ watched }: Report): readonly Remark[] {
+  const groups = Object.entries(UNJUDGED).flatMap(([role, why]) => {
+    const names = [...new Set(watched?.footprints?.filter((one) => one.role === role).map(({ name }) => name))];
+    return names.length === 0 ? [] : { names, why };
+  });
+  if (groups.length === 0) return [];
+  const textOf = (namesMax: number): string =>
+    `not judged: ${groups.map(({ names, why }) => `${fewNames(names, namesMax)} (${why})`).join("; ")}`;
+  const [short, whole] = [textOf(UNJUDGED_NAMES_MAX), textOf(Infinity)];
+  return [{ kind: "unwatched", text: short }, ...(short === whole ? [] : [{ kind: "detail", text: whole } as const])];
+}
 
 export function remarksOf(report: Report): readonly Remark[] {
   return SOURCES.flatMap((source) => source(report));
 }
 
-const PREFIXES = { warning: "warning: ", partial: "partly checked: ", coverage: "", detail: "" };
+const PREFIXES = { warning: "warning: ", unwatched: "partly checked: ", partial: "partly checked: ", coverage: "", detail: "" };
 
 export function remarkText({ kind, text, fixes = [] }: Remark): string {
   return `${PREFIXES[kind]}${text}${fixes.length === 0 ? "" : ` → ${fixes.join("  or  ")}`}`;

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
-import { HARM_IDS } from "../../model/target/harm.ts";
 import type { Report } from "../report.ts";
 import { htmlReport } from "./html/report-page.tsx";
 import { markdownReport } from "./markdown.ts";
@@ -8,8 +7,7 @@ import { terminalReport } from "./terminal.ts";
 import { briefReport } from "./terminal-brief.ts";
 
 const passed = reportOnRecord("pass");
-const cells = Object.fromEntries(HARM_IDS.map((harm) => [harm, { state: "held" as const }]));
-const OPTIONS = { color: false, callerHeaders: {}, page: "report.html", cells };
+const OPTIONS = { color: false, callerHeaders: {}, page: "report.html" };
 const linesOf = (report: Report): string[] => briefReport(report, OPTIONS).trimEnd().split("\n");
 const formatsOf = (report: Report): string[] => [
   briefReport(report, OPTIONS),
@@ -86,6 +84,7 @@ test("a receiver of webhooks gets only hints that its target file can use", () =
     expect(text).toMatch(/does not apply to this service: .*checks of client requests/);
     expect(text).not.toMatch(/operations\.<name>|→ callers/);
   }
-  const unchecked = { ...OPTIONS, cells: { "wrong-answer": { state: "unchecked" as const, reason: "none" } } };
-  expect(briefReport(receiver, unchecked)).toMatch(/wrong responses +does not apply/);
+  const unchecked = { state: "unchecked" as const, scenarios: [], questions: [] };
+  const summary = passed.summary && { ...passed.summary, "wrong-answer": unchecked };
+  expect(briefReport({ ...receiver, summary }, OPTIONS)).toMatch(/wrong responses +does not apply/);
 });

@@ -7,13 +7,12 @@ import { printable } from "./printable.ts";
 import { type Remark, remarksOf, remarkText } from "./remarks.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
-import { harmLines } from "./terminal-harms.ts";
 import type { Colors } from "./terminal-style.ts";
-import { inconclusiveReason, keyLines, summaryLines, titleLine } from "./terminal-summary.ts";
+import { harmLines, inconclusiveReason, keyLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
-/** Together with its progress lines, a pass then has at most 25 lines in a log. */
+/** Together with its progress lines, a pass then has at most 25 lines in a log. Only open questions and unwatched stores can make it longer. */
 const LINES_MAX = 22;
 /** Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;
@@ -32,11 +31,13 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const head = [
     ...failureLines(report, options, colors),
     titleLine(report, colors),
-    ...harmLines(report, options.cells ?? {}, colors),
+    ...harmLines(report, colors),
     watchedText(report),
+    ...remarks("unwatched"),
     ...(report.reconciliation.reason === null
       ? keyLines(report, colors).slice(0, result === "pass" ? 1 : undefined)
       : []),
+    ...openQuestionLines(report, colors),
   ];
   const tail = [
     ...(gaps.inapplicable.length > 0 && result !== "fail"

@@ -1,10 +1,12 @@
-/** The lines that both forms of the terminal report share: the title, the keys, and the summary. */
+/** The lines that both forms of the terminal report share: the title, the harms, the keys, and the verdict. */
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
 import { resultOf, stateOf } from "./known-text.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
-import { type Colors, MARKS, paint } from "./terminal-style.ts";
+import { questionLines, questionsOf } from "./questions.ts";
+import { summaryRows } from "./summary-rows.ts";
+import { type Colors, MARKS, mark, paint } from "./terminal-style.ts";
 import { isResponsesOnly } from "./watched-text.ts";
 
 type Verdict = Report["verdict"];
@@ -13,6 +15,18 @@ const UNRESOLVED_SHOWN_MAX = 10;
 
 export function titleLine({ target, contract, seed, starts }: Report, colors: Colors): string {
   return `${colors.bold(`idemproof ${target}`)}  contract ${contract}, ${starts ? counted(starts.length, "start") : `seed ${seed}`}`;
+}
+
+const LABEL_CHARACTERS = 20;
+
+export function harmLines(report: Report, colors: Colors): readonly string[] {
+  return summaryRows(report).map(
+    ({ state, label, text }) => `  ${mark(state, colors)} ${label.padEnd(LABEL_CHARACTERS)}${text}`,
+  );
+}
+
+export function openQuestionLines(report: Report, colors: Colors): readonly string[] {
+  return questionsOf(report).flatMap(questionLines).map(colors.yellow);
 }
 
 export function keyLines({ reconciliation }: Report, colors: Colors): string[] {

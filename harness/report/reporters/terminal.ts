@@ -1,6 +1,5 @@
 /** The report for the terminal with `--verbose`: every scenario, invariant, and failure. The summary comes last. */
 import pc from "picocolors";
-import type { Column } from "../matrix.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { foldedSkips } from "./folded-skips.ts";
@@ -10,7 +9,7 @@ import { printable } from "./printable.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { type Colors, mark } from "./terminal-style.ts";
-import { keyLines, summaryLines, titleLine } from "./terminal-summary.ts";
+import { harmLines, keyLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
@@ -19,8 +18,6 @@ const REPEATED_CHARACTERS_MAX = 80;
 
 export interface TerminalOptions extends CauseOptions {
   readonly color: boolean;
-  /** The result for each kind of harm. Left out for a client. */
-  readonly cells?: Column["cells"];
   /** What decides the exit code. Default: the verdict after `--known`. */
   readonly result?: Report["verdict"] | undefined;
   /** The user chose only some scenarios. */
@@ -36,7 +33,9 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
     ...invariants(report, colors),
     ...gapLines(report, colors),
     ...failures(report, options, colors),
+    ...harmLines(report, colors),
     ...keyLines(report, colors),
+    ...openQuestionLines(report, colors),
     ...knownLines(report).map((line) => colors.bold(line)),
     ...summaryLines(report, options.result ?? resultOf(report), colors),
   ];

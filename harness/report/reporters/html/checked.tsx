@@ -6,6 +6,7 @@ import { sentence, toldCauses } from "../told-causes.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Remarks } from "./coverage.tsx";
 import { Scrollable } from "./scrollable.tsx";
+import { Questions, Summary } from "./summary.tsx";
 
 const NOTES_MAX = 50;
 
@@ -27,7 +28,9 @@ export function Checked({ report }: { report: Report }): VNode {
       <h2 id="checked-says">{`${held} invariants held, ${open} not checked`}</h2>
       {toldCauses(report).length > 0 && (
         <>
-          <p>{`${sentence(watchedText(report))}.`}</p>
+          <Summary report={report} />
+          <Questions report={report} />
+          <p class="after">{`${sentence(watchedText(report))}.`}</p>
           <Remarks report={report} />
           <Coverage report={report} />
         </>

@@ -3,9 +3,11 @@ import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { scenariosRunText } from "../interleaving-text.ts";
+import { questionsOf } from "../questions.ts";
 import { sentence } from "../told-causes.ts";
-import { isResponsesOnly, watchedText } from "../watched-text.ts";
+import { watchedText } from "../watched-text.ts";
 import { Coverage, Facts, Remarks } from "./coverage.tsx";
+import { Questions, Summary } from "./summary.tsx";
 
 export function VerdictSection({ report }: { report: Report }): VNode {
   const { reasons, orders = [] } = report;
@@ -21,9 +23,11 @@ export function VerdictSection({ report }: { report: Report }): VNode {
           ))}
         </ul>
       )}
+      <Questions report={report} />
       <div class="next">
         <div>
           <h2>What this run proves</h2>
+          <Summary report={report} />
           <Facts facts={[...provedBy(report), ...ran.map((one) => scenariosRunText(one))]} />
           <Remarks report={report} />
         </div>
@@ -33,11 +37,16 @@ export function VerdictSection({ report }: { report: Report }): VNode {
   );
 }
 
-function headlineOf({ verdict, reasons, reconciliation: { counts, reason } }: Report): string {
-  if (reasons.some((one) => one.includes("interrupted"))) return "The run was interrupted, so a part was not checked";
+function headlineOf(report: Report): string {
+  const { verdict, ending, summary, limits = [] } = report;
+  const { counts, reason } = report.reconciliation;
+  if (ending === "interrupted") return "The run was interrupted, so a part was not checked";
   if (verdict === "inconclusive") return "This run cannot tell whether every promise is kept";
   if (verdict === "skip") return "Nothing was checked";
-  if (reason !== null || counts["exactly-once"] === 0) return "Every promise that was checked is kept";
+  if (questionsOf(report).length > 0) return "No violation was found, but a question is open";
+  if (limits.length > 0) return "The only harm that was found is a documented limit";
+  const isCounted = summary?.twice.state === "held" && summary.lost.state === "held" && reason === null;
+  if (!isCounted || counts["exactly-once"] === 0) return "Every promise that was checked is kept";
   return `${counted(counts["exactly-once"], "operation")} took effect exactly once`;
 }
 
@@ -49,17 +58,8 @@ function leadOf({ verdict, invariants, attempts, scenarios }: Report): string {
 }
 
 function provedBy(report: Report): readonly string[] {
-  const {
-    race,
-    reconciliation: { counts, reason },
-  } = report;
-  const { duplicated, lost } = counts;
-  const compared = `${duplicated} operations took effect twice, and ${lost} were lost.`;
+  const { race } = report;
   const bursts =
     race === null ? [] : [`${race.overlapped} of ${counted(race.bursts, "burst")} of equal requests overlapped.`];
-  return [
-    `${sentence(watchedText(report))}.`,
-    ...(!isResponsesOnly(report) && reason === null ? [compared] : []),
-    ...bursts,
-  ];
+  return [`${sentence(watchedText(report))}.`, ...bursts];
 }

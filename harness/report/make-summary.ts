@@ -1,0 +1,96 @@
+/** Decides the result for each harm: was it found, is a question open about it, and could the run have seen it? */
+import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant.ts";
+import type { Harm } from "../model/target/harm.ts";
+import type { Found } from "./found.ts";
+import type { Report } from "./report.ts";
+import { sourcesOf } from "./sources.ts";
+import type { Summary, SummaryResult } from "./summary.ts";
+
+/** What a summary needs beside the report, which lists only some violations. */
+export interface Seen {
+  readonly found: readonly (Pick<Found, "scenario" | "state"> & {
+    readonly violation: { readonly harm?: Harm | undefined };
+  })[];
+  /** The note about a key that was still in progress when its client stopped. */
+  readonly abandoned?: string | undefined;
+}
+
+type Finding = Pick<SummaryResult, "state" | "reason"> & Partial<Pick<SummaryResult, "scenarios">>;
+
+/** For each harm, the invariants whose pass proves that a run checked for it. Any invariant can report the harm. */
+const LOOKED_FOR_BY: Readonly<Record<Harm, readonly InvariantId[]>> = {
+  twice: ["at-most-one-effect", "consumed-once", "one-downstream-operation", "totals-count-once"],
+  lost: ["acknowledged-effect-exists", "acknowledged-message-has-its-effect", "totals-count-once"],
+  "wrong-answer": ["scopes-are-isolated", "no-replay-across-mismatch"],
+  stuck: ["every-key-resolves"],
+  "fails-for-good": ["every-key-resolves"],
+};
+
+export function summaryOf(report: Report, seen: Seen): Summary {
+  const ofHarm = (harm: Harm | undefined): Seen["found"] => seen.found.filter((one) => one.violation.harm === harm);
+  const resultOf = (harm: Harm): SummaryResult => {
+    const questions = (report.weakEvidence ?? []).flatMap(({ name, harms }) =>
+      name !== undefined && harms?.includes(harm) ? name : [],
+    );
+    const undecided: Finding | null =
+      questions.length === 0 ? null : { state: "inconclusive", reason: `a question is open: ${questions.join(", ")}` };
+    const finding = foundResult(ofHarm(harm), report) ?? undecided ?? withoutHarm(harm, report, seen);
+    return { scenarios: [], ...finding, questions };
+  };
+  const promises = foundResult(ofHarm(undefined), report) ?? cleanResult(INVARIANT_IDS, report, {});
+  return {
+    twice: resultOf("twice"),
+    lost: resultOf("lost"),
+    "wrong-answer": resultOf("wrong-answer"),
+    stuck: resultOf("stuck"),
+    "fails-for-good": resultOf("fails-for-good"),
+    promises: { scenarios: [], ...promises, questions: [] },
+  };
+}
+
+/** The worst kind of violation decides. Null: nothing was found. */
+export function foundResult(found: Seen["found"], { verdict, reasons }: Report): Finding | null {
+  for (const state of ["broken", "advice", "limit"] as const) {
+    const scenarios = [...new Set(found.filter((one) => one.state === state).map(({ scenario }) => scenario))];
+    if (scenarios.length === 0) continue;
+    // The evidence is not reliable, for example because the environment failed.
+    if (state === "broken" && verdict !== "fail")
+      return { state: "inconclusive", scenarios, reason: reasons.join("; ") };
+    return { state, scenarios };
+  }
+  return null;
+}
+
+/** What these invariants prove about a violation that none of them found. */
+export function cleanResult(ids: readonly string[], report: Report, { abandoned }: Pick<Seen, "abandoned">): Finding {
+  if (abandoned !== undefined && ids.includes("every-key-resolves")) return { state: "inconclusive", reason: abandoned };
+  const looks = report.invariants.filter(({ id }) => ids.includes(id));
+  // An invariant that failed without this harm has looked for it too.
+  const result = combine(looks.map(({ verdict }) => (verdict === "fail" ? "pass" : verdict)));
+  const reason = looks.find(({ verdict }) => verdict === result)?.reasons[0] ?? "no scenario checked it";
+  if (result === "skip") return { state: "unchecked", reason };
+  if (result === "inconclusive") return { state: "inconclusive", reason };
+  return report.ending === "done" ? { state: "held" } : { state: "inconclusive", reason: report.reasons.join("; ") };
+}
+
+function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
+  const clean = cleanResult(LOOKED_FOR_BY[harm], report, seen);
+  if (harm === "twice" || harm === "lost") return clean.state === "held" ? ofEffects(harm, report) : clean;
+  if (harm !== "wrong-answer" || clean.state !== "unchecked" || report.watched?.isReceiver) return clean;
+  const ofRetries = cleanResult(["refusal-is-true"], report, seen);
+  return ofRetries.state === "held"
+    ? { state: "partial", reason: "for retries; other callers and payloads not checked" }
+    : clean;
+}
+
+/** Only a place that was watched can show that no effect is doubled or missing. */
+function ofEffects(harm: "twice" | "lost", report: Report): Finding {
+  const keys = report.reconciliation.counts[harm === "twice" ? "duplicated" : "lost"];
+  // Earlier releases counted some keys as harmed without a violation.
+  if (keys > 0) return { state: "inconclusive", reason: "no invariant explains the keys that are counted as harmed" };
+  const { tables, queries, dependencies } = sourcesOf(report);
+  if (tables.length + queries.length > 0) return { state: "held" };
+  return dependencies.length === 0
+    ? { state: "unchecked", reason: "the run watched no effects" }
+    : { state: "partial", reason: `at ${dependencies.join(", ")}; no database was watched` };
+}

@@ -1,0 +1,48 @@
+/** The result for each harm, the keys, and the open questions, as the terminal prints them. */
+import type { VNode } from "preact";
+import type { Report } from "../../report.ts";
+import { questionsOf } from "../questions.ts";
+import { countsText } from "../reconciled-keys.ts";
+import { summaryRows } from "../summary-rows.ts";
+import { MARKS } from "../terminal-style.ts";
+
+export function Summary({ report }: { report: Report }): VNode | null {
+  const rows = summaryRows(report);
+  if (rows.length === 0) return null;
+  return (
+    <>
+      <table id="summary" class="small">
+        <tbody>
+          {rows.map(({ id, state, label, text }) => (
+            <tr key={id}>
+              <th scope="row" class="nowrap">{`${MARKS[state]} ${label}`}</th>
+              <td class={state}>{text}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {report.reconciliation.reason === null && <p class="after">{`Keys: ${countsText(report.reconciliation)}.`}</p>}
+    </>
+  );
+}
+
+export function Questions({ report }: { report: Report }): VNode | null {
+  const questions = questionsOf(report);
+  if (questions.length === 0) return null;
+  return (
+    <ul id="questions" class="reasons">
+      {questions.map(({ message, choices }) => (
+        <li key={message}>
+          <strong>Question: </strong>
+          {message}
+          {choices.map(({ when, line }) => (
+            <p key={line}>
+              {`${when}: `}
+              <code>{line}</code>
+            </p>
+          ))}
+        </li>
+      ))}
+    </ul>
+  );
+}

@@ -1,0 +1,62 @@
+/** The summary in words: one row for each harm, and one if a promise is broken. Every format prints these rows. */
+import { HARM_IDS } from "../../model/target/harm.ts";
+import type { Report } from "../report.ts";
+import type { Summary, SummaryResult } from "../summary.ts";
+import { counted } from "./counted.ts";
+
+export interface SummaryRow {
+  readonly id: keyof Summary;
+  /** `known`: it was found, and does not fail the run. */
+  readonly state: Report["verdict"] | "known";
+  readonly label: string;
+  readonly text: string;
+}
+
+const LABELS: Readonly<Record<keyof Summary, string>> = {
+  twice: "duplicate effects",
+  lost: "lost effects",
+  "wrong-answer": "wrong responses",
+  stuck: "stuck retries",
+  "fails-for-good": "permanent failures",
+  promises: "broken promises",
+};
+
+export function summaryRows(report: Report): readonly SummaryRow[] {
+  const { summary } = report;
+  if (summary === undefined) return [];
+  const { state, scenarios } = summary.promises;
+  const ids = [...HARM_IDS, ...(scenarios.length > 0 && state !== "advice" ? (["promises"] as const) : [])];
+  return ids.map((id) => ({ id, label: LABELS[id], ...withQuestions(summary[id], wordsOf(id, summary[id], report)) }));
+}
+
+type Words = Pick<SummaryRow, "state" | "text">;
+
+function withQuestions({ questions, scenarios }: SummaryResult, { state, text }: Words): Words {
+  if (questions.length === 0) return { state, text };
+  const open = `undecided: ${questions.join(", ")}`;
+  return { state: state === "fail" ? state : "inconclusive", text: scenarios.length === 0 ? open : `${text}; ${open}` };
+}
+
+function wordsOf(id: keyof Summary, { state, scenarios, reason }: SummaryResult, { known, watched }: Report): Words {
+  const found = `found in ${counted(scenarios.length, "scenario")}`;
+  switch (state) {
+    case "held":
+      return { state: "pass", text: "none found" };
+    case "partial":
+      return { state: "pass", text: `none found ${reason}` };
+    case "unchecked": {
+      const isMoot = id === "wrong-answer" && watched?.isReceiver;
+      return { state: "skip", text: isMoot ? "does not apply to webhooks and queues" : "not checked" };
+    }
+    case "inconclusive":
+      return { state, text: scenarios.length === 0 ? "not decided" : `not decided: ${found} of an unreliable run` };
+    case "limit":
+      return { state: "known", text: `${found}; a documented limit` };
+    case "advice":
+      return { state: "known", text: `${found}; does not fail the run` };
+    case "broken": {
+      const isKnown = known?.new.every(({ scenario }) => !scenarios.includes(scenario));
+      return isKnown ? { state: "known", text: `${found}; known` } : { state: "fail", text: found };
+    }
+  }
+}
