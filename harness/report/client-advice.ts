@@ -136,7 +136,10 @@ function ofReplays({ replay: { body, marker, statuses }, fingerprint, mismatch, 
   const conflicts = inFlight.answers === "undocumented" ? [] : inFlight.answers.map((one) => patternsText([one]));
   const isAmbiguous = isCompared && mismatch.some((one) => conflicts.includes(patternsText([one])));
   return [
-    { ...checked("A retry never executes the operation again.", "at-most-one-effect", "duplicates-at-once"), denies: "twice" },
+    {
+      ...checked("A retry never executes the operation again.", "at-most-one-effect", "duplicates-at-once"),
+      denies: "twice",
+    },
     checked(
       `It gets the ${body === "verbatim" ? "first response" : "present state of the operation"}${status}.`,
       "replay-is-identical",

@@ -29,7 +29,12 @@ export function clientGuide(
     run === null
       ? []
       : [
-          legendOf(run, Object.values(statements).flat().some((advice) => markOf(advice, run) === " ✗")),
+          legendOf(
+            run,
+            Object.values(statements)
+              .flat()
+              .some((advice) => markOf(advice, run) === " ✗"),
+          ),
         ];
   return `${[`# Retry requests to ${plain(file.name)}`, ...sections, ...legend].join("\n\n")}\n`;
 }

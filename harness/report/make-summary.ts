@@ -63,7 +63,8 @@ export function foundResult(found: Seen["found"], { verdict, reasons }: Report):
 
 /** What these invariants prove about a violation that none of them found. */
 export function cleanResult(ids: readonly string[], report: Report, { abandoned }: Pick<Seen, "abandoned">): Finding {
-  if (abandoned !== undefined && ids.includes("every-key-resolves")) return { state: "inconclusive", reason: abandoned };
+  if (abandoned !== undefined && ids.includes("every-key-resolves"))
+    return { state: "inconclusive", reason: abandoned };
   const looks = report.invariants.filter(({ id }) => ids.includes(id));
   // An invariant that failed without this harm has looked for it too.
   const result = combine(looks.map(({ verdict }) => (verdict === "fail" ? "pass" : verdict)));

@@ -31,11 +31,13 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
   firstOperationRemarks,
   interleavingRemarks,
   ({ weakEvidence = [] }) =>
-    weakEvidence.filter((one) => !isQuestion(one)).map(({ message, choices }) => ({
-      kind: "warning",
-      text: message,
-      fixes: choices.map(({ when, line }) => `${line} (${when})`),
-    })),
+    weakEvidence
+      .filter((one) => !isQuestion(one))
+      .map(({ message, choices }) => ({
+        kind: "warning",
+        text: message,
+        fixes: choices.map(({ when, line }) => `${line} (${when})`),
+      })),
   ({ watched }) => (watched?.omitted ?? []).map((text) => ({ kind: "unwatched", text })),
   unjudgedRemarks,
   ({ watched }) => (watched?.tables.length ? [{ kind: "detail", text: `tables: ${watched.tables.join(", ")}` }] : []),
@@ -63,7 +65,13 @@ export function remarksOf(report: Report): readonly Remark[] {
   return SOURCES.flatMap((source) => source(report));
 }
 
-const PREFIXES = { warning: "warning: ", unwatched: "partly checked: ", partial: "partly checked: ", coverage: "", detail: "" };
+const PREFIXES = {
+  warning: "warning: ",
+  unwatched: "partly checked: ",
+  partial: "partly checked: ",
+  coverage: "",
+  detail: "",
+};
 
 export function remarkText({ kind, text, fixes = [] }: Remark): string {
   return `${PREFIXES[kind]}${text}${fixes.length === 0 ? "" : ` → ${fixes.join("  or  ")}`}`;

@@ -8,7 +8,14 @@ import { type Remark, remarksOf, remarkText } from "./remarks.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
-import { harmLines, inconclusiveReason, keyLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
+import {
+  harmLines,
+  inconclusiveReason,
+  keyLines,
+  openQuestionLines,
+  summaryLines,
+  titleLine,
+} from "./terminal-summary.ts";
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="idemproof check-then-act" tests="30" failures="4" errors="0" skipped="20">
+<testsuites name="idemproof check-then-act" tests="37" failures="6" errors="0" skipped="23">
   <testsuite name="scenarios" tests="1" failures="1" errors="0" skipped="0">
     <testcase classname="check-then-act.scenarios" name="duplicates-at-once: Duplicates at once" time="0">
       <failure message="at-most-one-effect, replay-is-identical, once-completed-always-completed"><![CDATA[at-most-one-effect.1: 2 effects of ip70ffa29e-dc88d9a7c6c2b1d4 after 4 attempt(s): duplicates-at-once#1 (201), duplicates-at-once#2 (201), duplicates-at-once#3 (201), duplicates-at-once#4 (201)
@@ -192,6 +192,30 @@ replay: node dist/harness/cli/main.js replay reports/latest/report.json once-com
     </testcase>
     <testcase classname="check-then-act.invariants" name="retention-is-kept: A key's answer is replayed until its retention ends, and after that the key is treated as promised" time="0">
       <skipped><![CDATA[no key was used late in its retention or after it]]></skipped>
+    </testcase>
+  </testsuite>
+  <testsuite name="summary" tests="7" failures="2" errors="0" skipped="3">
+    <testcase classname="check-then-act.summary" name="no duplicate effects" time="0">
+      <failure message="found in 1 scenario"><![CDATA[found in 1 scenario]]></failure>
+    </testcase>
+    <testcase classname="check-then-act.summary" name="no lost effects" time="0">
+      <system-out><![CDATA[none found]]></system-out>
+    </testcase>
+    <testcase classname="check-then-act.summary" name="no wrong responses" time="0">
+      <skipped><![CDATA[not checked]]></skipped>
+    </testcase>
+    <testcase classname="check-then-act.summary" name="no stuck retries" time="0">
+      <skipped><![CDATA[not checked]]></skipped>
+    </testcase>
+    <testcase classname="check-then-act.summary" name="no permanent failures" time="0">
+      <skipped><![CDATA[not checked]]></skipped>
+    </testcase>
+    <testcase classname="check-then-act.summary" name="no broken promises" time="0">
+      <failure message="found in 1 scenario"><![CDATA[found in 1 scenario]]></failure>
+    </testcase>
+    <testcase classname="check-then-act.summary" name="what was watched" time="0">
+      <system-out><![CDATA[watched the effects query
+keys: 0 exactly once, 2 duplicated, 0 lost, 0 ghost, 0 refused, 0 resolved unknown, 0 unresolved unknown]]></system-out>
     </testcase>
   </testsuite>
 </testsuites>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="idemproof reference" tests="35" failures="0" errors="12" skipped="11">
+<testsuites name="idemproof reference" tests="41" failures="0" errors="16" skipped="12">
   <testsuite name="scenarios" tests="6" failures="0" errors="6" skipped="0">
     <testcase classname="reference.scenarios" name="equal-spellings: Equal spellings" time="0">
       <error message="at-most-one-effect: the books were never read to the end; acknowledged-effect-exists: the books were never read to the end; no-effect-without-acceptance: the books were never read to the end; effect-matches-answer: the books were never read to the end; one-downstream-operation: the books were never read to the end; no-blind-reexecution: the books were never read to the end" type="inconclusive"><![CDATA[at-most-one-effect: the books were never read to the end; acknowledged-effect-exists: the books were never read to the end; no-effect-without-acceptance: the books were never read to the end; effect-matches-answer: the books were never read to the end; one-downstream-operation: the books were never read to the end; no-blind-reexecution: the books were never read to the end]]></error>
@@ -83,6 +83,27 @@
     </testcase>
     <testcase classname="reference.invariants" name="retention-is-kept: A key's answer is replayed until its retention ends, and after that the key is treated as promised" time="0">
       <skipped><![CDATA[no key was used late in its retention or after it]]></skipped>
+    </testcase>
+  </testsuite>
+  <testsuite name="summary" tests="6" failures="0" errors="4" skipped="1">
+    <testcase classname="reference.summary" name="no duplicate effects" time="0">
+      <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
+    </testcase>
+    <testcase classname="reference.summary" name="no lost effects" time="0">
+      <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
+    </testcase>
+    <testcase classname="reference.summary" name="no wrong responses" time="0">
+      <skipped><![CDATA[not checked]]></skipped>
+    </testcase>
+    <testcase classname="reference.summary" name="no stuck retries" time="0">
+      <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
+    </testcase>
+    <testcase classname="reference.summary" name="no permanent failures" time="0">
+      <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
+    </testcase>
+    <testcase classname="reference.summary" name="what was watched" time="0">
+      <system-out><![CDATA[watched processor, the effects query
+keys: not reconciled: the books were never read to the end]]></system-out>
     </testcase>
   </testsuite>
 </testsuites>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="idemproof reference" tests="34" failures="0" errors="0" skipped="11">
+<testsuites name="idemproof reference" tests="40" failures="0" errors="0" skipped="12">
   <testsuite name="scenarios" tests="5" failures="0" errors="0" skipped="0">
     <testcase classname="reference.scenarios" name="equal-spellings: Equal spellings" time="0"/>
     <testcase classname="reference.scenarios" name="duplicates-at-once: Duplicates at once" time="0"/>
@@ -58,6 +58,27 @@
     </testcase>
     <testcase classname="reference.invariants" name="retention-is-kept: A key's answer is replayed until its retention ends, and after that the key is treated as promised" time="0">
       <skipped><![CDATA[no key was used late in its retention or after it]]></skipped>
+    </testcase>
+  </testsuite>
+  <testsuite name="summary" tests="6" failures="0" errors="0" skipped="1">
+    <testcase classname="reference.summary" name="no duplicate effects" time="0">
+      <system-out><![CDATA[none found]]></system-out>
+    </testcase>
+    <testcase classname="reference.summary" name="no lost effects" time="0">
+      <system-out><![CDATA[none found]]></system-out>
+    </testcase>
+    <testcase classname="reference.summary" name="no wrong responses" time="0">
+      <skipped><![CDATA[not checked]]></skipped>
+    </testcase>
+    <testcase classname="reference.summary" name="no stuck retries" time="0">
+      <system-out><![CDATA[none found]]></system-out>
+    </testcase>
+    <testcase classname="reference.summary" name="no permanent failures" time="0">
+      <system-out><![CDATA[none found]]></system-out>
+    </testcase>
+    <testcase classname="reference.summary" name="what was watched" time="0">
+      <system-out><![CDATA[watched processor, the effects query
+keys: 56 exactly once, 0 duplicated, 0 lost, 0 ghost, 0 refused, 0 resolved unknown, 0 unresolved unknown]]></system-out>
     </testcase>
   </testsuite>
 </testsuites>

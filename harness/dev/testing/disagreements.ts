@@ -1,0 +1,143 @@
+/**
+ * Prints a judged run in every format, reads the output as a user does, and lists where the views tell different
+ * stories. It takes the violations from the judgement, and not from the summary that the views share.
+ */
+import { exitCodeOf } from "../../cli/exit.ts";
+import { strict } from "../../contracts/strict.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
+import { clientGuide } from "../../report/client-guide.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { storiesOf } from "../../report/make-story.ts";
+import { columnOf } from "../../report/matrix-column.ts";
+import { type Report, reportSchema } from "../../report/report.ts";
+import { htmlReport } from "../../report/reporters/html/report-page.tsx";
+import { junitReport } from "../../report/reporters/junit.ts";
+import { markdownReport } from "../../report/reporters/markdown.ts";
+import { terminalReport } from "../../report/reporters/terminal.ts";
+import { briefReport } from "../../report/reporters/terminal-brief.ts";
+
+const LABELS = {
+  twice: "duplicate effects",
+  lost: "lost effects",
+  "wrong-answer": "wrong responses",
+  stuck: "stuck retries",
+  "fails-for-good": "permanent failures",
+  promises: "broken promises",
+};
+const MARKDOWN_MARKS: Readonly<Record<string, string>> = { "✅": "✓", "❌": "✗", "❔": "?", "➖": "–", "⚠️": "!" };
+const PLAIN = { color: false, callerHeaders: {} };
+
+type Views = Readonly<Record<"brief" | "verbose" | "markdown" | "html" | "junit", string>>;
+/** What must hold, and whether it does. */
+type Claim = readonly [text: string, holds: boolean];
+
+export function disagreementsIn(judgement: Judgement): readonly string[] {
+  const report = reportSchema.parse(JSON.parse(JSON.stringify(reportOf(judgement))));
+  const views: Views = {
+    brief: briefReport(report, PLAIN),
+    verbose: terminalReport(report, PLAIN),
+    markdown: markdownReport(report),
+    html: htmlReport(report, storiesOf(judgement, report)),
+    junit: junitReport(report),
+  };
+  const claims = [
+    ...ofExitCode(report, views),
+    ...ofFormats(views),
+    ...HARM_IDS.flatMap((harm) => ofHarm(harm, judgement, report, views)),
+    ...ofKeys(judgement, views),
+    ...ofGuide(judgement, report, views),
+    ...ofQuestions(report, views),
+  ];
+  return claims.flatMap(([text, holds]) => (holds ? [] : text));
+}
+
+function markIn(text: string, label: string): string | undefined {
+  return new RegExp(`(?:^  |nowrap">)([✓✗?–!]) ${label}`, "m").exec(text)?.[1];
+}
+
+function isFound({ scenarios }: Judgement, harm: Harm): boolean {
+  return scenarios
+    .flatMap(({ findings }) => findings)
+    .flatMap(({ verdict, limited }) => [
+      ...(verdict.result === "fail" ? verdict.violations : []),
+      ...limited.map(({ violation }) => violation),
+    ])
+    .some((violation) => violation.harm === harm);
+}
+
+function ofExitCode({ verdict }: Report, { brief, junit }: Views): readonly Claim[] {
+  const code = exitCodeOf(verdict);
+  const hasCross = Object.values(LABELS).some((label) => markIn(brief, label) === "✗");
+  return [
+    ["the summary has a cross exactly if the exit code is 1", hasCross === (code === 1)],
+    ["JUnit has a failure exactly if the exit code is 1", junit.includes("<failure") === (code === 1)],
+    ["JUnit has an error with exit code 3, and none with 0", code === 1 || junit.includes("<error") === (code === 3)],
+  ];
+}
+
+function ofFormats({ brief, verbose, markdown, html, junit }: Views): readonly Claim[] {
+  return Object.values(LABELS).flatMap((label): readonly Claim[] => {
+    const mark = markIn(brief, label);
+    const inMarkdown = MARKDOWN_MARKS[new RegExp(`^\\| (\\S+) ${label} `, "m").exec(markdown)?.[1] ?? ""];
+    const inJunit = new RegExp(`name="no ${label}"[^>]*>\\s*<(failure|error|skipped)`).exec(junit)?.[1];
+    const junitMarks = inJunit === undefined ? ["✓", "!", undefined] : inJunit === "failure" ? ["✗"] : ["?", "–"];
+    return [
+      [`--verbose agrees on ${label}`, markIn(verbose, label) === mark],
+      [`HTML agrees on ${label}`, markIn(html, label) === mark],
+      [`Markdown agrees on ${label}`, inMarkdown === mark],
+      [`JUnit agrees on ${label}`, junitMarks.includes(mark)],
+    ];
+  });
+}
+
+function ofHarm(harm: Harm, judgement: Judgement, report: Report, { brief }: Views): readonly Claim[] {
+  const label = LABELS[harm];
+  const mark = markIn(brief, label);
+  const isOpen = report.weakEvidence?.some(({ name, harms }) => name !== undefined && harms?.includes(harm));
+  const isBlind = (harm === "twice" || harm === "lost") && brief.includes("judged responses only");
+  const cell = columnOf({ name: "run", versions: {}, judgement, report }).cells[harm]?.state;
+  const isSaid = new RegExp(`^  . ${label} .*found in`, "m").test(brief);
+  return [
+    [`the summary finds ${label} exactly if a violation has that harm`, isSaid === isFound(judgement, harm)],
+    [`${label} have no tick if they were found`, !isSaid || mark !== "✓"],
+    [`${label} have no tick if no effect was watched`, !isBlind || mark !== "✓"],
+    [`${label} have a question mark or a cross while a question is open`, !isOpen || mark === "?" || mark === "✗"],
+    [`the matrix agrees on ${label}`, (cell === "broken") === (mark === "✗") && (cell !== "held" || mark === "✓")],
+  ];
+}
+
+function ofKeys(judgement: Judgement, { brief, html }: Views): readonly Claim[] {
+  const [, line, duplicated, lost] = /^keys: (.*?(\d+) duplicated, (\d+) lost.*)$/m.exec(brief) ?? [];
+  if (line === undefined) return [];
+  return [
+    ["HTML has the keys of the terminal", html.includes(line)],
+    ["keys: counts duplicates exactly if they were found", Number(duplicated) > 0 === isFound(judgement, "twice")],
+    ["keys: counts losses exactly if they were found", Number(lost) > 0 === isFound(judgement, "lost")],
+  ];
+}
+
+function ofGuide({ history }: Judgement, report: Report, { brief }: Views): readonly Claim[] {
+  // The guide verifies the statement only after this scenario, which a sketch does not have.
+  const scenarios = [...report.scenarios, { id: "duplicates-at-once", verdict: "pass" as const }];
+  const guide = clientGuide({ name: "run", operations: {} }, history.run?.contract ?? strict, { ...report, scenarios });
+  const [, said] = /A retry never executes the operation again\.(?: (.))?/.exec(guide) ?? [];
+  const mark = markIn(brief, LABELS.twice);
+  return [
+    ["the retry guide verifies that no retry executes again only under a tick", said !== "✓" || mark === "✓"],
+    ["the retry guide has a cross for duplicates that were found", (mark !== "✗" && mark !== "!") || said === "✗"],
+    ["the retry guide has no cross for duplicates under a tick", mark !== "✓" || said !== "✗"],
+  ];
+}
+
+function ofQuestions({ weakEvidence = [] }: Report, views: Views): readonly Claim[] {
+  // Each format escapes other signs.
+  const lettersOf = (text: string): string => text.replaceAll(/&\w+;|[^\p{L}\d&]/gu, "").replaceAll("&", "");
+  const texts = weakEvidence.flatMap(({ name, harms, message, choices }) =>
+    name !== undefined && harms !== undefined ? [message, ...choices.map(({ line }) => line)] : [],
+  );
+  return Object.entries(texts.length === 0 ? {} : views).map(([format, view]): Claim => {
+    const shown = lettersOf(view);
+    return [`${format} has every question in full`, texts.every((text) => shown.includes(lettersOf(text)))];
+  });
+}
