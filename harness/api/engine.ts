@@ -1,10 +1,9 @@
 /**
- * One run, from a target to its judged history: start the environments, try one plain request, run every scenario, read
+ * One run, from a target to its judged history: start the environments, calibrate, run every scenario, read
  * the ground truth when the system is quiet, stop everything, and judge the history.
  */
 
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { counted } from "../core/counted.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { urlOf } from "../environment/backend.ts";
@@ -21,11 +20,7 @@ import type { Target } from "../model/target/target.ts";
 import { Journal } from "../recording/journal.ts";
 import { readHistory } from "../recording/read-history.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
-import { keyFormOf, withContract } from "../runner/calibration/key-quotes.ts";
-import { learnCalls } from "../runner/calibration/learn-calls.ts";
-import { learnSetups } from "../runner/calibration/learn-setups.ts";
-import { learnStatements } from "../runner/calibration/learn-statements.ts";
-import { checkPlainRequests } from "../runner/calibration/readiness.ts";
+import { calibrate } from "../runner/calibration/calibrate.ts";
 import { type End, endingOf, watchLosses } from "../runner/ending.ts";
 import { type Environments, openEnvironments } from "../runner/environments.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
@@ -33,7 +28,6 @@ import { watchMachine } from "../runner/machine-watch.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
 import { runAll, type Stages } from "../runner/running-order.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
-import { watchTables } from "../runner/tables/watch-tables.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
 
 export interface RunOptions extends FitOptions {
@@ -50,9 +44,6 @@ export interface RunOptions extends FitOptions {
 
 /** The target in each environment of the run. */
 export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
-
-/** How long to watch for statements that the target sends on a timer. */
-const LEARN_MS = 600;
 
 /** Throws a `Failure` when the run could not even begin; once it has begun, whatever happens is in the judgement. */
 export async function run(
@@ -99,31 +90,20 @@ async function record(
   const clockSetMs = watchWallClock();
   await using journal = new Journal(path, given.onEvent);
   const planned = setStages(target, environments, journal, secrets, given);
-  // Before the first request, a replica sends only what it sends by itself.
-  const { storeProxies } = planned[0].running;
-  if (storeProxies.length > 0) await sleep(LEARN_MS, undefined, { signal: given.signal });
-  for (const gate of storeProxies) gate.stopLearning();
-  await Promise.all(planned.map(({ sessions }) => sessions.open()));
-  const { contract, notes } = await keyFormOf(planned[0]);
-  const opened = withContract(planned, contract);
-  const [first] = opened;
-  await learnSetups(opened);
-  const looked = await checkPlainRequests(first);
-  const found = { ...looked, notes: [...notes, ...looked.notes] };
-  for (const { running } of opened) for (const gate of running.storeProxies) gate.stopLearning();
-  await learnCalls(opened);
-  await using _tables = await watchTables(opened, given.backends);
-  const { stages, options } = await fitRun(opened, given);
-  const learned = scenarios.some((scenario) => !scenario.usesStoreProxy)
-    ? await learnStatements(stages, !options.size.takesTurns && scenarios.some(({ isLong }) => isLong))
-    : {};
-  const { repeatsReference } = found;
+  await using found = await calibrate(planned, { ...given, scenarios });
+  const { stages, statements, repeatsReference } = found;
+  const [first] = stages;
+  const options = fitRun(given, found.fit);
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found });
   journal.record({ type: "run", format: 1, at: first.now(), run });
   if (!repeatsReference) {
     options.progress.step("the target refuses a marker that it already has, so no two keys get the same body");
   }
-  const size = { ...options.size, ...learned, repeatsReference };
+  const size = {
+    ...options.size,
+    ...(statements && { holdsDuplicates: statements.holdsDuplicates }),
+    repeatsReference,
+  };
   const lostSince = watchLosses(stages);
   const endMachineWatch = watchMachine(first);
   const played = await runToTheEnd(stages, scenarios, { ...options, size });

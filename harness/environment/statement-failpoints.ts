@@ -5,7 +5,6 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Directive } from "../model/run/injection.ts";
-import type { PlainWrite } from "../model/run/plain-write.ts";
 import { namesOfKey } from "../model/target/key-forms.ts";
 import type { Condition } from "../model/target/operation.ts";
 import { type HeldSession, mentions } from "../store-proxy/held-session.ts";
@@ -35,8 +34,6 @@ interface Armed extends Placed {
 }
 
 export class StatementFailpoints {
-  /** What a plain request was seen to write, by endpoint. */
-  readonly writes = new Map<string, readonly PlainWrite[]>();
   /** By endpoint. */
   readonly habits = new Map<string, Habits>();
   /** Keys whose connection a fault has cut. The runner takes each one out when it records that. */
@@ -79,13 +76,6 @@ export class StatementFailpoints {
   /** Requests that are to be slow take so long from now on. */
   slowDown(ms: number): void {
     this.#slowMs = ms;
-  }
-
-  /** Another environment of the same target sends the same statements. */
-  teach(other: StatementFailpoints): void {
-    for (const [endpoint, moments] of this.#moments) other.learn(endpoint, moments, this.#bare.has(endpoint));
-    for (const [endpoint, habits] of this.habits) other.habits.set(endpoint, habits);
-    if (this.#slowMs !== null) other.slowDown(this.#slowMs);
   }
 
   phasesOf(endpoint: string): readonly string[] {

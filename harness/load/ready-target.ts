@@ -11,8 +11,8 @@ import type { ShardStart } from "../model/run/shard.ts";
 import { secretsOf } from "../model/target/secrets.ts";
 import { Journal } from "../recording/journal.ts";
 import { makeLogs } from "../recording/report-directory.ts";
-import { keyFormOf } from "../runner/calibration/key-quotes.ts";
-import { checkPlainRequest, checkPlainRequests } from "../runner/calibration/readiness.ts";
+import { calibrate } from "../runner/calibration/calibrate.ts";
+import { checkPlainRequest } from "../runner/calibration/readiness.ts";
 import type { Progress } from "../runner/progress.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
@@ -121,12 +121,11 @@ async function checkedTarget(
     caller,
     target: { file },
   } = given;
-  await opened.sessions.open();
   const operations = Object.fromEntries(Object.entries(file.operations).filter(([one]) => one === name));
   const alone = { ...opened, target: { ...opened.target, file: { ...opened.target.file, operations } } };
-  const { contract, notes: keyNotes } = await keyFormOf(alone);
-  const notes = [...keyNotes];
-  const found = await checkPlainRequests({ ...alone, target: { ...alone.target, contract } });
+  await using found = await calibrate([alone]);
+  const { contract } = found.stages[0].target;
+  const notes = [...found.notes];
   const baseline = plan.shape.mode === "connections" ? given.baseline : null;
   const effects = await foundEffects(given, { ...opened, target: { ...given.target, contract } });
   if (effects !== null) notes.push(`the target file names no \`effects\`, so the load checked only: ${effects.sql}`);
@@ -142,7 +141,7 @@ async function checkedTarget(
     seed: plan.seed,
     version,
     command,
-    found: { ...found, notes: [...notes, ...found.notes] },
+    found: { ...found, notes },
   });
   const endpoints = { ...all.endpoints };
   const endpoint = baseline === null ? undefined : endpoints[baseline];

@@ -5,7 +5,7 @@ import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import type { Contract } from "../model/target/contract.ts";
 import { redacted } from "../model/target/secrets.ts";
-import type { Found } from "./calibration/readiness.ts";
+import type { Calibration } from "./calibration/calibrate.ts";
 import { callFactsOf } from "./call-facts.ts";
 import type { Stage } from "./stage.ts";
 
@@ -15,8 +15,8 @@ export interface FactsOptions {
   readonly command: string;
   readonly recipe?: ReplaySettings;
   readonly shard?: ShardStart | undefined;
-  /** What the plain requests showed. */
-  readonly found?: Pick<Found, "notes" | "foreignColumns" | "totals">;
+  /** What the calibration showed. */
+  readonly found?: Pick<Calibration, "notes" | "foreignColumns" | "totals" | "statements">;
 }
 
 export function runFactsOf({ runId, target, running, secrets, sessions }: Stage, options: FactsOptions): RunFacts {
@@ -45,7 +45,7 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
         ...(operation.setup && { hasSetup: true }),
         answer: operation.answer ?? null,
         slowMs: operation.slow?.ms ?? running.statements?.slowMsOf(name) ?? null,
-        writes: (running.statements?.writes.get(name) ?? []).map((write) => ({
+        writes: (found?.statements?.byEndpoint.get(name)?.writes ?? []).map((write) => ({
           ...write,
           text: redacted(write.text, secrets),
         })),

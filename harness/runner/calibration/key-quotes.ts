@@ -6,10 +6,9 @@
 import { isToldToWait } from "../../model/run/retry-policy.ts";
 import { type Contract, extendContract } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import type { Stages } from "../running-order.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
-import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
+import { firstCallerOf, isSuccess, type Sent, sendPlain } from "./plain-request.ts";
 
 export interface KeyForm {
   readonly contract: Contract;
@@ -26,15 +25,14 @@ export async function keyFormOf(stage: Stage): Promise<KeyForm> {
   const { placement } = contract.key;
   if (!("header" in placement) || !placement.quoted) return asWritten;
   const bare = extendContract(contract, { key: { placement: { header: placement.header } } });
-  const [caller = ""] = Object.keys(file.callers);
   const endpoints = Object.keys(file.operations);
   // The first request may reach a service that is still starting.
   for (const endpoint of [...endpoints, ...endpoints.slice(0, 1)]) {
-    const inQuotes = await responseTo(stage, contract, endpoint, caller);
-    if (isSuccess(stage, endpoint, inQuotes)) return asWritten;
-    if (!isRefusal(contract, inQuotes)) continue;
-    if (isSuccess(stage, endpoint, await responseTo(stage, bare, endpoint, caller))) {
-      const got = `${inQuotes.status} to ${placement.header}: "…"`;
+    const inQuotes = await send(stage, contract, endpoint);
+    if (isSuccess(stage, inQuotes)) return asWritten;
+    if (!isRefusal(contract, inQuotes.outcome)) continue;
+    if (isSuccess(stage, await send(stage, bare, endpoint))) {
+      const got = `${inQuotes.outcome.status} to ${placement.header}: "…"`;
       const line = `contract.key.placement: { header: ${placement.header} }`;
       return {
         contract: bare,
@@ -47,24 +45,12 @@ export async function keyFormOf(stage: Stage): Promise<KeyForm> {
   return asWritten;
 }
 
-/** The same stages for a target that follows another contract. */
-export function withContract([first, ...others]: Stages, contract: Contract): Stages {
-  const changed = (stage: Stage): Stage => ({ ...stage, target: { ...stage.target, contract } });
-  return [changed(first), ...others.map(changed)];
-}
-
-async function responseTo(stage: Stage, contract: Contract, endpoint: string, caller: string): Promise<Outcome> {
+function send(stage: Stage, contract: Contract, endpoint: string): Promise<Sent> {
   const builder = new AttemptBuilder({ ...stage, target: { ...stage.target, contract } }, `key-form-${contract.id}`);
-  const plan = { operation: endpoint, endpoint, caller };
-  await builder.prepare([plan]);
-  return sendAttempt(stage, builder.build(plan));
+  return sendPlain(stage, builder, { operation: endpoint, endpoint, caller: firstCallerOf(stage) });
 }
 
 function isRefusal(contract: Contract, outcome: Outcome): outcome is Extract<Outcome, { kind: "responded" }> {
   if (outcome.kind !== "responded" || isToldToWait(contract, outcome)) return false;
   return outcome.status >= 400 && outcome.status < 500;
-}
-
-function isSuccess({ target }: Stage, endpoint: string, outcome: Outcome): boolean {
-  return outcome.kind === "responded" && (target.file.operations[endpoint]?.success.includes(outcome.status) ?? false);
 }

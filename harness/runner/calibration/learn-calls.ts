@@ -1,16 +1,16 @@
 /** Sends each operation alone, and learns which dependencies it calls. Faults can then be placed at these calls. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { CallPlan } from "../../environment/dependencies/call-plans.ts";
+import type { CallPlan, Lesson } from "../../environment/dependencies/call-plans.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import { CALL_PHASES, type CallSite, type MainCall, movesMoney, siteOf } from "../../model/run/outbound.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Outcome, Payload } from "../../model/target/operation.ts";
 import { changeableFields } from "../../model/target/payload.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
-import { sendAttempt } from "../sending/send-attempt.ts";
 import { isAcknowledged } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 import { footprintOf } from "./call-footprint.ts";
+import { firstCallerOf, sendPlain } from "./plain-request.ts";
 
 const SCENARIO = "calls";
 const SAMPLES = 2;
@@ -22,27 +22,32 @@ const FIRST_CALL_MS = 2_000;
 /** The markers of the fault-free samples, by endpoint. */
 type CallSamples = Readonly<Record<string, readonly string[]>>;
 
-export async function learnCalls(stages: readonly Stage[]): Promise<void> {
-  const [stage] = stages;
-  const dependencies = stage?.running.dependencies;
-  if (stage === undefined || dependencies === undefined) return;
+export interface CallLesson extends Lesson {
+  /** Of all operations. */
+  readonly sites: readonly CallSite[];
+  /** By endpoint. */
+  readonly plans: ReadonlyMap<string, CallPlan>;
+}
+
+/** Null: the target has no dependencies. */
+export async function learnCalls(stage: Stage): Promise<CallLesson | null> {
+  const { dependencies } = stage.running;
+  if (dependencies === undefined) return null;
   const sampler = new Sampler(stage, dependencies);
-  const samples = await sampler.sendSamples();
-  for (const [endpoint, references] of Object.entries(samples)) {
+  const samples = Object.entries(await sampler.sendSamples());
+  const all: CallSite[] = [];
+  const plans = new Map<string, CallPlan>();
+  for (const [endpoint, references] of samples) {
     const sites = footprintOf(dependencies, references);
-    for (const { running } of stages) running.dependencies?.plans.noteSites(sites);
-    const plan = {
-      ...planOf(stage, dependencies, endpoint, sites),
-      ...(await sampler.secondOperation(endpoint, sites)),
-    };
-    for (const { running } of stages) running.dependencies?.plans.set(endpoint, plan);
+    // The ties of the next samples depend on which calls come after the response.
+    dependencies.plans.noteSites(sites);
+    all.push(...sites);
+    const plan = planOf(stage, dependencies, endpoint, sites);
+    plans.set(endpoint, { ...plan, ...(await sampler.secondOperation(endpoint, sites)) });
   }
   const footprints = () =>
-    Object.fromEntries(
-      Object.entries(samples).map(([endpoint, marks]) => [endpoint, footprintOf(dependencies, marks)]),
-    );
-  for (const { running } of stages)
-    if (running.dependencies) running.dependencies.plans.lesson = { endedAt: performance.now(), footprints };
+    Object.fromEntries(samples.map(([endpoint, marks]) => [endpoint, footprintOf(dependencies, marks)]));
+  return { sites: all, plans, endedAt: performance.now(), footprints };
 }
 
 function planOf(
@@ -125,14 +130,11 @@ class Sampler {
   }
 
   async #send(partial: Omit<AttemptPlan, "caller">): Promise<Sent> {
-    const [caller = ""] = Object.keys(this.#stage.target.file.callers);
-    const plan = { ...partial, caller };
-    await this.#builder.prepare([plan]);
-    const built = this.#builder.build(plan);
-    const outcome = await sendAttempt(this.#stage, built);
+    const plan = { ...partial, caller: firstCallerOf(this.#stage) };
+    const { attempt, outcome } = await sendPlain(this.#stage, this.#builder, plan);
     await this.#quiet();
-    const isSuccess = isAcknowledged(this.#stage.target, { ...built.attempt, payload: { kind: "original" } }, outcome);
-    return { reference: built.attempt.reference, outcome, isSuccess };
+    const isSuccess = isAcknowledged(this.#stage.target, { ...attempt, payload: { kind: "original" } }, outcome);
+    return { reference: attempt.reference, outcome, isSuccess };
   }
 
   /** A job that never stops calling must not block the run. */

@@ -9,36 +9,24 @@ import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { type Setup, valueNamesOf } from "../../model/target/setup.ts";
 import { EFFECT_WITHIN_MS, type GroundTruthProbe } from "../../probes/ground-truth.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
-import { sendAttempt } from "../sending/send-attempt.ts";
 import { ROW_SOURCES, type RowRule, type RowRules, type RowSource } from "../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../stage.ts";
 import { failureOfJob } from "./plain-job.ts";
+import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
 
 const QUIET_WITHIN_MS = 10_000;
 
 type Rules = Record<RowSource, RowRule>;
 
-/** Learns in the first environment, for all of them. */
-export async function learnSetups(stages: readonly [Stage, ...Stage[]]): Promise<void> {
-  const [first] = stages;
-  const { file } = first.target;
-  if (ROW_SOURCES.every((source) => file[source] === undefined)) return;
+export async function learnSetups(stage: Stage): Promise<RowRules> {
+  const { file } = stage.target;
   const rules = new Map<string, Rules>();
+  if (ROW_SOURCES.every((source) => file[source] === undefined)) return rules;
   for (const [endpoint, { setup }] of Object.entries(file.operations)) {
-    const learned = setup && (await learn(first, endpoint, setup));
+    const learned = setup && (await learn(stage, endpoint, setup));
     if (learned) rules.set(endpoint, learned);
   }
-  for (const stage of stages) apply(stage, rules);
-}
-
-function apply(stage: Stage, rules: RowRules): void {
-  const leavesRows = (endpoint: string): boolean => ROW_SOURCES.some((one) => rules.get(endpoint)?.[one].before.length);
-  stage.setupRows.rules = rules;
-  stage.setups.onFinished(async (finished) => {
-    if (!finished.some(({ endpoint }) => leavesRows(endpoint))) return;
-    const groundTruth = await allRowsOf(stage).read();
-    for (const source of ROW_SOURCES) stage.setupRows.noteBefore(source, groundTruth[source] ?? [], finished);
-  });
+  return rules;
 }
 
 /** Null: the request or the reading failed. The plain requests that follow say why. */
@@ -48,11 +36,10 @@ async function learn(stage: Stage, endpoint: string, steps: Setup): Promise<Rule
   const plan = await withDistinctValues(stage, builder, endpoint, steps);
   const probe = allRowsOf(stage);
   const before = await probe.readWhenQuiet(QUIET_WITHIN_MS);
-  const built = builder.build(plan);
-  const outcome = await sendAttempt(stage, built);
-  if (outcome.kind !== "responded" || !file.operations[endpoint]?.success.includes(outcome.status)) return null;
-  if (before.failure !== null || (await failureOfJob(stage, built.attempt, outcome)) !== null) return null;
-  const { reference } = built.attempt;
+  const sent = await sendPlain(stage, builder, plan);
+  if (!isSuccess(stage, sent) || before.failure !== null) return null;
+  if ((await failureOfJob(stage, sent.attempt, sent.outcome)) !== null) return null;
+  const { reference } = sent.attempt;
   const names: Names = [[null, reference], ...Object.entries(stage.setups.valuesOf(reference) ?? {})];
   const isShown = (after: GroundTruthReading): boolean =>
     ROW_SOURCES.every((source) => file[source] === undefined || ruleOf(source, names, before, after) !== undefined);
@@ -73,7 +60,7 @@ async function withDistinctValues(
   endpoint: string,
   steps: Setup,
 ): Promise<AttemptPlan> {
-  const [caller = ""] = Object.keys(stage.target.file.callers);
+  const caller = firstCallerOf(stage);
   const triesMax = valueNamesOf(steps).length ** 2;
   for (let tries = 1; ; tries += 1) {
     const plan = { operation: `${endpoint}-${tries}`, endpoint, caller };

@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   anonymousWritesOf,
+  type Habits,
   habitsOf,
   isOwn,
   recurringOf,
@@ -14,6 +15,7 @@ import {
 } from "../../environment/own-statements.ts";
 import type { StatementFailpoints } from "../../environment/statement-failpoints.ts";
 import { stretchedMs } from "../../model/run/load.ts";
+import type { PlainWrite } from "../../model/run/plain-write.ts";
 import { assumedLeaseMs, isFinal, isToldToWait } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -27,11 +29,11 @@ import {
 } from "../../store-proxy/moments.ts";
 import { readStatement } from "../../store-proxy/statement.ts";
 import { momentOfEffectCommit } from "../faults/effect-commit.ts";
-import type { RunSize } from "../plan-context.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { withIds } from "../sending/request-identity.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
+import { firstCallerOf } from "./plain-request.ts";
 import { plainWritesOf } from "./plain-writes.ts";
 
 const SCENARIO = "statements";
@@ -50,17 +52,33 @@ const UNDOING_MS = 100;
 /** Limit for observing what the replicas send without a request. */
 const IDLE_MS_MAX = 5_000;
 
+export interface StatementLesson {
+  readonly byEndpoint: ReadonlyMap<string, OperationStatements>;
+  /** How long a request takes that is to be slow. */
+  readonly slowMs: number;
+  /** A duplicate of a request in flight gets no conflict response. */
+  readonly holdsDuplicates: boolean;
+}
+
+interface OperationStatements {
+  readonly moments: Moments;
+  /** It has no failpoints of its own. */
+  readonly isBare: boolean;
+  readonly habits: Habits;
+  readonly writes: readonly PlainWrite[];
+}
+
 /**
  * All environments send the same statements, so only one is observed. `withTakeovers`: also learn takeovers, which take
- * as long as a lease.
+ * as long as a lease. Null: no environment has a store proxy.
  */
 export async function learnStatements(
   stages: readonly Stage[],
   withTakeovers: boolean,
-): Promise<Pick<RunSize, "holdsDuplicates">> {
-  const [first, ...others] = stages.filter(({ running }) => running.statements !== null);
+): Promise<StatementLesson | null> {
+  const first = stages.find(({ running }) => running.statements !== null);
   const statements = first?.running.statements;
-  if (first === undefined || !statements) return {};
+  if (first === undefined || !statements) return null;
   const { supervision } = first.running;
   // A refused statement can end a replica. No scenario has begun, so its end is not recorded.
   const unfollow = supervision?.follow({ isDisturbed: () => true, ended: () => undefined, returned: () => undefined });
@@ -70,13 +88,15 @@ export async function learnStatements(
   for (const lesson of lessons) await lesson.learnUses();
   const toldMs = await lessons.find((lesson) => lesson.canBeHeld)?.toldToWaitMs();
   const leastMs = Math.min(SLOW_MS, documentedLeaseMs(first) / 4);
-  statements.slowDown(Math.round(Math.max(leastMs, TOLD_SHARE * (toldMs ?? 0))));
   if (withTakeovers) await learnTakeovers(first, lessons);
-  await sleep(UNDOING_MS, undefined, { signal: first.signal });
+  if (lessons.some(({ hasHung }) => hasHung)) await sleep(UNDOING_MS, undefined, { signal: first.signal });
   await supervision?.settled();
   unfollow?.();
-  for (const { running } of others) if (running.statements !== null) statements.teach(running.statements);
-  return { holdsDuplicates: toldMs === null };
+  return {
+    byEndpoint: new Map(lessons.flatMap((lesson) => lesson.entries)),
+    slowMs: Math.round(Math.max(leastMs, TOLD_SHARE * (toldMs ?? 0))),
+    holdsDuplicates: toldMs === null,
+  };
 }
 
 function documentedLeaseMs({ target: { contract } }: Stage): number {
@@ -107,6 +127,9 @@ class Lesson {
   readonly #builder: AttemptBuilder;
   #firstUse: readonly SeenStatement[] = [];
   #moments: Moments = new Map();
+  #uses: Pick<OperationStatements, "habits" | "writes"> | null = null;
+  /** A request was held and then refused. */
+  hasHung = false;
 
   constructor(stage: Stage, statements: StatementFailpoints, endpoint: string, isBare: boolean) {
     this.#stage = stage;
@@ -114,6 +137,12 @@ class Lesson {
     this.#endpoint = endpoint;
     this.#isBare = isBare;
     this.#builder = new AttemptBuilder(stage, SCENARIO);
+  }
+
+  /** What is known so far, with its endpoint. Empty before `learnUses`. */
+  get entries(): readonly (readonly [string, OperationStatements])[] {
+    if (this.#uses === null) return [];
+    return [[this.#endpoint, { ...this.#uses, moments: this.#moments, isBare: this.#isBare }]];
   }
 
   /** Can a claim lose its holder, so that other requests find it? */
@@ -124,13 +153,15 @@ class Lesson {
   async learnUses(): Promise<void> {
     const sightings = await this.#twoUses();
     const ofTimers = this.#stage.running.storeProxies.flatMap(({ backgroundWrites }) => [...backgroundWrites]);
-    this.#statements.habits.set(this.#endpoint, habitsOf(sightings, ofTimers));
     this.#firstUse = recurringOf(sightings);
     const replay = sightings.replay.filter(isOwn);
     const { effects } = this.#stage.target.file;
     const tables =
       effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : await this.#sampledTables();
-    this.#statements.writes.set(this.#endpoint, plainWritesOf(sightings.second.filter(isOwn), tables));
+    this.#uses = {
+      habits: habitsOf(sightings, ofTimers),
+      writes: plainWritesOf(sightings.second.filter(isOwn), tables),
+    };
     this.#learn(
       momentsOfFirstUse(this.#firstUse, tables),
       momentOfEffectCommit(this.#firstUse, tables),
@@ -182,6 +213,7 @@ class Lesson {
   async #hang(operation: string, phase: string, meanwhile: () => Promise<void>): Promise<void> {
     await this.#builder.prepare([this.#planOf(operation)]);
     const { uuid: key } = this.#builder.namesOf(this.#nameOf(operation));
+    this.hasHung = true;
     let heal = (): void => undefined;
     heal = this.#statements.arm({ key, phase, pass: 1 }, async () => {
       await meanwhile();
@@ -199,6 +231,7 @@ class Lesson {
     if (isTakenOver) this.#learn(momentsOfTakeover(seen, this.#firstUse));
   }
 
+  /** The proxy needs the moments at once, to hold the next request at one of them. */
   #learn(...found: readonly Moments[]): void {
     this.#moments = new Map([this.#moments, ...found].flatMap((moments) => [...moments]));
     this.#statements.learn(this.#endpoint, this.#moments, this.#isBare);
@@ -219,7 +252,7 @@ class Lesson {
   }
 
   #planOf(operation: string): AttemptPlan {
-    const [caller = ""] = Object.keys(this.#stage.target.file.callers);
+    const caller = firstCallerOf(this.#stage);
     return { operation: this.#nameOf(operation), endpoint: this.#endpoint, caller, replica: REPLICA };
   }
 

@@ -11,6 +11,7 @@ import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
 import { FAST_MS, isFast } from "./fitted-load.ts";
+import { firstCallerOf } from "./plain-request.ts";
 
 const SINGLES = 3;
 /** The first wave may have to fill a connection pool. */
@@ -23,13 +24,19 @@ const SPIN_MS = 60;
 /** A process that has just started uses about half of its CPU time to compile and load its code. */
 const CPU_SHARE = 0.5;
 
-/** The slowest operation decides. */
-export async function measureSpeed(stage: Stage, inFlightMax = Infinity): Promise<Speed> {
+/** The slowest operation decides. `bestMs`: by operation, the best time of earlier plain requests. */
+export async function measureSpeed(
+  stage: Stage,
+  bestMs: Readonly<Record<string, number>>,
+  inFlightMax = Infinity,
+): Promise<Speed> {
   let slowdown: Promise<number> | undefined;
   const speeds: Speed[] = [];
   for (const endpoint of Object.keys(stage.target.file.operations)) {
     const sampler = new Sampler(stage, "speed", endpoint);
-    speeds.push(await speedOf(sampler, Math.min(WAVE_SIZE, inFlightMax), () => (slowdown ??= machineSlowdown())));
+    const known = sampler.alone(bestMs[endpoint] ?? Infinity);
+    const waveSize = Math.min(WAVE_SIZE, inFlightMax);
+    speeds.push(isFast(known) ? known : await speedOf(sampler, waveSize, () => (slowdown ??= machineSlowdown())));
   }
   const worst = (name: keyof Speed): number => Math.round(10 * Math.max(...speeds.map((one) => one[name]))) / 10;
   return {
@@ -48,16 +55,15 @@ export async function warmUpReplicas(stage: Stage): Promise<void> {
 }
 
 async function speedOf(sampler: Sampler, waveSize: number, slowdownOf: () => Promise<number>): Promise<Speed> {
-  const alone = (ms: number): Speed => ({ latencyMs: ms, costMs: ms, setupMs: sampler.setupMs, slowdown: 1 });
-  const latencyMs = await sampler.best(SINGLES, 1, (ms) => isFast(alone(ms)));
-  if (isFast(alone(latencyMs))) return alone(latencyMs);
+  const latencyMs = await sampler.best(SINGLES, 1, (ms) => isFast(sampler.alone(ms)));
+  if (isFast(sampler.alone(latencyMs))) return sampler.alone(latencyMs);
   const slowdown = await slowdownOf();
   const costOf = (waveMs: number): number => Math.min(latencyMs, Math.max(0, waveMs - latencyMs) / (waveSize - 1));
   // On a busy machine, or after a cold start, a wave can be as quick as a single request was. The CPU time shows that.
   const leastMs = (): number => (sampler.cpuMs ?? 0) * CPU_SHARE * slowdown;
   const isGood = (ms: number): boolean => Math.max(costOf(ms), leastMs()) / slowdown <= FAST_MS;
   const waveMs = await sampler.best(WAVES, waveSize, isGood);
-  return { ...alone(latencyMs), costMs: Math.max(costOf(waveMs), leastMs()), slowdown };
+  return { ...sampler.alone(latencyMs), costMs: Math.max(costOf(waveMs), leastMs()), slowdown };
 }
 
 /** Compares the time that a short computation takes with the CPU time that it gets. */
@@ -89,6 +95,11 @@ class Sampler {
     this.setupMs = stage.setups.meanMs;
   }
 
+  /** The speed as far as a single request of this duration shows it. */
+  alone(ms: number): Speed {
+    return { latencyMs: ms, costMs: ms, setupMs: this.setupMs, slowdown: 1 };
+  }
+
   async best(tries: number, count: number, isGood: (ms: number) => boolean): Promise<number> {
     let bestMs = await this.time(count);
     for (let done = 1; done < tries && !isGood(bestMs) && (done < 2 || bestMs < ENOUGH_MS); done += 1) {
@@ -101,7 +112,7 @@ class Sampler {
   async time(count: number, replica = 0): Promise<number> {
     this.#samples += 1;
     const endpoint = this.#endpoint;
-    const [caller = ""] = Object.keys(this.#stage.target.file.callers);
+    const caller = firstCallerOf(this.#stage);
     const plans = times(
       count,
       (number): AttemptPlan => ({ operation: `${endpoint}-${this.#samples}-${number}`, endpoint, caller, replica }),

@@ -1,12 +1,10 @@
 /** What one plain request adds to the totals: the baseline for operations that are delivered often. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import type { GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
 import { type Attempt, requestWithoutNames } from "../../model/target/operation.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { Stage } from "../stage.ts";
-
-const BETWEEN_READINGS_MS = 50;
+import { readUntil } from "./plain-request.ts";
 
 /**
  * By operation of the target. `attempts`: plain requests that were sent once and acknowledged. Throws a `not-ready`
@@ -18,7 +16,8 @@ export async function plainTotals(
 ): Promise<Readonly<Record<string, PlainTotals>>> {
   const { name, totals } = stage.target.file;
   if (totals === undefined) return {};
-  await untilKnown(stage, attempts);
+  // A total may be written a moment after the response.
+  await readUntil(stage, (one) => attempts.some((attempt) => columnsOf(one, attempt) !== null), EFFECT_WITHIN_MS);
   const groundTruth = await stage.books.readWhenQuiet(EFFECT_WITHIN_MS);
   if (groundTruth.failure !== null)
     throw new Failure("not-ready", `${name}: the ground truth cannot be read: ${groundTruth.failure}`);
@@ -37,16 +36,6 @@ export async function plainTotals(
     "not-ready",
     `${name}: plain requests were acknowledged, and within ${EFFECT_WITHIN_MS} ms \`totals\` shows no row whose \`operation\` is the marker of one of them, such as ${attempts[0]?.reference}`,
   );
-}
-
-/** A total may be written a moment after the response. */
-async function untilKnown(stage: Stage, attempts: readonly Attempt[]): Promise<void> {
-  const end = performance.now() + EFFECT_WITHIN_MS;
-  while (performance.now() < end) {
-    const groundTruth = await stage.books.read();
-    if (attempts.some((attempt) => columnsOf(groundTruth, attempt) !== null)) return;
-    await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
-  }
 }
 
 function columnsOf({ totals }: GroundTruthReading, { reference }: Attempt): PlainTotals["columns"] | null {

@@ -11,14 +11,14 @@ import { settleAll } from "../../core/settle-all.ts";
 import type { Effect, GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
 import { isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
-import { type Attempt, excerpt, type Outcome } from "../../model/target/operation.ts";
+import { excerpt, type Outcome } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
-import { placeOf, sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
 import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
 import { failureOfJob } from "./plain-job.ts";
+import { isSuccess, readUntil, type Sent, sendPlain } from "./plain-request.ts";
 import { plainTotals } from "./plain-totals.ts";
 import { refusedCallAdvice } from "./refused-calls.ts";
 import { learnSecret } from "./signing-secret.ts";
@@ -26,7 +26,6 @@ import { learnSecret } from "./signing-secret.ts";
 const SCENARIO = "plain-request";
 /** Like its effect, the record of a key may be written a moment after the response. */
 const RECORD_WITHIN_MS = 2_000;
-const BETWEEN_READINGS_MS = 50;
 /** On a busy machine a target may not finish even a plain request at once, and tells the client to retry. */
 const RESPONSE_WITHIN_MS = 10_000;
 const END_KNOWN_MS = 300;
@@ -45,6 +44,8 @@ export interface Found {
   readonly foreignColumns: Readonly<Record<string, readonly string[]>>;
   /** By operation: what one plain request adds to the totals. */
   readonly totals: Readonly<Record<string, PlainTotals>>;
+  /** By operation: the time of its fastest plain request. */
+  readonly bestMs: Readonly<Record<string, number>>;
 }
 
 export async function checkPlainRequests(stage: Stage): Promise<Found> {
@@ -56,17 +57,20 @@ export async function checkPlainRequests(stage: Stage): Promise<Found> {
   );
   const totals = await plainTotals(
     stage,
-    looks.flatMap(({ acknowledged }) => acknowledged),
+    looks.flatMap(({ acknowledged }) => acknowledged.map(({ attempt }) => attempt)),
   );
   const [found] = await settleAll([
     repeatsReference(stage, builder),
     ...endpoints.map((endpoint) => checkSlowness(stage, builder, endpoint)),
   ]);
+  const byEndpoint = <Value>(valueIn: (look: Look) => Value): Record<string, Value> =>
+    Object.fromEntries(looks.map((look, index) => [endpoints[index] ?? "", valueIn(look)]));
   return {
     repeatsReference: found,
     notes: looks.flatMap(({ notes }) => notes),
-    foreignColumns: Object.fromEntries(looks.map(({ foreign }, index) => [endpoints[index] ?? "", foreign])),
+    foreignColumns: byEndpoint(({ foreign }) => foreign),
     totals,
+    bestMs: byEndpoint(({ acknowledged }) => Math.min(...acknowledged.map(({ tookMs }) => tookMs))),
   };
 }
 
@@ -113,7 +117,7 @@ export async function checkSlowness(stage: Stage, builder: AttemptBuilder, endpo
   const takesItsTime = ({ tookMs }: Sent): boolean => tookMs >= slow.ms * SLOW_SHARE;
   const sent = await sendPatiently(stage, builder, plan, takesItsTime);
   if (takesItsTime(sent)) return;
-  await checkResponse(stage, { what: `a ${endpoint} with the additions of \`slow\``, endpoint, ...sent }, sent.outcome);
+  await checkResponse(stage, `a ${endpoint} with the additions of \`slow\``, sent);
   const took = Math.round(sent.tookMs);
   throw new Failure(
     "not-ready",
@@ -143,7 +147,7 @@ async function repeatsReference(stage: Stage, builder: AttemptBuilder): Promise<
 export interface Look {
   readonly notes: readonly string[];
   readonly foreign: readonly string[];
-  readonly acknowledged: readonly Attempt[];
+  readonly acknowledged: readonly Sent[];
 }
 
 export async function checkPlainRequest(
@@ -154,8 +158,9 @@ export async function checkPlainRequest(
 ): Promise<Look> {
   const { endpoint, caller } = plan;
   await checkSecret(stage, builder, plan);
-  const { attempt, place, outcome } = await sendPatiently(stage, builder, plan);
-  await checkResponse(stage, { what: `a plain ${endpoint} by ${caller}`, endpoint, place, attempt }, outcome);
+  const sent = await sendPatiently(stage, builder, plan);
+  const { attempt, outcome } = sent;
+  await checkResponse(stage, `a plain ${endpoint} by ${caller}`, sent);
   checkEncoding(stage, endpoint, outcome);
   const failure = await failureOfJob(stage, attempt, outcome);
   if (failure !== null) {
@@ -170,15 +175,15 @@ export async function checkPlainRequest(
   const keyNotes = await checkRecord(stage, endpoint, attempt.key);
   const isMapped = stage.target.file.operations[endpoint]?.answer !== undefined;
   if (effect === null || isMapped || outcome.kind !== "responded")
-    return { notes: keyNotes, foreign: [], acknowledged: [attempt] };
+    return { notes: keyNotes, foreign: [], acknowledged: [sent] };
   if (stage.target.file.operations[endpoint]?.pending !== undefined) {
-    return { notes: keyNotes, foreign: columnsOfJob(effect, attempt), acknowledged: [attempt] };
+    return { notes: keyNotes, foreign: columnsOfJob(effect, attempt), acknowledged: [sent] };
   }
   const foreign = foreignColumns(effect, outcome.body.text);
   return {
     notes: [...keyNotes, ...(foreign.length === 0 ? [] : [foreignColumnNote(endpoint, foreign, effect)])],
     foreign,
-    acknowledged: [attempt],
+    acknowledged: [sent],
   };
 }
 
@@ -188,8 +193,7 @@ async function checkSecret(stage: Stage, builder: AttemptBuilder, plan: AttemptP
   const signed = { ...plan, operation: `${plan.operation}-signed` };
   await learnSecret(operation.sign, async () => {
     builder.renew([signed]);
-    const { outcome } = await sendPatiently(stage, builder, signed);
-    return outcome.kind === "responded" && operation.success.includes(outcome.status);
+    return isSuccess(stage, await sendPatiently(stage, builder, signed));
   });
 }
 
@@ -204,14 +208,6 @@ function checkEncoding({ target }: Stage, endpoint: string, outcome: Outcome): v
   );
 }
 
-interface Sent {
-  readonly attempt: Attempt;
-  /** Where it was sent, for messages. */
-  readonly place: string;
-  readonly outcome: Outcome;
-  readonly tookMs: number;
-}
-
 /** Sends the request again while the target tells it to wait, unless `isEnough` stops that. */
 async function sendPatiently(
   stage: Stage,
@@ -221,32 +217,18 @@ async function sendPatiently(
 ): Promise<Sent> {
   const end = performance.now() + RESPONSE_WITHIN_MS;
   for (;;) {
-    const sent = await send(stage, builder, plan);
+    const sent = await sendPlain(stage, builder, plan);
     const isOver = isEnough(sent) || performance.now() >= end;
     if (isOver || !isToldToWait(stage.target.contract, sent.outcome)) return sent;
     await sleep(retryAfterMs(sent.outcome), undefined, { signal: stage.signal });
   }
 }
 
-async function send(stage: Stage, builder: AttemptBuilder, plan: AttemptPlan): Promise<Sent> {
-  await builder.prepare([plan]);
-  const built = builder.build(plan);
-  const from = performance.now();
-  const outcome = await sendAttempt(stage, built);
-  return { attempt: built.attempt, place: placeOf(stage, built), outcome, tookMs: performance.now() - from };
-}
-
-interface Asked {
-  readonly what: string;
-  readonly endpoint: string;
-  readonly place: string;
-  readonly attempt: Attempt;
-}
-
-async function checkResponse(stage: Stage, { what, endpoint, place, attempt }: Asked, outcome: Outcome): Promise<void> {
+async function checkResponse(stage: Stage, what: string, sent: Sent): Promise<void> {
+  if (isSuccess(stage, sent)) return;
   const { file } = stage.target;
-  const expected = file.operations[endpoint]?.success ?? [];
-  if (outcome.kind === "responded" && expected.includes(outcome.status)) return;
+  const { attempt, place, outcome } = sent;
+  const expected = file.operations[attempt.endpoint]?.success ?? [];
   const got =
     outcome.kind === "responded"
       ? `${outcome.status} with ${excerpt(redacted(outcome.body.text, stage.secrets)) || "an empty body"}`
@@ -325,18 +307,4 @@ async function checkRecord(stage: Stage, endpoint: string, key: string | null): 
       ? `${name}: ${endpoint} was acknowledged, and within ${RECORD_WITHIN_MS} ms ${found}`
       : `${name}: the ground truth cannot be read: ${last.failure}`,
   );
-}
-
-/** Reads the ground truth until it has the expected rows or the time is over. Returns the last reading. */
-async function readUntil(
-  stage: Stage,
-  isThere: (groundTruth: GroundTruthReading) => boolean,
-  withinMs: number,
-): Promise<GroundTruthReading> {
-  const end = performance.now() + withinMs;
-  for (;;) {
-    const groundTruth = await stage.books.read();
-    if (isThere(groundTruth) || performance.now() > end) return groundTruth;
-    await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
-  }
 }

@@ -1,0 +1,38 @@
+/** Gives every environment what the calibration has learned in one of them. Their probes and proxies act on it. */
+import type { Stages } from "../running-order.ts";
+import { ROW_SOURCES, type RowRules } from "../sending/setup-rows.ts";
+import { allRowsOf } from "../stage.ts";
+import type { CallLesson } from "./learn-calls.ts";
+import type { StatementLesson } from "./learn-statements.ts";
+
+export function teachSetups(stages: Stages, rules: RowRules): void {
+  const leavesRows = (endpoint: string): boolean => ROW_SOURCES.some((one) => rules.get(endpoint)?.[one].before.length);
+  for (const stage of stages) {
+    stage.setupRows.rules = rules;
+    stage.setups.onFinished(async (finished) => {
+      if (!finished.some(({ endpoint }) => leavesRows(endpoint))) return;
+      const groundTruth = await allRowsOf(stage).read();
+      for (const source of ROW_SOURCES) stage.setupRows.noteBefore(source, groundTruth[source] ?? [], finished);
+    });
+  }
+}
+
+export function teachCalls(stages: Stages, lesson: CallLesson | null): void {
+  if (lesson === null) return;
+  for (const { plans } of stages.flatMap(({ running }) => running.dependencies ?? [])) {
+    plans.noteSites(lesson.sites);
+    for (const [endpoint, plan] of lesson.plans) plans.set(endpoint, plan);
+    plans.lesson = lesson;
+  }
+}
+
+export function teachStatements(stages: Stages, lesson: StatementLesson | null): void {
+  if (lesson === null) return;
+  for (const statements of stages.flatMap(({ running }) => running.statements ?? [])) {
+    statements.slowDown(lesson.slowMs);
+    for (const [endpoint, { moments, isBare, habits }] of lesson.byEndpoint) {
+      statements.learn(endpoint, moments, isBare);
+      statements.habits.set(endpoint, habits);
+    }
+  }
+}

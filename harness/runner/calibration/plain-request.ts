@@ -1,0 +1,50 @@
+/** Sends one request of the calibration, and waits for it to show in the ground truth. No history records it. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { GroundTruthReading } from "../../model/run/event.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import type { Attempt, Outcome } from "../../model/target/operation.ts";
+import type { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { placeOf, sendAttempt } from "../sending/send-attempt.ts";
+import type { Stage } from "../stage.ts";
+
+const BETWEEN_READINGS_MS = 50;
+
+export interface Sent {
+  readonly attempt: Attempt;
+  /** Where it was sent, for messages. */
+  readonly place: string;
+  readonly outcome: Outcome;
+  /** Without its `setup`. */
+  readonly tookMs: number;
+}
+
+export async function sendPlain(stage: Stage, builder: AttemptBuilder, plan: AttemptPlan): Promise<Sent> {
+  await builder.prepare([plan]);
+  const built = builder.build(plan);
+  const from = performance.now();
+  const outcome = await sendAttempt(stage, built);
+  return { attempt: built.attempt, place: placeOf(stage, built), outcome, tookMs: performance.now() - from };
+}
+
+export function firstCallerOf({ target }: Stage): string {
+  return Object.keys(target.file.callers)[0] ?? "";
+}
+
+export function isSuccess({ target }: Stage, { attempt, outcome }: Sent): boolean {
+  const statuses = target.file.operations[attempt.endpoint]?.success ?? [];
+  return outcome.kind === "responded" && statuses.includes(outcome.status);
+}
+
+/** Reads the ground truth until it has the expected rows or the time is over. Returns the last reading. */
+export async function readUntil(
+  stage: Stage,
+  isThere: (groundTruth: GroundTruthReading) => boolean,
+  withinMs: number,
+): Promise<GroundTruthReading> {
+  const end = performance.now() + withinMs;
+  for (;;) {
+    const groundTruth = await stage.books.read();
+    if (isThere(groundTruth) || performance.now() > end) return groundTruth;
+    await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
+  }
+}
