@@ -4,16 +4,12 @@
  * the contract names, or a body that says so.
  */
 import { type Contract, matchesByCode, matchesPromise } from "./contract.ts";
+import { ABOUT_THE_KEY, ALREADY_DONE, IN_PROGRESS, KEY_OR_REQUEST } from "./english-words.ts";
 import type { Responded } from "./operation.ts";
 
 /** The usual statuses for "in flight", for contracts that do not name theirs. */
 export const USUAL_CONFLICTS: readonly number[] = [409, 423, 425, 429];
 const REQUEST_TIMEOUT = 408;
-
-const IN_PROGRESS =
-  /in.?(progress|flight|process)|(already|still|currently|being|is).?(processing|running|executing|pending)|being.?(processed|handled|executed)|"(processing|pending|retry)"\s*[,}]|concurrent|outstanding.request|\bbusy|(?<![a-z])locked|key.{0,12}in.?use|(retry|try.?again).?(later|shortly)|"retry_?able":\s*true/i;
-const ABOUT_THE_KEY = /idempot|(?<![a-z])key(?![a-z])|duplicate|conflict|mismatch|fingerprint|reuse/i;
-const ALREADY_DONE = /already.?(exists|paid|captured|charged|completed|processed)/i;
 
 /** `unclear`: a client may retry, but must take the response for a refusal if it never gets another one. */
 export type RetrySignal = "retry" | "unclear" | "final";
@@ -28,7 +24,7 @@ export function retrySignalOf(contract: Contract, refusal: Responded): RetrySign
   if (!isListed && promised.some((one) => one.status === status)) return "final";
   if (USUAL_CONFLICTS.includes(status)) {
     if (!isListed && matchesPromise(contract, contract.mismatch, refusal)) return "unclear";
-    return ALREADY_DONE.test(body.text) && !/key|request/i.test(body.text) ? "unclear" : "retry";
+    return ALREADY_DONE.test(body.text) && !KEY_OR_REQUEST.test(body.text) ? "unclear" : "retry";
   }
   if (!isListed) return "final";
   if (!/\w/.test(body.text)) return "retry";

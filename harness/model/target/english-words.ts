@@ -1,0 +1,18 @@
+/**
+ * Patterns that guess what the body of a response means from its English words. They apply where neither the status, a
+ * header, nor an error code of the contract decides. They miss other languages and unusual wording. A target file then
+ * names its error codes in `contract.inFlight.answers`.
+ */
+
+/** A refusal asks its client to wait: "request in progress", "locked", `"retryable": true`. */
+export const IN_PROGRESS =
+  /in.?(progress|flight|process)|(already|still|currently|being|is).?(processing|running|executing|pending)|being.?(processed|handled|executed)|"(processing|pending|retry)"\s*[,}]|concurrent|outstanding.request|\bbusy|(?<![a-z])locked|key.{0,12}in.?use|(retry|try.?again).?(later|shortly)|"retry_?able":\s*true/i;
+
+/** A refusal blames the key or a duplicate, not the operation: "idempotency key reused". */
+export const ABOUT_THE_KEY = /idempot|(?<![a-z])key(?![a-z])|duplicate|conflict|mismatch|fingerprint|reuse/i;
+
+/** A conflict says that the work is done, so waiting will not help: "order already paid". */
+export const ALREADY_DONE = /already.?(exists|paid|captured|charged|completed|processed)/i;
+
+/** What is already there may be the key or the request itself: "request already exists". Then a retry can still succeed. */
+export const KEY_OR_REQUEST = /key|request/i;
