@@ -64,7 +64,7 @@ export function mistakesOf(trial: Trial, original?: Trial): readonly string[] {
     [result === "error", "Idemproof gave no verdict"],
     [result === "missed", "a broken service passed"],
     [result === "accused", "a correct service failed"],
-    [result === "inconclusive" && truth !== "unprovoked", "no answer settles the verdict"],
+    [result === "inconclusive" && truth !== "unprovoked", "the verdict stays inconclusive"],
     [requestLogQuestions(trial).length > 0, "a request log raised a question"],
     [hasMoved("first") || hasMoved("answered"), "other names changed whether the service passes"],
   ];
@@ -74,5 +74,6 @@ export function mistakesOf(trial: Trial, original?: Trial): readonly string[] {
 /** A stalled machine can leave a run inconclusive. No other wrong result gets a second try. */
 export function mayRetry(trial: Trial): boolean {
   const { verdict, questions } = trial.answered;
-  return verdict === "inconclusive" && questions.length === 0 && mistakesOf(trial).length === 1;
+  const isUnexplained = verdict === "inconclusive" && questions.length === 0;
+  return isUnexplained && truthOf(trial) !== "unprovoked" && mistakesOf(trial).length === 1;
 }

@@ -2,8 +2,9 @@
  * The truth about a run, kept outside the database: one file for each environment. A service notes the business writes
  * of a transaction before it commits, and the outcome afterwards. A process beside it adds the outcomes that a fault hid.
  */
-import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 
 export interface BusinessWrite {
@@ -59,13 +60,19 @@ export function addNote(file: string, note: Note): void {
   appendFileSync(file, `${JSON.stringify(note)}\n`);
 }
 
-export function readNotes(file: string): readonly Note[] {
-  const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1) : [];
-  return lines.map((line) => JSON.parse(line) as Note);
+/** After each pause, the notes that the file has gained. */
+export async function* followNotes(file: string, pauseMs: number): AsyncGenerator<readonly Note[]> {
+  appendFileSync(file, "");
+  for (let offset = 0; ; ) {
+    await sleep(pauseMs);
+    const added = readFileSync(file).subarray(offset);
+    offset += added.lastIndexOf("\n") + 1;
+    yield notesIn(added.toString());
+  }
 }
 
 export function readTally(folder: string, hasSide: boolean): Tally {
-  const environments = readdirSync(folder).map((name) => readNotes(join(folder, name)));
+  const environments = readdirSync(folder).map((name) => notesIn(readFileSync(join(folder, name), "utf8")));
   return tallyOf(environments, hasSide);
 }
 
@@ -90,6 +97,12 @@ export function outcomesOf(notes: readonly Note[]): ReadonlyMap<string, Outcome>
     }
   }
   return outcomes;
+}
+
+/** Leaves out a last line that is still being written. */
+function notesIn(text: string): readonly Note[] {
+  const lines = text.split("\n").slice(0, -1);
+  return lines.map((line) => JSON.parse(line) as Note);
 }
 
 function fatesOf(notes: readonly Note[]): readonly Fate[] {

@@ -1,9 +1,8 @@
 /** A generated service. The argument is `migrate`, `serve`, or `settle`, and `../target-file.ts` sets the environment. */
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { hashOf } from "../../../core/random.ts";
 import { type Axes, parseAxes } from "../axes.ts";
-import { addNote, readNotes } from "../tally.ts";
+import { addNote, followNotes, type Note } from "../tally.ts";
 import { serve } from "./server.ts";
 import { serviceOf } from "./service.ts";
 
@@ -26,8 +25,6 @@ if (process.argv[2] === "migrate") {
   await service.migrate();
   await driver[Symbol.asyncDispose]();
 } else if (process.argv[2] === "settle") {
-  for (;;) {
-    await sleep(SETTLE_MS);
-    await service.settle(readNotes(tallyFile));
-  }
+  let open: readonly Note[] = [];
+  for await (const added of followNotes(tallyFile, SETTLE_MS)) open = await service.settle([...open, ...added]);
 } else serve(service, Number(PORT));

@@ -10,8 +10,8 @@ import type { Database } from "./part.ts";
 export interface Service extends Blueprint, Database {
   note(note: Note): void;
   migrate(): Promise<void>;
-  /** Asks the store about the transactions whose outcome a fault has hidden, and notes what it learns. */
-  settle(notes: readonly Note[]): Promise<void>;
+  /** Asks the store about the transactions without an outcome, and notes what it learns. Returns those transactions. */
+  settle(notes: readonly Note[]): Promise<readonly Note[]>;
 }
 
 export function serviceOf(axes: Axes, driver: Driver, note: Service["note"]): Service {
@@ -33,6 +33,7 @@ export function serviceOf(axes: Axes, driver: Driver, note: Service["note"]): Se
         const outcome = await driver.outcomeOf(database.query, receipt).catch(() => undefined);
         if (outcome) note({ kind: "ended", transaction, outcome });
       }
+      return open;
     },
   };
 }
