@@ -12,7 +12,7 @@ const DATABASES: Record<Axes["STORE"], string> = {
   sqlite: `${placeholder("scratch")}/app.db`,
 };
 
-export function targetFileOf(name: string, axes: Axes, tallyFolder: string): string {
+export function targetFileOf(name: string, axes: Axes, tallyFolder: string, mayAsk: boolean): string {
   const reference = placeholder("operation");
   const { resource } = blueprintOf(axes).shape;
   const path = resource ? `${resource.path}/${placeholder("resource")}/${resource.action}` : "/orders";
@@ -47,6 +47,6 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string): str
       },
     },
     contract: "neutral",
-    tables: { undecided: "inconclusive" },
+    ...(mayAsk && { tables: { undecided: "inconclusive" } }),
   });
 }

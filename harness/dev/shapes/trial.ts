@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Report } from "../../report/report.ts";
 import { type Answers, answersTo, questionsOf, withAnswers } from "./answers.ts";
@@ -48,7 +48,8 @@ export async function runTrial(plan: TrialPlan): Promise<Trial> {
   const tallyFolder = join(folder, "tally");
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(tallyFolder, { recursive: true });
-  writeFileSync(join(folder, "target.yaml"), targetFileOf(`shapes-${basename(folder)}`, axes, tallyFolder));
+  const target = targetFileOf(`shapes-${basename(folder)}`, axes, tallyFolder, knowsUndecided(plan.main));
+  writeFileSync(join(folder, "target.yaml"), target);
   const first = await judgementOf(plan, "run", ["run", "target.yaml", "--quick", ...options]);
   const tally = readTally(tallyFolder, axes.SIDE !== "none");
   return { axes, tally, first, ...(await answer(plan, first)), seconds: (performance.now() - began) / 1000 };
@@ -64,6 +65,12 @@ export function commandOf({ folder, main, options }: TrialPlan): string {
 export function dropReports({ folder }: TrialPlan): void {
   for (const name of ["run", "answered", "answered.ndjson"])
     rmSync(join(folder, name), { recursive: true, force: true });
+}
+
+/** `2ce031bd` and earlier builds refuse a target file with `tables.undecided`. */
+function knowsUndecided(main: string): boolean {
+  const schema = join(dirname(main), "..", "..", "..", "harness", "target.schema.json");
+  return !existsSync(schema) || readFileSync(schema, "utf8").includes('"undecided"');
 }
 
 async function answer(plan: TrialPlan, first: Judgement): Promise<Pick<Trial, "answered" | "answers">> {
