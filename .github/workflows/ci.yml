@@ -15,7 +15,7 @@ jobs:
           - { os: macos, steps: test, minutes: 15 }
           - { os: ubuntu, steps: integration, minutes: 30 }
           - { os: ubuntu, steps: long, minutes: 35 }
-          - { os: ubuntu, steps: zoo clients applications, minutes: 35 }
+          - { os: ubuntu, steps: zoo clients shapes applications, minutes: 45 }
           - { os: ubuntu, steps: install docker, minutes: 25 }
           - { os: ubuntu, steps: kubernetes, minutes: 15 }
     steps:
