@@ -40,6 +40,7 @@ const scenario: Scenario = {
       "`start.redeploy`",
       ({ canRedeploy }) => canRedeploy,
       "the target file describes no version with another fingerprint algorithm (start.redeploy)",
+      "no-redeploy",
     ),
     SLOW,
     TWO_REPLICAS,

@@ -40,6 +40,7 @@ const scenario: Scenario = {
       isReconciled,
       `no operation that calls the test processor has a failpoint ${RECONCILING}, which shows that the target ` +
         "finishes abandoned operations in the background (operations.<name>.failpoints)",
+      "no-failpoints",
     ),
     SHORT_LEASE,
   ],

@@ -23,6 +23,7 @@ const scenario: Scenario = {
       "`operations.*.outcome` or `operations.*.different`",
       ({ fields, pairs }) => fields.length + pairs > 0,
       "the target file names no outcome fields that could be changed",
+      "no-outcome",
     ),
   ],
 

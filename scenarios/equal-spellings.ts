@@ -17,6 +17,7 @@ const scenario: Scenario = {
       "`operations.*.equal`, or a `contract.fingerprint` that is canonical or undocumented",
       ({ spellings }) => spellings.length > 0,
       "the target file and the contract give no second spelling of a request",
+      "no-spelling",
     ),
   ],
 

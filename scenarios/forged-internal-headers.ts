@@ -24,6 +24,7 @@ const scenario: Scenario = {
       "`contract.internalHeaders`",
       ({ contract }) => contract.internalHeaders.length > 0,
       "the contract names no internal headers",
+      "not-promised",
     ),
   ],
 

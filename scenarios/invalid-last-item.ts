@@ -13,6 +13,7 @@ const scenario: Scenario = {
       "a list of objects in `request.body`",
       ({ hasList }) => hasList === true,
       "no request has a list of items in its body",
+      "no-list",
     ),
   ],
 

@@ -28,6 +28,7 @@ const scenario: Scenario = {
       "a `contract.key.format` other than `uuid`",
       ({ contract }) => contract.key.format !== "uuid",
       "keys are UUIDs, which have no suffix (contract.key.format)",
+      "no-suffix",
     ),
   ],
 

@@ -39,6 +39,7 @@ const scenario: Scenario = {
       "a failpoint `claimed`",
       canFailLate,
       "no operation that can fail has a failpoint claimed (operations.<name>.failpoints in the target file)",
+      "no-failpoints",
     ),
     TAKEOVER,
     SHORT_LEASE,

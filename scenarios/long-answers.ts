@@ -20,6 +20,7 @@ const scenario: Scenario = {
       (context) => withLongResponses(context).length > 0,
       "the target file names no request with a large response (operations.<name>.large), and no request body has a " +
         "text field that could be made long",
+      "no-large",
     ),
   ],
 

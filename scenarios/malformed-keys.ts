@@ -16,6 +16,7 @@ const scenario: Scenario = {
       "`contract.key.malformed`",
       ({ contract }) => contract.key.malformed !== "undocumented",
       "the contract does not document malformed keys (contract.key.malformed)",
+      "not-promised",
     ),
   ],
 

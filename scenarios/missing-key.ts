@@ -14,6 +14,7 @@ const scenario: Scenario = {
       "a refusal in `contract.key.missing`",
       ({ contract }) => Array.isArray(contract.key.missing),
       "the contract does not require a key (contract.key.missing)",
+      "not-promised",
     ),
   ],
 

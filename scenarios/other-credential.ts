@@ -18,6 +18,7 @@ const scenario: Scenario = {
       "`callers.*.also` or `callers.*.login`",
       ({ credentials }) => Object.keys(credentials).length > 0,
       "the target file names no further credentials of a caller (callers.<name>.also)",
+      "one-credential",
     ),
   ],
 

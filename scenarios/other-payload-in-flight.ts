@@ -22,6 +22,7 @@ const scenario: Scenario = {
       "`operations.*.outcome`",
       (context) => slowEndpoint(context)?.fields.length !== 0,
       "the target file names no outcome fields that could be changed",
+      "no-outcome",
     ),
   ],
 

@@ -16,6 +16,7 @@ const scenario: Scenario = {
       "`operations.*.query`",
       ({ query }) => query !== null,
       "the target file names no query string that changes the outcome (operations.<name>.query)",
+      "no-query",
     ),
   ],
 

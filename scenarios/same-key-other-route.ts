@@ -14,7 +14,12 @@ const scenario: Scenario = {
     "event sent to two endpoints is not lost",
   exercises: ["scopes-are-isolated", "acknowledged-message-has-its-effect"],
   needs: [
-    need("two `operations`", ({ endpoints }) => endpoints.length > 1, "the target file names only one operation"),
+    need(
+      "two `operations`",
+      ({ endpoints }) => endpoints.length > 1,
+      "the target file names only one operation",
+      "one-operation",
+    ),
   ],
 
   plan(context) {

@@ -18,6 +18,7 @@ const scenario: Scenario = {
       "`operations.*.setup`, and a second operation on its resource that makes a call with a key",
       ({ secondOperation }) => secondOperation !== undefined,
       "no resource takes a second operation that calls a dependency with a key (dependencies)",
+      "no-second-call",
     ),
   ],
 

@@ -15,7 +15,14 @@ const scenario: Scenario = {
   title: "A redelivered message with a new signature",
   requirement: "A message takes effect once, even if some of its deliveries have an expired signature",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists"],
-  needs: [endpointNeed("`sign`", ({ isSigned }) => isSigned, "the target file names no request that is signed (sign)")],
+  needs: [
+    endpointNeed(
+      "`sign`",
+      ({ isSigned }) => isSigned,
+      "the target file names no request that is signed (sign)",
+      "unsigned",
+    ),
+  ],
 
   plan({ samples, endpoints, callers }) {
     const signed = endpoints.filter(({ isSigned }) => isSigned);

@@ -35,6 +35,7 @@ const scenario: Scenario = {
       "libfaketime",
       ({ canSkewClock }) => canSkewClock,
       "this machine has no libfaketime, which gives a process a wrong clock (Debian and Ubuntu: apt-get install faketime)",
+      "no-faketime",
     ),
     TWO_REPLICAS,
     SHORT_LEASE,

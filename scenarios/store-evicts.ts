@@ -15,6 +15,7 @@ const scenario: Scenario = {
       "`${redis}`",
       ({ canEvict }) => canEvict,
       "the target uses no ${redis} that Idemproof started, so no keys can be evicted",
+      "no-redis",
     ),
   ],
 

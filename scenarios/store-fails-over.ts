@@ -15,11 +15,13 @@ const scenario: Scenario = {
       "`${redis}`",
       ({ canEvict }) => canEvict,
       "the target uses no ${redis} that Idemproof started, so no failover is possible",
+      "no-redis",
     ),
     need(
       "Redis 7 or Valkey on `PATH`",
       ({ canFailOver }) => canFailOver,
       "a failover needs a ${redis} that Idemproof starts with redis-server 7 or newer, or valkey-server, on PATH",
+      "no-failover",
     ),
   ],
 

@@ -15,6 +15,7 @@ const scenario: Scenario = {
       "`${redis}` or `${mysql}`",
       ({ canRestartStore }) => canRestartStore,
       "the target uses no ${redis} or ${mysql} that Idemproof started, so none can be restarted",
+      "no-store",
     ),
   ],
 

@@ -42,10 +42,10 @@ export class ExploreBudget {
         if (orders.only !== undefined) {
           return scenario.plan({ ...context, orders: { ...orders, ...(this.#isChosen && { endsAt: this.#endsAt }) } });
         }
-        if (watch.hasSeenViolation) return { skip: "left out, because a violation was found" };
+        if (watch.hasSeenViolation) return { skip: "left out, because a violation was found", kind: "left-out" };
         const endsAt = this.searchEndsAt();
         const ms = endsAt - this.#now();
-        if (ms < SCENARIO_MS_MIN) return { skip: "no time was left (--budget)" };
+        if (ms < SCENARIO_MS_MIN) return { skip: "no time was left (--budget)", kind: "no-time" };
         const floor = this.#isChosen ? { floorMs: ms, floorEndsAt: endsAt } : { floorMs: FLOOR_MS_MAX };
         return scenario.plan({ ...context, orders: { ...orders, ...floor, ms, endsAt, earlyStop: watch } });
       },

@@ -1,5 +1,7 @@
 /** Phases of operations at which a fault can be placed. */
+
 import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
+import type { Skip } from "../model/run/skip-kind.ts";
 
 export interface Place {
   readonly endpoint: Endpoint;
@@ -9,18 +11,21 @@ export interface Place {
 /** Only statements show this phase: the effect is committed, and the request has more statements to send. */
 export const EFFECT_COMMITTED = "effect-committed";
 
-export const NOT_IN_CORE = "left out, because --quick runs only the core of the long scenarios";
+export const NOT_IN_CORE: Skip = {
+  skip: "left out, because --quick runs only the core of the long scenarios",
+  kind: "quick",
+};
 const TAKING_OVER = "taking-over";
 
 /** What a target does not do if its statements do not show a phase. */
-const LACKS: Readonly<Record<string, string>> = {
-  "before-claim": "no request writes its key to a store that Idemproof watches",
-  claimed: "no request writes to a store that Idemproof watches",
-  "before-effect": "no request writes anything before its effect",
-  "before-completion": "no request writes anything between its effect and its response",
-  "before-commit": "no request commits a transaction in a database that Idemproof watches",
-  committed: "no request writes to a store that Idemproof watches",
-  replaying: "no replay reads a store that Idemproof watches",
+const LACKS: Readonly<Record<string, Skip>> = {
+  "before-claim": { skip: "no request writes its key to a store that Idemproof watches" },
+  claimed: { skip: "no request writes to a store that Idemproof watches" },
+  "before-effect": { skip: "no request writes anything before its effect", kind: "no-such-step" },
+  "before-completion": { skip: "no request writes anything between its effect and its response", kind: "no-such-step" },
+  "before-commit": { skip: "no request commits a transaction in a database that Idemproof watches" },
+  committed: { skip: "no request writes to a store that Idemproof watches" },
+  replaying: { skip: "no replay reads a store that Idemproof watches" },
 };
 const OF_CALLS = ["intent-recorded", "downstream-called", "outcome-recorded"];
 
@@ -28,34 +33,41 @@ const OF_CALLS = ["intent-recorded", "downstream-called", "outcome-recorded"];
 export function noPlaceAt(
   { endpoints, seesStatements, unrecognisedWrite, isCoreOnly }: PlanContext,
   phases: readonly string[],
-): { readonly skip: string } {
+): Skip {
   if (phases.every((phase) => OF_CALLS.includes(phase)) && !endpoints.some(({ isDownstream }) => isDownstream)) {
-    return { skip: "no operation calls a processor (operations.<name>.downstream in the target file)" };
+    return {
+      skip: "no operation calls a processor (operations.<name>.downstream in the target file)",
+      kind: "no-calls",
+    };
   }
   // A quick run does not look for a takeover, and an unrecognised write of a first use hides none.
   if (seesStatements && phases.every((phase) => phase === TAKING_OVER))
-    return { skip: isCoreOnly ? NOT_IN_CORE : "no request was seen to take a key over" };
+    return isCoreOnly ? NOT_IN_CORE : { skip: "no request was seen to take a key over", kind: "no-such-step" };
   const [lack] = phases.flatMap((phase) => LACKS[phase] ?? []);
   if (seesStatements && lack !== undefined)
-    return { skip: unrecognisedWrite === undefined ? lack : unmatched(unrecognisedWrite, "failpoints") };
+    return unrecognisedWrite === undefined ? lack : unmatched(unrecognisedWrite, "failpoints");
   return {
     skip: `no operation has a failpoint ${phases.join(" or ")} (operations.<name>.failpoints in the target file)`,
+    kind: "no-failpoints",
   };
 }
 
 /** Why no request can fail between its claim and its effect. */
-export function noFailure({ seesStatements, unrecognisedWrite, endpoints }: PlanContext): { readonly skip: string } {
-  if (seesStatements && unrecognisedWrite !== undefined) return { skip: unmatched(unrecognisedWrite, "fails") };
-  return {
-    skip:
-      seesStatements && endpoints.some(({ phases }) => phases.includes("claimed"))
-        ? "a request that fails leaves no claim behind, since its claim and its effect are one transaction"
-        : "the target file names no way to make a handler fail (operations.<name>.fails)",
-  };
+export function noFailure({ seesStatements, unrecognisedWrite, endpoints }: PlanContext): Skip {
+  if (seesStatements && unrecognisedWrite !== undefined) return unmatched(unrecognisedWrite, "fails");
+  return seesStatements && endpoints.some(({ phases }) => phases.includes("claimed"))
+    ? {
+        skip: "a request that fails leaves no claim behind, since its claim and its effect are one transaction",
+        kind: "no-such-step",
+      }
+    : { skip: "the target file names no way to make a handler fail (operations.<name>.fails)", kind: "no-fails" };
 }
 
-function unmatched(write: string, key: string): string {
-  return `no recognised statement marks the place for this fault: ${write} cannot be matched to its request (operations.<name>.${key})`;
+function unmatched(write: string, key: "fails" | "failpoints"): Skip {
+  return {
+    skip: `no recognised statement marks the place for this fault: ${write} cannot be matched to its request (operations.<name>.${key})`,
+    kind: `no-${key}`,
+  };
 }
 
 /** Every endpoint that passes one of the phases. */

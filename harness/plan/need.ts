@@ -1,5 +1,7 @@
 /** Builds the needs of scenarios, and checks them. One declaration decides the skip and fills the reference page. */
+
 import type { Endpoint, Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
+import { SKIP_KINDS, type SkipKind } from "../model/run/skip-kind.ts";
 
 /** The scenario's plan, or why its first unmet need prevents one. */
 export function planIfPossible(scenario: Scenario, context: PlanContext): Plan {
@@ -10,12 +12,12 @@ export function planIfPossible(scenario: Scenario, context: PlanContext): Plan {
   return scenario.plan(context);
 }
 
-export function need(text: string, isMet: (context: PlanContext) => boolean, skip: string): Need {
-  return { text, unmet: (context) => (isMet(context) ? null : { skip }) };
+export function need(text: string, isMet: (context: PlanContext) => boolean, skip: string, kind?: SkipKind): Need {
+  return { text, unmet: (context) => (isMet(context) ? null : { skip, ...(kind && { kind }) }) };
 }
 
-export function endpointNeed(text: string, fits: (endpoint: Endpoint) => boolean, skip: string): Need {
-  return need(text, ({ endpoints }) => endpoints.some(fits), skip);
+export function endpointNeed(text: string, fits: (endpoint: Endpoint) => boolean, skip: string, kind?: SkipKind): Need {
+  return need(text, ({ endpoints }) => endpoints.some(fits), skip, kind);
 }
 
 export function both(one: Need, other: Need): Need {
@@ -29,7 +31,9 @@ export function either(one: Need, other: Need): Need {
       const [first, second] = [one.unmet(context), other.unmet(context)];
       if (first === null || second === null) return null;
       if ("lacking" in first) return first;
-      return "lacking" in second ? second : { skip: `${first.skip}, and ${second.skip}` };
+      if ("lacking" in second) return second;
+      const kind = SKIP_KINDS.find((known) => known === first.kind || known === second.kind);
+      return { skip: `${first.skip}, and ${second.skip}`, ...(kind && { kind }) };
     },
   };
 }

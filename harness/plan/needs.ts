@@ -9,18 +9,21 @@ export const PAUSE = need(
   "`start`",
   ({ canPause }) => canPause,
   "only a target that Idemproof starts can be paused (start)",
+  "not-started",
 );
 
 export const RESTART = need(
   "`start`",
   ({ canKill }) => canKill,
   "only a target that Idemproof starts can be killed and restarted (start)",
+  "not-started",
 );
 
 export const TWO_REPLICAS = need(
   "two replicas",
   ({ replicas }) => replicas > 1,
   "the scenario needs a second replica (start.replicas)",
+  "one-replica",
 );
 
 /** A duplicate must get past a stalled holder. In the holder's own process, it may wait for the holder instead. */
@@ -28,24 +31,28 @@ export const TAKEOVER = need(
   'two replicas, or one that responds "in progress" to duplicates',
   ({ replicas, holdsDuplicates }) => replicas > 1 || !holdsDuplicates,
   'the only replica never responds "in progress" to a duplicate, so a takeover needs a second replica (start.replicas)',
+  "one-replica",
 );
 
 export const TWO_CALLERS = need(
   "two `callers`",
   ({ callers }) => callers.length > 1,
   "the target file names only one caller (callers)",
+  "one-caller",
 );
 
 export const POSTGRES = need(
   "`${postgres}`",
   ({ hasDatabase }) => hasDatabase,
   "the target does not use Idemproof's database (${postgres})",
+  "no-postgres",
 );
 
 export const REFUSABLE_WRITES = need(
   "`${postgres}`, or SQLite in `${scratch}`",
   ({ hasDatabase, hasSqlite = false }) => hasDatabase || hasSqlite,
   "the target does not use Idemproof's database (${postgres}), or a SQLite file in ${scratch}",
+  "no-postgres",
 );
 
 export const PROCESSOR = both(
@@ -53,11 +60,13 @@ export const PROCESSOR = both(
     "`dependencies`, or `operations.*.downstream`",
     ({ isDownstream }) => isDownstream,
     "no operation calls a processor (operations.<name>.downstream in the target file)",
+    "no-calls",
   ),
   need(
     "`${processor}`",
     ({ hasProcessor }) => hasProcessor,
     "the target does not use Idemproof's test processor (${processor})",
+    "no-calls",
   ),
 );
 
@@ -66,8 +75,11 @@ export const CALLS: Need = {
   unmet({ endpoints }) {
     if (endpoints.some(({ calls }) => calls !== undefined)) return null;
     return endpoints.some(({ isDownstream }) => isDownstream)
-      ? { skip: "the target calls only Idemproof's test processor, which has its own scenarios" }
-      : { skip: "no operation calls a dependency (dependencies in the target file)" };
+      ? {
+          skip: "the target calls only Idemproof's test processor, which has its own scenarios",
+          kind: "only-processor",
+        }
+      : { skip: "no operation calls a dependency (dependencies in the target file)", kind: "no-calls" };
   },
 };
 
@@ -76,6 +88,7 @@ export const SLOW = endpointNeed(
   ({ slowMs }) => slowMs !== null,
   "no duplicate can arrive during a running request: the target file names no way to make a handler slow " +
     "(operations.<name>.slow), and holding a statement did not work either",
+  "no-slow",
 );
 
 export const FAILURE: Need = {
@@ -87,24 +100,28 @@ export const OUTCOME = endpointNeed(
   "`operations.*.outcome`",
   ({ fields }) => fields.length > 0,
   "the target file names no outcome fields that could be changed",
+  "no-outcome",
 );
 
 export const SETUP = endpointNeed(
   "`operations.*.setup`",
   ({ hasSetup }) => hasSetup === true,
   "no operation acts on a resource of its own, such as a payment (operations.<name>.setup)",
+  "no-setup",
 );
 
 export const INVALID = endpointNeed(
   "`operations.*.invalid`",
   ({ hasInvalid }) => hasInvalid,
   "the target file names no invalid payload (operations.<name>.invalid)",
+  "no-invalid",
 );
 
 export const DELIVERIES = endpointNeed(
   "`deliveries`",
   ({ delivery }) => delivery !== null,
   "the target file names no messages that the target receives (deliveries)",
+  "no-deliveries",
 );
 
 export const SHORT_LEASE: Need = {
@@ -122,6 +139,7 @@ export function retentionUpTo(limitMs: number): Need {
     `\`contract.retentionMs\` of at most ${limitMs}`,
     ({ contract: { retentionMs } }) => retentionMs !== "undocumented" && retentionMs <= limitMs,
     `a run waits only for a short retention; start the target with ${limitMs} ms or less and set contract.retentionMs`,
+    "long-retention",
   );
 }
 

@@ -42,13 +42,22 @@ export function truthsIn(run: RunFacts, last: LastReading | null, outbound: Outb
   };
 }
 
+/** Why a check is skipped if the target file does not name this source. */
+const KINDS = {
+  effects: "no-effects",
+  totals: "no-totals",
+  "key records": "no-records",
+  "the processor's account": "other",
+} as const;
+
 function groundTruth<Value>(
   hasGroundTruth: boolean,
   final: GroundTruthReading | null,
-  what: string,
+  what: keyof typeof KINDS,
   value: Value | null | undefined,
 ): GroundTruth<Value> {
-  if (!hasGroundTruth) return { known: false, absent: true, reason: `the target file names no ground truth (${what})` };
+  if (!hasGroundTruth)
+    return { known: false, absent: true, kind: KINDS[what], reason: `the target file names no ground truth (${what})` };
   if (final === null) return { known: false, absent: false, reason: "the ground truth was never read to the end" };
   if (final.failure !== null) {
     return { known: false, absent: false, reason: `the ground truth could not be read: ${final.failure}` };

@@ -2,6 +2,7 @@
 
 import type { Event, GroundTruthReading, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
 import type { Explored, History, InterleavingStep, RunInterleaving, ScenarioFacts } from "../model/run/history.ts";
+import { olderSkipKind } from "../model/run/older-files.ts";
 import type { RecoveryCheck } from "../model/run/recovery.ts";
 import type { Job } from "../model/target/job.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -57,8 +58,22 @@ export class ScenarioDraft {
         return;
       }
       case "skipped": {
-        const { title, reason: skipped, isLacking = false, isCutShort } = event;
-        this.#facts = { ...this.#facts, title, skipped, isLacking, finished: true, ...(isCutShort && { isCutShort }) };
+        const {
+          title,
+          reason: skipped,
+          kind: skipKind = olderSkipKind(skipped),
+          isLacking = false,
+          isCutShort,
+        } = event;
+        this.#facts = {
+          ...this.#facts,
+          title,
+          skipped,
+          skipKind,
+          isLacking,
+          finished: true,
+          ...(isCutShort && { isCutShort }),
+        };
         return;
       }
       case "repeated":

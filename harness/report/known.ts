@@ -4,8 +4,8 @@
  */
 
 import { grouped } from "../core/grouped.ts";
+import { reasonIdentity } from "../model/run/older-files.ts";
 import type { KnownFile } from "./known-file.ts";
-import { reasonIdentity } from "./older-report.ts";
 import { type Report, VIOLATIONS_LISTED_MAX } from "./report.ts";
 
 type Known = NonNullable<Report["known"]>;

@@ -1,7 +1,8 @@
 /** Makes the finished report from a judgement. */
 
-import type { Judgement } from "../judge/judge.ts";
+import type { Finding, Judgement } from "../judge/judge.ts";
 import { together } from "../judge/reconciliation.ts";
+import type { SkipKind } from "../model/run/skip-kind.ts";
 import { failuresOf, reportedLimits } from "./causes.ts";
 import { excusedIn } from "./excused.ts";
 import { foundIn } from "./found.ts";
@@ -22,6 +23,7 @@ export function reportOf(judgement: Judgement): Report {
 function withoutSummary(judgement: Judgement): Report {
   const { history } = judgement;
   const { run } = history;
+  const findings = judgement.scenarios.flatMap((scenario) => scenario.findings);
   const { violations: listed, causes } = failuresOf(judgement);
   const invariants = judgement.invariants.map(
     ({ invariant, level, result: verdict, checked, reasons, violations }) => ({
@@ -31,6 +33,12 @@ function withoutSummary(judgement: Judgement): Report {
       verdict,
       checked,
       reasons: [...reasons],
+      ...(verdict === "skip" && {
+        skipKind: skipKindOf(
+          reasons[0],
+          findings.filter((one) => one.invariant === invariant),
+        ),
+      }),
       violationCount: violations.length,
       violations: listed.filter((one) => one.invariant === invariant.id).map((one) => withSequence(one, judgement)),
     }),
@@ -64,15 +72,17 @@ function withoutSummary(judgement: Judgement): Report {
     ...excusedIn(judgement),
     race: raceOf(history.scenarios.flatMap(({ receipts }) => receipts)),
     scenarios: judgement.scenarios.map(
-      ({ history: { scenario, attemptCount }, result: verdict, reasons, excuse, findings }) => ({
+      ({ history: { scenario, attemptCount }, result: verdict, reasons, excuse, findings: own }) => ({
         id: scenario.id,
         title: scenario.title,
         requirement: scenario.requirement,
         verdict,
         // The scenario passed, and the reader should know that it could not check everything that its title says.
         reasons: verdict === "pass" && excuse !== null ? [excuse] : [...reasons],
+        ...(verdict === "skip" && { skipKind: scenario.skipKind ?? skipKindOf(reasons[0], own) }),
+        ...(verdict === "pass" && excuse !== null && { skipKind: skipKindOf(excuse, own) }),
         attempts: attemptCount,
-        failed: findings.flatMap((finding) => (finding.verdict.result === "fail" ? [finding.invariant.id] : [])),
+        failed: own.flatMap((finding) => (finding.verdict.result === "fail" ? [finding.invariant.id] : [])),
         ...(scenario.startedAt !== null &&
           scenario.finishedAt !== null && { durationMs: (scenario.finishedAt - scenario.startedAt) / 1000 }),
       }),
@@ -84,6 +94,12 @@ function withoutSummary(judgement: Judgement): Report {
     ...(limits.length > 0 && { limits: [...limits] }),
     invariants,
   };
+}
+
+/** The kind of the skip that this reason is taken from. */
+function skipKindOf(reason: string | undefined, findings: readonly Finding[]): SkipKind {
+  const skips = findings.flatMap(({ verdict }) => (verdict.result === "skip" ? verdict : []));
+  return skips.find((one) => one.reason === reason)?.kind ?? "other";
 }
 
 /** Further unresolved keys are only counted. */

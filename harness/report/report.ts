@@ -5,6 +5,7 @@ import type { KeyClass } from "../judge/reconciliation.ts";
 import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
 import { replaySettingsSchema } from "../model/run/replay-settings.ts";
 import { shardStartSchema } from "../model/run/shard.ts";
+import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
@@ -212,6 +213,8 @@ export const reportSchema = z.strictObject({
       requirement: z.string(),
       verdict: result,
       reasons: z.array(z.string()),
+      /** The kind of the first reason, if the scenario or its main check was skipped. Left out by older releases. */
+      skipKind: z.enum(SKIP_KINDS).optional(),
       attempts: z.int(),
       failed: z.array(z.string()),
       /** Left out for a scenario that did not run to its end. */
@@ -312,6 +315,8 @@ export const reportSchema = z.strictObject({
       verdict: result,
       checked: z.int(),
       reasons: z.array(z.string()),
+      /** The kind of the first reason of a skip. Left out by older releases. */
+      skipKind: z.enum(SKIP_KINDS).optional(),
       violationCount: z.int(),
       violations: z.array(violation),
     }),

@@ -11,7 +11,7 @@ import type { RunSize } from "./plan-context.ts";
 export function planOf(scenario: Scenario, context: PlanContext): Plan {
   const plan = planIfPossible(scenario, context);
   const isLeftOut = context.isCoreOnly && scenario.isLong && !scenario.isCore?.(context);
-  if (isLeftOut && !("skip" in plan)) return { skip: NOT_IN_CORE };
+  if (isLeftOut && !("skip" in plan)) return NOT_IN_CORE;
   return Array.isArray(plan) && context.inFlightMax !== undefined ? withinLimit(plan, context.inFlightMax) : plan;
 }
 

@@ -7,6 +7,7 @@
 import { setMaxListeners } from "node:events";
 import { Failure } from "../core/fail.ts";
 import type { Plan, Scenario } from "../model/run/scenario.ts";
+import type { SkipKind } from "../model/run/skip-kind.ts";
 import { Budget, harmRankOf } from "./budget.ts";
 import { FaultyQueue, rankOf, type Turn, urgencyOf } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
@@ -43,7 +44,7 @@ export async function runAll(
   try {
     await runWaiting(stages, waiting, { size, budget, progress });
   } finally {
-    for (const scenario of waiting) skip(stages[0], scenario, { reason: ENDED_EARLY });
+    for (const scenario of waiting) skip(stages[0], scenario, { reason: ENDED_EARLY, kind: "left-out" });
   }
 }
 
@@ -62,7 +63,8 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
     for await (const { stage: on, scenario } of turns) {
       waiting.delete(scenario);
       const planned = planFor({ stage: on, scenario });
-      const plan = budget.signal.aborted && !("skip" in planned) ? { skip: BUDGET_SPENT } : planned;
+      const plan =
+        budget.signal.aborted && !("skip" in planned) ? { skip: BUDGET_SPENT, kind: "no-time" as const } : planned;
       if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
       const missed = await runOne(
         budget.timingRestarts(on),
@@ -110,8 +112,8 @@ const AGAIN_MAX = 2;
 
 /** Resolves to a function that runs the scenario again, or to null when that is not needed. */
 async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budget): Promise<Again | null> {
-  if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip });
-  if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, isLacking: true });
+  if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip, kind: plan.kind ?? "other" });
+  if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, kind: "other", isLacking: true });
   const again = await orSkip(stage, scenario, budget, () => play(stage, scenario, plan));
   return again && (() => orSkip(stage, scenario, budget, again));
 }
@@ -128,16 +130,17 @@ async function orSkip<Value>(
     budget.signal.throwIfAborted();
     return played;
   } catch (error) {
-    if (budget.signal.aborted) return skip(stage, scenario, { reason: BUDGET_SPENT, isCutShort: true });
+    if (budget.signal.aborted)
+      return skip(stage, scenario, { reason: BUDGET_SPENT, kind: "no-time", isCutShort: true });
     if (!(error instanceof Failure && error.code === "unavailable")) throw error;
-    return skip(stage, scenario, { reason: error.message });
+    return skip(stage, scenario, { reason: error.message, kind: "other" });
   }
 }
 
 function skip(
   { journal, now }: Stage,
   { id, title }: Scenario,
-  why: { readonly reason: string; readonly isLacking?: boolean; readonly isCutShort?: true },
+  why: { readonly reason: string; readonly kind: SkipKind; readonly isLacking?: boolean; readonly isCutShort?: true },
 ): null {
   journal.record({ type: "scenario", at: now(), id, state: "skipped", title, ...why });
   return null;

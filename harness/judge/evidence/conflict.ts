@@ -35,6 +35,7 @@ export function withoutConflicts({ inFlight: { answers } }: Contract): Verdict |
   if (answers.length > 0) return null;
   return {
     result: "skip",
+    kind: "not-promised",
     reason: 'by the contract a duplicate waits for the running request and never gets an "in progress" response',
     excused: true,
   };

@@ -28,6 +28,7 @@ export function withoutPromisedRejection({ contract, attempts }: History): Verdi
   if (!attempts.some(({ attempt: { payload } }) => OTHER_PAYLOADS.includes(payload.kind))) return null;
   return {
     result: "skip",
+    kind: "not-promised",
     reason: "the contract does not promise to refuse a used key with a different payload",
     excused: true,
   };

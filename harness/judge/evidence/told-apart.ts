@@ -93,6 +93,7 @@ export function withoutLongResponses(history: History): Verdict | null {
   if (!isTried || attempts.some((one) => isSuccess(history, one))) return null;
   return {
     result: "skip",
+    kind: "no-large",
     reason:
       "the target refused the long texts that would have made its responses large; name a request with a large " +
       "response (operations.<name>.large)",

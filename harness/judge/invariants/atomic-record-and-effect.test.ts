@@ -127,6 +127,7 @@ test("the store may keep a key in lower case where the contract is silent on cas
 test("it is excused without `effects` or `records`, and skipped without a snapshot", () => {
   expect(check(new HistorySketch().withoutGroundTruth().attempt({}, 0, 10))).toEqual({
     result: "skip",
+    kind: "no-records",
     reason: "the target file names no key records",
     excused: true,
   });

@@ -55,8 +55,9 @@ export const atomicRecordAndEffect = {
   },
 } as const satisfies Invariant;
 
-function notNamed(source: string): Verdict {
-  return { result: "skip", reason: `the target file names no ${source}`, excused: true };
+function notNamed(source: "key records" | "effects"): Verdict {
+  const kind = source === "effects" ? "no-effects" : "no-records";
+  return { result: "skip", kind, reason: `the target file names no ${source}`, excused: true };
 }
 
 function isFinished({ run }: History, sight: Sight | null): boolean {

@@ -20,11 +20,17 @@ export const effectMatchesAnswer = {
   check(history: History) {
     if (!history.effects.known) return withoutGroundTruth(history.effects);
     if (history.footprints?.areEffects) {
-      return { result: "skip", reason: "comparing stored values needs a query (effects.sql)", excused: true };
+      return {
+        result: "skip",
+        kind: "no-effects-query",
+        reason: "comparing stored values needs a query (effects.sql)",
+        excused: true,
+      };
     }
     if (history.contract.replay.body === "current-state" && !namesAnyColumn(history)) {
       return {
         result: "skip",
+        kind: "not-promised",
         reason:
           "by the contract a replay may show newer values, and no operation lists its fixed response fields " +
           "(operations.<name>.answer)",

@@ -28,7 +28,7 @@ export const equalRequestsReplay = {
       const reason =
         `the contract promises a ${fingerprint} fingerprint, so a differently ` +
         "serialized body may count as another request";
-      return { result: "skip", reason, excused: true };
+      return { result: "skip", kind: "not-promised", reason, excused: true };
     }
     const violations: Violation[] = [];
     let checked = 0;

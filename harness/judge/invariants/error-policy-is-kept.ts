@@ -89,6 +89,7 @@ function theOnly(storage: Storage): Policy | null {
 
 const LEFT_OPEN: Verdict = {
   result: "skip",
+  kind: "not-promised",
   reason: "the contract leaves open what happens to a key after the errors that occurred",
   excused: true,
 };

@@ -34,7 +34,12 @@ export const everyOutcomeFieldIsFingerprinted = {
   check(history: History): Verdict {
     const { fingerprint, mismatch } = history.contract;
     if (fingerprint === "none") {
-      return { result: "skip", reason: "by the contract only the key counts, not the payload", excused: true };
+      return {
+        result: "skip",
+        kind: "not-promised",
+        reason: "by the contract only the key counts, not the payload",
+        excused: true,
+      };
     }
     const isUnknown = fingerprint === "undocumented";
     if (mismatch === "undocumented")

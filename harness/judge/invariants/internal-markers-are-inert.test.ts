@@ -66,6 +66,7 @@ test.each<[string, HistorySketch]>([
 test("where the contract names no internal headers it is skipped and excused", () => {
   expect(check(sent(answer(422)).contract({ internalHeaders: [] }))).toEqual({
     result: "skip",
+    kind: "not-promised",
     reason: "the contract names no internal headers",
     excused: true,
   });

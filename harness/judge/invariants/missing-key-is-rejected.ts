@@ -16,7 +16,12 @@ export const missingKeyIsRejected = {
     const { missing } = history.contract.key;
     if (missing === "undocumented") return undocumented("the response to a missing key");
     if (missing === "executes") {
-      return { result: "skip", reason: "by the contract a request without a key is executed", excused: true };
+      return {
+        result: "skip",
+        kind: "not-promised",
+        reason: "by the contract a request without a key is executed",
+        excused: true,
+      };
     }
     const byEndpoint = new Map<string, Violation>();
     let checked = 0;

@@ -37,7 +37,12 @@ export const noReplayAcrossMismatch = {
   check(history: History) {
     const { fingerprint, mismatch } = history.contract;
     if (fingerprint === "none") {
-      return { result: "skip", reason: "by the contract only the key counts, not the payload", excused: true };
+      return {
+        result: "skip",
+        kind: "not-promised",
+        reason: "by the contract only the key counts, not the payload",
+        excused: true,
+      };
     }
     const bodies = new DistinguishableBodies(history);
     const violations: Violation[] = [];

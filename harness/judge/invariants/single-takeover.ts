@@ -43,6 +43,7 @@ export const singleTakeover = {
     if (checked === 0 && takeovers.length > 0 && !canCompare) {
       return {
         result: "skip",
+        kind: "not-promised",
         reason: "by the contract a replay may differ from the first response, so only the effects of a takeover count",
         excused: true,
       };

@@ -73,6 +73,7 @@ test("a total that differs between operations that were sent once proves nothing
 test("a target file without totals leaves nothing to check", () => {
   expect(totalsCountOnce.check(twice().books([]).build())).toEqual({
     result: "skip",
+    kind: "no-totals",
     reason: "the target file names no ground truth (totals)",
     excused: true,
   });

@@ -16,6 +16,7 @@ import type { RecoveryCheck } from "./recovery.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
 import type { Batch } from "./sequence.ts";
 import type { ShardStart } from "./shard.ts";
+import type { SkipKind } from "./skip-kind.ts";
 import type { TableReading } from "./writes.ts";
 
 /** What a run knew about its target when it began, without secrets. */
@@ -176,6 +177,8 @@ export type Event =
       readonly state: "skipped";
       readonly title: string;
       readonly reason: string;
+      /** Left out by older releases. */
+      readonly kind?: SkipKind;
       /** The environment lacks something that the scenario needs. Left out if the scenario was skipped on purpose. */
       readonly isLacking?: boolean;
       /** It had begun, and the budget ended it. */

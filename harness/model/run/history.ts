@@ -13,6 +13,7 @@ import type { Block } from "./lock-wait.ts";
 import type { Outbound, OutboundCall } from "./outbound.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { Batch } from "./sequence.ts";
+import type { SkipKind } from "./skip-kind.ts";
 import type { TableReading } from "./writes.ts";
 
 /** An attempt with its outcome. To copy it, name each value: some are getters, which `{ ...recorded }` leaves out. */
@@ -101,7 +102,7 @@ export interface Observation {
  */
 export type GroundTruth<Value> =
   | { readonly known: true; readonly value: Value }
-  | { readonly known: false; readonly absent: boolean; readonly reason: string };
+  | { readonly known: false; readonly absent: boolean; readonly reason: string; readonly kind?: SkipKind };
 
 /** One interleaving of the statements of two requests, as it was run. */
 export type RunInterleaving = Omit<Extract<Event, { type: "order" }>, "type" | "at" | "scenario"> & {
@@ -125,6 +126,7 @@ export interface ScenarioFacts {
   readonly stage: StageName;
   /** Why it was skipped, or null. */
   readonly skipped: string | null;
+  readonly skipKind?: SkipKind;
   /** It was skipped because the environment lacks something. */
   readonly isLacking: boolean;
   /** It had begun, and the budget ended it. */

@@ -7,6 +7,7 @@ import type { LEVELS } from "../target/contract.ts";
 import type { Harm } from "../target/harm.ts";
 import type { GroundTruth, History, Recorded } from "./history.ts";
 import type { Route } from "./outbound.ts";
+import type { SkipKind } from "./skip-kind.ts";
 import type { ViolationKind } from "./violation-kind.ts";
 
 export type Level = (typeof LEVELS)[number];
@@ -98,7 +99,7 @@ export type Verdict =
   /**
    * `excused`: the user's own configuration leaves nothing to check (no ground truth, or no promise in the contract).
    */
-  | { readonly result: "skip"; readonly reason: string; readonly excused: boolean };
+  | { readonly result: "skip"; readonly reason: string; readonly excused: boolean; readonly kind?: SkipKind };
 
 export type Result = Verdict["result"];
 
@@ -117,18 +118,19 @@ export function verdictOf(checked: number, violations: readonly Violation[], not
 
 /** A skip, because the contract does not document this promise. */
 export function undocumented(promise: string): Verdict {
-  return { result: "skip", reason: `the contract leaves ${promise} undocumented`, excused: true };
+  return { result: "skip", kind: "not-promised", reason: `the contract leaves ${promise} undocumented`, excused: true };
 }
 
 /** A skip, because the contract defines no such thing. */
 export function unnamed(thing: string): Verdict {
-  return { result: "skip", reason: `the contract names no ${thing}`, excused: true };
+  const kind = thing === "deliveries" ? "no-deliveries" : "not-promised";
+  return { result: "skip", kind, reason: `the contract names no ${thing}`, excused: true };
 }
 
 /** The result without ground truth: excused if the target file names none, inconclusive if it was not read. */
 export function withoutGroundTruth(truth: Extract<GroundTruth<unknown>, { known: false }>): Verdict {
   return truth.absent
-    ? { result: "skip", reason: truth.reason, excused: true }
+    ? { result: "skip", reason: truth.reason, excused: true, ...(truth.kind && { kind: truth.kind }) }
     : { result: "inconclusive", reason: truth.reason };
 }
 

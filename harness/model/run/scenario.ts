@@ -15,6 +15,7 @@ import type { InvariantId } from "./invariant.ts";
 import type { LoadLimits } from "./load.ts";
 import type { CallSite } from "./outbound.ts";
 import type { Batch } from "./sequence.ts";
+import type { Skip } from "./skip-kind.ts";
 
 /** The only scenario of a bench. The bench runs it itself; `--only` does not know it. */
 export const BENCH_SCENARIO = "bench";
@@ -60,7 +61,7 @@ export interface Need {
  * `skip`: why this target cannot be put into the situation. Or `lacking`: what the environment would need for it, which
  * makes the scenario inconclusive.
  */
-export type NoPlan = { readonly skip: string } | { readonly lacking: string };
+export type NoPlan = Skip | { readonly lacking: string };
 
 export type Plan = readonly Step[] | NoPlan;
 
@@ -111,7 +112,7 @@ export interface PlanContext extends LoadLimits {
   /** A write that cannot be matched to its request, in words. It may hide a phase. */
   readonly unrecognisedWrite?: string | undefined;
   /** How many interleavings to run, or why none can be run. */
-  readonly orders: InterleavingLimits | { readonly skip: string };
+  readonly orders: InterleavingLimits | Skip;
   readonly callers: readonly [string, ...string[]];
   /** How many further credentials each caller has. Callers without any are left out. */
   readonly credentials: Readonly<Record<string, number>>;
@@ -123,7 +124,7 @@ export interface PlanContext extends LoadLimits {
  * `absent`: the target has no such link. `lacking`: what the environment would need to inject faults on it, in words.
  * `skip`: why no fault can be injected on it.
  */
-export type LinkState = "there" | "absent" | { readonly lacking: string } | { readonly skip: string };
+export type LinkState = "there" | "absent" | { readonly lacking: string } | Skip;
 
 /** What a plan may know of one of the target's operations. */
 export interface Endpoint {

@@ -78,6 +78,8 @@ export interface Attempt {
   readonly forged: boolean;
   /** The client repeats the request until it gets a final response. */
   readonly persistent: boolean;
+  /** Which further credential of its caller it used, from 0. Left out for the usual one, and by older releases. */
+  readonly credential?: number | undefined;
   readonly request: HttpRequest;
 }
 

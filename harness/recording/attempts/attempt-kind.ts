@@ -21,6 +21,7 @@ export class StoredKind implements AttemptKind {
   readonly malformed: Attempt["malformed"];
   readonly forged: Attempt["forged"];
   readonly persistent: Attempt["persistent"];
+  readonly credential: Attempt["credential"];
   readonly #parseRequest: () => Attempt["request"];
   #request: Attempt["request"] | null = null;
 
@@ -39,6 +40,7 @@ export class StoredKind implements AttemptKind {
     this.malformed = own.malformed;
     this.forged = own.forged;
     this.persistent = own.persistent;
+    this.credential = own.credential;
     this.#parseRequest = parseRequest;
   }
 

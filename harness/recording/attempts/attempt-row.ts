@@ -109,6 +109,10 @@ export class AttemptRow implements Attempt, Recorded {
     return this.#kind.persistent;
   }
 
+  get credential(): Attempt["credential"] {
+    return this.#kind.credential;
+  }
+
   get request(): Attempt["request"] {
     return this.#kind.request;
   }

@@ -1,5 +1,7 @@
 /** What the history says about one attempt, or about two. */
+
 import type { Recorded } from "../../model/run/history.ts";
+import { olderCredentialsDiffer } from "../../model/run/older-files.ts";
 import { isForOtherEndpoint } from "../../model/target/delivery.ts";
 
 export function statusOf({ outcome }: Recorded): number | null {
@@ -36,18 +38,13 @@ export function isSameRequest({ attempt: one }: Recorded, { attempt: other }: Re
   return fields.every((field) => one[field] === other[field]) && one.payload.kind === other.payload.kind;
 }
 
-/** This scenario changes the credential with every attempt. The history keeps no secrets to compare. */
+/** In this scenario, any retry may have another credential than the first request. */
 export const CREDENTIAL_SCENARIO = "other-credential";
 
-export function hasOtherCredential(one: Recorded, other: Recorded): boolean {
-  const { scenario, operation } = one.attempt;
-  if (scenario !== CREDENTIAL_SCENARIO || operation !== other.attempt.operation) return false;
-  return Math.abs(numberOf(other) - numberOf(one)) === 1;
-}
-
-/** Attempts are numbered in the sequence of the plan: `other-credential#2` is the second one. */
-function numberOf({ attempt: { id } }: Recorded): number {
-  return Number(/\d+$/.exec(id)?.[0]);
+export function hasOtherCredential({ attempt: one }: Recorded, { attempt: other }: Recorded): boolean {
+  if (one.operation !== other.operation) return false;
+  const isRecorded = one.credential !== undefined || other.credential !== undefined;
+  return isRecorded ? one.credential !== other.credential : olderCredentialsDiffer(one, other);
 }
 
 /** The time from the start of one attempt to the start of the other, in words. */

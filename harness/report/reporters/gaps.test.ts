@@ -1,9 +1,15 @@
 import { expect, test } from "vitest";
+import { olderSkipKind } from "../../model/run/older-files.ts";
 import { type Gaps, gapsOf } from "./gaps.ts";
 
 function gapsFor(verdict: "skip" | "inconclusive", ...reasons: readonly string[]): Gaps {
   return gapsOf({
-    scenarios: reasons.map((reason, index) => ({ id: `s${index}`, verdict, reasons: [reason] })),
+    scenarios: reasons.map((reason, index) => ({
+      id: `s${index}`,
+      verdict,
+      reasons: [reason],
+      skipKind: olderSkipKind(reason),
+    })),
     invariants: [],
   });
 }

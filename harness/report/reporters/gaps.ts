@@ -1,9 +1,10 @@
 /** What a run did not check. It separates what does not apply to the service from what could not be checked. */
+
 import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { fewNames } from "./few-names.ts";
-import { GAP_TOPICS } from "./gap-topics.ts";
+import { GAP_TOPICS, type SkipKind } from "./gap-topics.ts";
 import { receiverEntry } from "./receiver-entries.ts";
 
 export interface Gaps {
@@ -15,10 +16,9 @@ export interface Gaps {
   readonly inapplicable: readonly string[];
 }
 
-type Judged = Pick<Report["scenarios"][number], "id" | "verdict" | "reasons">;
+type Judged = Pick<Report["scenarios"][number], "id" | "verdict" | "reasons" | "skipKind">;
 type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Pick<Report, "watched">;
 
-const INAPPLICABLE = "does not apply: ";
 /** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
 
@@ -28,13 +28,14 @@ export function gapsOf({ scenarios, invariants, watched }: Checks): Gaps {
     scenarios.filter(({ verdict, reasons }) => verdict === "skip" || (verdict === "pass" && reasons.length > 0)),
   );
   const idle = invariants.filter(({ verdict }) => verdict === "skip");
-  const found = new Set([...skipped, ...idle].map(topicOf));
-  const topics = GAP_TOPICS.filter((topic) => found.has(topic)).map(({ topic, fix }) => ({
-    topic,
-    fix: fix !== undefined && watched?.isReceiver ? receiverEntry(fix) : fix,
-  }));
-  const declared = [...skipped, ...idle].filter(isDeclared);
-  const isOther = (one: Judged): boolean => topicOf(one) === undefined && !isDeclared(one);
+  const found = new Set<string | undefined>([...skipped, ...idle].map(({ skipKind }) => skipKind));
+  const topics = Object.entries(GAP_TOPICS)
+    .flatMap(([kind, topic]) => (found.has(kind) ? topic : []))
+    .map(({ topic, fix }) => ({
+      topic,
+      fix: fix !== undefined && watched?.isReceiver ? receiverEntry(fix) : fix,
+    }));
+  const isOther = ({ skipKind = "other" }: Judged): boolean => GAP_TOPICS[skipKind] === undefined;
   const unexercised = idle.filter(isOther);
   const open = [scenarios, invariants].map((all) => all.filter(({ verdict }) => verdict === "inconclusive"));
   return {
@@ -52,25 +53,17 @@ export function gapsOf({ scenarios, invariants, watched }: Checks): Gaps {
     inapplicable: [
       ...topics.flatMap(({ topic, fix }) => (fix === undefined ? topic : [])),
       ...(topics.some(({ fix }) => fix === null) ? ["checks of client requests"] : []),
-      ...declared.map(({ id }) => id),
     ],
   };
 }
 
 /** Without `start`, the stores of a service are unknown. Without Redis, a skipped Redis failover is not a gap. */
 function withoutImplied(skipped: readonly Judged[]): readonly Judged[] {
-  const has = (pattern: RegExp): boolean => skipped.some((one) => pattern.test(reasonOf(one)));
-  const without = (pattern: RegExp): readonly Judged[] => skipped.filter((one) => !pattern.test(reasonOf(one)));
-  if (has(/only a target that .* starts/)) return without(/\$\{(redis|postgres)\}/);
-  return has(/uses no \$\{redis\}/) ? without(/^a failover needs/) : skipped;
-}
-
-function topicOf(one: Judged): (typeof GAP_TOPICS)[number] | undefined {
-  return isDeclared(one) ? undefined : GAP_TOPICS.find(({ pattern }) => pattern.test(reasonOf(one)));
-}
-
-function isDeclared(one: Judged): boolean {
-  return reasonOf(one).startsWith(INAPPLICABLE);
+  const has = (kind: SkipKind): boolean => skipped.some(({ skipKind }) => skipKind === kind);
+  const without = (...kinds: readonly SkipKind[]): readonly Judged[] =>
+    skipped.filter(({ skipKind = "other" }) => !kinds.includes(skipKind));
+  if (has("not-started")) return without("no-postgres", "no-redis", "no-store", "no-failover", "no-proxied-store");
+  return has("no-redis") || has("no-store") ? without("no-failover") : skipped;
 }
 
 /** Reasons that differ only in what was measured are one reason. */

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
+import { olderSkipKind } from "../../model/run/older-files.ts";
 import type { Report } from "../report.ts";
 import { htmlReport } from "./html/report-page.tsx";
 import { markdownReport } from "./markdown.ts";
@@ -72,9 +73,14 @@ test("an inconclusive run gives its reason right above the summary, even if no i
 
 test("a receiver of webhooks gets only hints that its target file can use", () => {
   const reasons = ["(operations.<name>.invalid)", "(operations.<name>.slow)", "only one caller (callers)"];
-  const scenarios = passed.scenarios
-    .slice(0, 1)
-    .flatMap((one) => reasons.map((reason) => ({ ...one, verdict: "skip" as const, reasons: [reason] })));
+  const scenarios = passed.scenarios.slice(0, 1).flatMap((one) =>
+    reasons.map((reason) => ({
+      ...one,
+      verdict: "skip" as const,
+      reasons: [reason],
+      skipKind: olderSkipKind(reason),
+    })),
+  );
   const watched = { tables: [], dependencies: [], queries: [], omitted: [] };
   expect(linesOf({ ...passed, scenarios, watched }).join()).toContain("operations.<name>.invalid");
   const receiver: Report = { ...passed, scenarios, watched: { ...watched, isReceiver: true } };

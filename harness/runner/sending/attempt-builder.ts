@@ -139,6 +139,7 @@ export class AttemptBuilder {
       malformed: plan.malformed ?? null,
       forged: plan.forged !== undefined,
       persistent: isPersistent,
+      ...(plan.credential !== undefined && { credential: plan.credential }),
       request: {
         ...request,
         // First, because it finds the personal data that the path may repeat.

@@ -1,0 +1,107 @@
+/**
+ * Histories and reports of earlier releases have sentences and ids where today's have fields. This file matches what
+ * those releases wrote, so its patterns never change. No other code reads our own sentences.
+ */
+import type { Attempt } from "../target/operation.ts";
+import type { SkipKind } from "./skip-kind.ts";
+import type { ViolationKind } from "./violation-kind.ts";
+
+/** The first match counts. */
+const SKIPS: readonly (readonly [pattern: RegExp, kind: SkipKind])[] = [
+  [/names no (?:books|ground truth)( \(effects\))?$/, "no-effects"],
+  [/only a target that .* starts/, "not-started"],
+  [/no operation calls a|\(\$\{processor\}\)/, "no-calls"],
+  [/--budget/, "no-time"],
+  [/--quick|^a quick run/, "quick"],
+  [/\(start\.replicas\)/, "one-replica"],
+  [/\(\$\{postgres\}\)/, "no-postgres"],
+  [/only one caller/, "one-caller"],
+  [/no outcome fields/, "no-outcome"],
+  [/<name>\.invalid/, "no-invalid"],
+  [/<name>\.slow/, "no-slow"],
+  [/<name>\.fails/, "no-fails"],
+  [/names no key records/, "no-records"],
+  [/contract\.retentionMs/, "long-retention"],
+  [/<name>\.also/, "one-credential"],
+  [/only one operation/, "one-operation"],
+  [/<name>\.failpoints/, "no-failpoints"],
+  [/<name>\.setup/, "no-setup"],
+  [/<name>\.query/, "no-query"],
+  [/<name>\.large/, "no-large"],
+  [/no second spelling/, "no-spelling"],
+  [/start\.redeploy/, "no-redeploy"],
+  [/names no (?:books|ground truth) \(totals\)/, "no-totals"],
+  [/\(effects\.sql\)/, "no-effects-query"],
+  [/no libfaketime/, "no-faketime"],
+  [/\(deliveries\)|names no deliveries/, "no-deliveries"],
+  [/^the target calls only/, "only-processor"],
+  [/^no resource takes a second operation/, "no-second-call"],
+  [/\(sign\)/, "unsigned"],
+  [/uses no \$\{redis\} or/, "no-store"],
+  [/uses no \$\{redis\} that/, "no-redis"],
+  [/no request has a list of items/, "no-list"],
+  [/have no suffix/, "no-suffix"],
+  [/leaves no claim behind|^no request was seen to take a key over|^no request writes anything/, "no-such-step"],
+  [/^(by the contract|the contract (leaves|names no|does not|promises))/, "not-promised"],
+  [/^a failover needs/, "no-failover"],
+  [/\$\{(redis|postgres)\}/, "no-proxied-store"],
+  [/^left out, because/, "left-out"],
+];
+
+export function olderSkipKind(reason: string): SkipKind {
+  return SKIPS.find(([pattern]) => pattern.test(reason))?.[1] ?? "other";
+}
+
+/** The kinds that a headline or a repair depends on. The first match with the message and `actual` counts. */
+const KINDS: readonly (readonly [invariant: RegExp, text: RegExp, kind: ViolationKind])[] = [
+  [/^acknowledged-/, /(processor|provider)[^\n]*$/, "missing-charge"],
+  [/^acknowledged-/, /./, "missing-effect"],
+  [/^(at-most-one-effect|consumed-once)$/, /./, "extra-effect"],
+  [/^no-effect-without-acceptance$/, /failed job/, "effect-of-failed-job"],
+  [/^no-effect-without-acceptance$/, /./, "effect-of-refused-request"],
+  [/^atomic-record-and-effect$/, /completed record and no effect/, "record-without-effect"],
+  [/^atomic-record-and-effect$/, /./, "effect-without-record"],
+  [/^duplicates-cause-no-server-error$/, /\n0 /, "timeout"],
+  [/^duplicates-cause-no-server-error$/, /./, "server-error"],
+  [/^every-key-resolves$/, /led to the job/, "endless-job"],
+  [/^every-key-resolves$/, /blocked other sessions.*outlasts the lease/, "lock-outlasts-lease"],
+  [/^every-key-resolves$/, /outlasts the lease/, "key-outlasts-lease"],
+  [/^replay-is-identical$/, /differ in the job/, "other-job"],
+  [/^replay-is-identical$/, /differ in the header .*\nno such/, "missing-header"],
+  [/^replay-is-identical$/, /differ in the header/, "other-header"],
+];
+
+export function olderViolationFields({
+  invariant,
+  message,
+  actual,
+}: Readonly<Record<"invariant" | "message" | "actual", string>>): {
+  readonly kind?: ViolationKind;
+  readonly header?: string;
+} {
+  const [, , kind] = KINDS.find(([id, text]) => id.test(invariant) && text.test(`${message}\n${actual}`)) ?? [];
+  const [, header] = /differ in the header ([\w-]+)/.exec(message) ?? [];
+  return { ...(kind && { kind }), ...(header && { header }) };
+}
+
+const ENDINGS = [
+  [/^the run was interrupted/, "interrupted"],
+  [/^the target was lost/, "target-lost"],
+  [/^the run failed/, "failed"],
+  [/^the history ends before/, "cut"],
+] as const;
+
+export function olderEnding(reasons: readonly string[]): (typeof ENDINGS)[number][1] | "done" {
+  return ENDINGS.find(([pattern]) => reasons.some((reason) => pattern.test(reason)))?.[1] ?? "done";
+}
+
+/** Releases word this reason differently, and `--known` compares reasons. */
+export function reasonIdentity(reason: string): string {
+  return /^every operation (was answered alike|got the same response)/.test(reason) ? "equal responses" : reason;
+}
+
+/** Their scenario `other-credential` changed the credential with every attempt, and `#2` in an id is the second one. */
+export function olderCredentialsDiffer(one: Attempt, other: Attempt): boolean {
+  const numberOf = ({ id }: Attempt): number => Number(/\d+$/.exec(id)?.[0]);
+  return one.scenario === "other-credential" && Math.abs(numberOf(other) - numberOf(one)) === 1;
+}

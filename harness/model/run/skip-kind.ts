@@ -1,0 +1,53 @@
+/** Why a scenario or an invariant was skipped. Reports decide by this, and print the sentence only for `other`. */
+
+/** The gaps that can hide the worst harm come first. */
+export const SKIP_KINDS = [
+  "no-effects",
+  "not-started",
+  "no-calls",
+  "no-time",
+  "quick",
+  "one-replica",
+  "no-postgres",
+  "one-caller",
+  "no-outcome",
+  "no-invalid",
+  "no-slow",
+  "no-fails",
+  "no-records",
+  "long-retention",
+  "one-credential",
+  "one-operation",
+  "no-failpoints",
+  "no-setup",
+  "no-query",
+  "no-large",
+  "no-spelling",
+  "no-redeploy",
+  "no-totals",
+  "no-effects-query",
+  "no-faketime",
+  "no-deliveries",
+  "only-processor",
+  "no-second-call",
+  "unsigned",
+  "no-store",
+  "no-redis",
+  "no-list",
+  "no-suffix",
+  "no-such-step",
+  "not-promised",
+  "no-failover",
+  "no-proxied-store",
+  "left-out",
+  "other",
+] as const;
+
+export type SkipKind = (typeof SKIP_KINDS)[number];
+
+export interface Skip {
+  /** One sentence for the user. */
+  readonly skip: string;
+  /** Default: `other`. */
+  readonly kind?: SkipKind;
+}
