@@ -26,7 +26,7 @@ const scenario: Scenario = {
           const raced = { ...retried, operation: `${endpoint}-raced-${sample}` };
           return [
             { do: "send", attempts: copies(1 + replicas, retried) },
-            { do: "burst", gate: barrierOf(context, sample), attempts: copies(bursts[1] ?? bursts[0], raced) },
+            { do: "burst", barrier: barrierOf(context, sample), attempts: copies(bursts[1] ?? bursts[0], raced) },
             { do: "persist", attempts: [raced] },
           ];
         }).flat(),

@@ -108,7 +108,7 @@ function unfinished(
   return [
     { do: "start", attempts: onReplica(LATER, slowly(inFlight)) },
     { do: "wait", ms: Math.ceil(slowMs / 3) },
-    { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: onReplica(FIRST, inFlight) },
+    { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: onReplica(FIRST, inFlight) },
     { do: "persist", attempts: onReplica(FIRST, inFlight) },
     { do: "join" },
     ...underFaults(processorWill({ do: "stall-after" }, held), [

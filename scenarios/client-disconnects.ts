@@ -31,7 +31,7 @@ const scenario: Scenario = {
       }),
     );
     return [
-      { do: "burst", gate: barrierOf(context, 0), attempts: aborted },
+      { do: "burst", barrier: barrierOf(context, 0), attempts: aborted },
       { do: "persist", attempts },
       { do: "wait", ms: endpoint.slowMs },
       { do: "send", attempts },

@@ -43,7 +43,7 @@ const scenario: Scenario = {
       { do: "persist", attempts: completed },
       ...underFaults(held, [
         ...started(slowly(running)),
-        ...(held.length > 0 ? [{ do: "until-struck" } as const] : []),
+        ...(held.length > 0 ? [{ do: "until-fired" } as const] : []),
         ...(held.length === 0 && slow !== null ? [{ do: "wait", ms: Math.ceil(slow.slowMs / 2) } as const] : []),
         { do: "send", attempts: lastResponded },
         { do: "during", fault: { fault: "database-crash" }, steps: [] },

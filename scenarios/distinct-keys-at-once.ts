@@ -18,7 +18,7 @@ const scenario: Scenario = {
     const size = bursts.at(-1) ?? 2;
     const many = (round: number, kind: string, shared: Partial<AttemptPlan>): Step => ({
       do: "burst",
-      gate: barrierOf(context, round),
+      barrier: barrierOf(context, round),
       attempts: times(size, (number) => ({
         operation: `${kind}-r${round}-k${number}`,
         endpoint: endpoints[0].name,

@@ -38,7 +38,7 @@ const scenario: Scenario = {
     const race = (operation: string, endpoint: string, size: number, round: number): readonly Step[] => {
       const attempt: AttemptPlan = { operation, endpoint, caller: callers[0] };
       return [
-        { do: "burst", gate: barrierOf(context, round), attempts: copies(size, attempt) },
+        { do: "burst", barrier: barrierOf(context, round), attempts: copies(size, attempt) },
         { do: "send", attempts: [attempt, attempt] },
       ];
     };

@@ -70,14 +70,14 @@ function onePause(context: PlanContext, plain: AttemptPlan, slowMs: number, leas
         // These get "in progress", which proves that the frozen holder still has the keys.
         {
           do: "burst",
-          gate: "last-body-byte",
+          barrier: "last-body-byte",
           mayMiss: true,
           ...(!context.holdsDuplicates && { meetsHolders: true }),
           attempts: elsewhere,
         },
         { do: "send", attempts: onReplica(OTHER_REPLICA, unrelated) },
         { do: "wait", ms: leaseMs + LAST_STATEMENTS_MS, sinceFault: true },
-        { do: "burst", gate: "last-body-byte", attempts: racers },
+        { do: "burst", barrier: "last-body-byte", attempts: racers },
         { do: "persist", attempts: elsewhere },
         { do: "observe" },
       ],

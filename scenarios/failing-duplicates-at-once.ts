@@ -25,9 +25,9 @@ const scenario: Scenario = {
     const invalid = endpoints.find(({ hasInvalid }) => hasInvalid);
     const failing = endpoints.find(({ canFail }) => canFail);
     const burst = (round: number, attempt: AttemptPlan): readonly Step[] => [
-      { do: "burst", gate: barrierOf(context, round), attempts: copies(DUPLICATES, attempt) },
+      { do: "burst", barrier: barrierOf(context, round), attempts: copies(DUPLICATES, attempt) },
       // Now all of them find the failure at the same moment.
-      { do: "burst", gate: barrierOf(context, round), attempts: copies(DUPLICATES, attempt), mayMiss: true },
+      { do: "burst", barrier: barrierOf(context, round), attempts: copies(DUPLICATES, attempt), mayMiss: true },
       // The corrected request, with a new key.
       {
         do: "send",

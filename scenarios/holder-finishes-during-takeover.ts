@@ -48,7 +48,7 @@ const scenario: Scenario = {
       ...underFaults(placedAt(HOLDING, { fault: "delay", ms: leaseMs + OLD_GOES_ON_MS }, attempts), [
         { do: "start", attempts: onReplica(OLD_REPLICA, attempts) },
         // The leases start here.
-        { do: "until-struck" },
+        { do: "until-fired" },
         ...underFaults(placedAt(TAKING_OVER, { fault: "delay", ms: NEW_IS_HELD_MS }, attempts), [
           { do: "wait", ms: leaseMs + TAKEOVER_MS },
           { do: "persist", attempts: onReplica(otherReplica(context), attempts) },

@@ -65,7 +65,7 @@ function fired(
   const holder = { ...attempt, replica: FAULTY_REPLICA, abortAfterMs: CLIENT_TIMEOUT_MS, waitsUntilFired: true };
   return underFaults(placedAt(PHASE, { fault }, [attempt]), [
     { do: "start", attempts: [holder] },
-    { do: "until-struck" },
+    { do: "until-fired" },
     ...meanwhile,
   ]);
 }

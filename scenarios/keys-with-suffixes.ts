@@ -57,7 +57,7 @@ const scenario: Scenario = {
       { do: "persist", attempts: first },
       { do: "persist", attempts: second },
       { do: "persist", attempts: [...first, ...second] },
-      { do: "burst", gate: barrierOf(context, 0), mayMiss: true, attempts: atOnce },
+      { do: "burst", barrier: barrierOf(context, 0), mayMiss: true, attempts: atOnce },
       { do: "persist", attempts: atOnce },
     ];
   },

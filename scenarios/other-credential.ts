@@ -34,7 +34,7 @@ const scenario: Scenario = {
       return [
         { do: "send", attempts: [...attemptsOf(`s${sample}`), ...attemptsOf(`s${sample}`)] },
         // If a new token revokes the old one, the two cannot race.
-        { do: "burst", gate: barrierOf(context, sample), mayMiss: true, attempts: racing },
+        { do: "burst", barrier: barrierOf(context, sample), mayMiss: true, attempts: racing },
         { do: "send", attempts: racing },
       ];
     }).flat();

@@ -95,7 +95,7 @@ function leftOpen(
 function outlivedAt(phase: string, attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
   return underFaults(
     placedAt(RECONCILING, { fault: "delay", ms: leaseMs + BEYOND_LEASE_MS }, attempts),
-    leftOpen(placedAt(phase, { fault: "throw" }, attempts), attempts, [{ do: "until-struck" }, ...resolved(attempts)]),
+    leftOpen(placedAt(phase, { fault: "throw" }, attempts), attempts, [{ do: "until-fired" }, ...resolved(attempts)]),
   );
 }
 
@@ -112,7 +112,7 @@ function race(attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[
   return [
     { do: "wait", ms: Math.max(0, leaseMs - CLIENT_TIMEOUT_MS - EARLY_MS) },
     ...times(BURSTS, (): readonly Step[] => [
-      { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: racers },
+      { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: racers },
       { do: "wait", ms: BETWEEN_BURSTS_MS },
     ]).flat(),
     ...resolved(attempts),

@@ -26,7 +26,7 @@ const scenario: Scenario = {
           const racing = { ...alone, operation: `${alone.operation}-race` };
           return [
             { do: "send", attempts: copies(1 + replicas, alone) },
-            { do: "burst", gate: barrierOf(context, sample), attempts: copies(size, racing) },
+            { do: "burst", barrier: barrierOf(context, sample), attempts: copies(size, racing) },
             { do: "persist", attempts: [racing] },
             ...(slowMs !== null && sample === 1 ? inFlight({ ...alone, operation: `${endpoint}-slow` }) : []),
           ];

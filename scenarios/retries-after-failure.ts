@@ -59,7 +59,7 @@ function retriedAtOnce(context: PlanContext, round: number, attempts: readonly A
   return [
     {
       do: "burst",
-      gate: barrierOf(context, round),
+      barrier: barrierOf(context, round),
       mayMiss: true,
       only: "begun",
       attempts: attempts.flatMap((attempt) => copies(retries, attempt)),

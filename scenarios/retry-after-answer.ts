@@ -34,7 +34,7 @@ const scenario: Scenario = {
       const attempt = { operation: `${endpoint}-${caller}-1`, endpoint, caller, afterJob: true };
       return {
         do: "burst",
-        gate: barrierOf(context, index),
+        barrier: barrierOf(context, index),
         mayMiss: true,
         attempts: copies(RETRIES_AT_ONCE, attempt),
       };

@@ -68,7 +68,7 @@ function oneOutage(context: PlanContext, { name, faults }: Outage): readonly Ste
     ...underFaults(faults, [{ do: "join" }, ...timingOut, ...timingOut]),
     {
       do: "burst",
-      gate: "last-body-byte",
+      barrier: "last-body-byte",
       mayMiss: true,
       attempts: all.flatMap((attempt) => copies(RETRIES_PER_KEY, attempt)),
     },

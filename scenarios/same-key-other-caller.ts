@@ -45,7 +45,7 @@ const scenario: Scenario = {
         // In every second race, each request is sent once, so that it can only conflict with the other caller's.
         {
           do: "burst",
-          gate: barrierOf(context, sample),
+          barrier: barrierOf(context, sample),
           attempts: sample % 2 === 0 ? [...rivals, ...rivals] : rivals,
         },
         { do: "send", attempts: rivals },

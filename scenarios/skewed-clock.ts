@@ -58,7 +58,7 @@ const scenario: Scenario = {
         attempts: [...onReplica(RIGHT_REPLICA, slowly(heldByRight)), ...onReplica(WRONG_REPLICA, slowly(heldByWrong))],
       },
       { do: "wait", ms: Math.ceil(endpoint.slowMs / 3) },
-      { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: askedElsewhere },
+      { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: askedElsewhere },
       { do: "persist", attempts: askedElsewhere },
       { do: "join" },
       { do: "wait", ms: CLEANUP_MS },
@@ -67,7 +67,7 @@ const scenario: Scenario = {
         isQuick(context) ? 1 : BURSTS,
         (round): Step => ({
           do: "burst",
-          gate: barrierOf(context, round),
+          barrier: barrierOf(context, round),
           attempts: many(`raced-${round}`).flatMap((attempt) => copies(RACERS_PER_KEY, attempt)),
         }),
       ),

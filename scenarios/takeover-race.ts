@@ -62,7 +62,7 @@ const scenario: Scenario = {
 function hungHolders(attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
   return underFaults(placedAt(HOLDING, { fault: "hang" }, attempts), [
     { do: "start", attempts: abortedAfter(leaseMs, attempts) },
-    { do: "until-struck" },
+    { do: "until-fired" },
     ...race(attempts, leaseMs),
     { do: "join" },
   ]);
@@ -79,7 +79,7 @@ function killedHolders(attempts: readonly AttemptPlan[], slowMs: number, leaseMs
       steps: [
         // The other replica tells these requests to wait. The restart may take longer than the lease, and then no later
         // request would show that the keys were held.
-        { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: onReplica(OTHER_REPLICA, attempts) },
+        { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: onReplica(OTHER_REPLICA, attempts) },
         { do: "join" },
       ],
     },
@@ -93,10 +93,10 @@ function race(attempts: readonly AttemptPlan[], leftMs: number): readonly Step[]
   const racers = attempts.flatMap((attempt) => copies(RACERS_PER_KEY, attempt));
   return [
     // These requests get "in progress", which proves that the keys are held.
-    { do: "burst", gate: "last-body-byte", mayMiss: true, attempts },
+    { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts },
     { do: "wait", ms: Math.max(0, leftMs - EARLY_MS) },
     ...times(BURSTS, (): readonly Step[] => [
-      { do: "burst", gate: "last-body-byte", attempts: racers },
+      { do: "burst", barrier: "last-body-byte", attempts: racers },
       { do: "wait", ms: BETWEEN_BURSTS_MS },
     ]).flat(),
     { do: "persist", attempts },

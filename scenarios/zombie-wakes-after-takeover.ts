@@ -59,18 +59,18 @@ function onePause(context: PlanContext, places: readonly Place[]): readonly Step
       fired.flatMap(({ phase, attempt }) => placedAt(phase, delay, [attempt])),
       [
         { do: "start", attempts: onReplica(FROZEN_REPLICA, attempts) },
-        { do: "until-struck" },
+        { do: "until-fired" },
         { do: "wait", ms: TOLD_MS },
         {
           do: "during",
           fault: { fault: "pause-replica", replica: FROZEN_REPLICA },
           steps: [
             // These requests get "in progress", which proves that the keys are held.
-            { do: "burst", gate: "last-body-byte", mayMiss: true, attempts: elsewhere },
+            { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: elsewhere },
             { do: "wait", ms: leaseMs },
             {
               do: "burst",
-              gate: "last-body-byte",
+              barrier: "last-body-byte",
               attempts: elsewhere.flatMap((attempt) => copies(RACERS_PER_KEY, attempt)),
             },
             { do: "persist", attempts: elsewhere },

@@ -58,7 +58,7 @@ const scenario: Scenario = {
       fired.flatMap((one) => placedAt(one.phase, delay(OLD_DELAY_LEASES), one.attempts)),
       [
         { do: "start", attempts: onReplica(OLD_REPLICA, attempts) },
-        { do: "until-struck" },
+        { do: "until-fired" },
         ...underFaults(placedAt(AFTER_CALL, delay(NEW_DELAY_LEASES), attempts), [
           { do: "wait", ms: leaseMs + TAKEOVER_MS },
           { do: "persist", attempts: onReplica(NEW_REPLICA, attempts) },

@@ -37,17 +37,23 @@ export class ExploreBudget {
     return {
       ...scenario,
       plan: (context) => {
-        const { orders } = context;
-        if ("skip" in orders) return orders;
-        if (orders.only !== undefined) {
-          return scenario.plan({ ...context, orders: { ...orders, ...(this.#isChosen && { endsAt: this.#endsAt }) } });
+        const { interleavings } = context;
+        if ("skip" in interleavings) return interleavings;
+        if (interleavings.only !== undefined) {
+          return scenario.plan({
+            ...context,
+            interleavings: { ...interleavings, ...(this.#isChosen && { endsAt: this.#endsAt }) },
+          });
         }
         if (watch.hasSeenViolation) return { skip: "left out, because a violation was found", kind: "left-out" };
         const endsAt = this.searchEndsAt();
         const ms = endsAt - this.#now();
         if (ms < SCENARIO_MS_MIN) return { skip: "no time was left (--budget)", kind: "no-time" };
         const floor = this.#isChosen ? { floorMs: ms, floorEndsAt: endsAt } : { floorMs: FLOOR_MS_MAX };
-        return scenario.plan({ ...context, orders: { ...orders, ...floor, ms, endsAt, earlyStop: watch } });
+        return scenario.plan({
+          ...context,
+          interleavings: { ...interleavings, ...floor, ms, endsAt, earlyStop: watch },
+        });
       },
     };
   }

@@ -55,7 +55,10 @@ export async function exploreTarget(
   const all = (await loadScenarios()).filter(({ usesStoreProxy }) => usesStoreProxy);
   const seeded = withSharedSeed({ ...choices, ...(choices.shard && { seed: SEED_OF_SHARDS }) });
   const directory = resolve(choices.reportDir);
-  const size = { ...sizeOf({ ...seeded, quick: true }, false), orders: { switchesMax: null, ms, isWhole: true } };
+  const size = {
+    ...sizeOf({ ...seeded, quick: true }, false),
+    interleavings: { switchesMax: null, ms, isWhole: true },
+  };
   const options = engineOptionsOf(part, { ...choices, timeoutMs: TIMEOUT_MS }, { size, directory, signal, progress });
   await using _ = await ReportDirectory.claim(directory);
   const division = choices.shard && divideInterleavings(target, all, size, choices.shard.count);

@@ -29,13 +29,13 @@ export async function runInterleavingAgain(
   options: RunOptions,
 ): Promise<{ readonly judgement: Judgement; readonly repeats: readonly Repeat[] }> {
   const { endpoint, start, sides, moves } = violation.order;
-  const orders = {
+  const interleavings = {
     switchesMax: null,
     isWhole: true,
     ms: REPEATS_MS_MAX,
     only: { endpoint, start, sides, moves, times },
   };
-  const size = { ...options.size, orders };
+  const size = { ...options.size, interleavings };
   const judgement = await run(forInterleavings(target), [scenario], invariants, { ...options, size });
   return { judgement, repeats: repeatsIn(judgement, violation) };
 }
@@ -48,9 +48,10 @@ export function whyNotRun({ scenarios: [played], reasons }: Judgement): string {
 
 /** Did no repeat have the statements of the report? Then the same choices were made at other places. */
 export function hasOtherStatements({ scenarios: [played] }: Judgement, { steps }: ReportedInterleaving): boolean {
-  const orders = played?.history.orders ?? [];
+  const interleavings = played?.history.interleavings ?? [];
   return (
-    orders.length > 0 && !orders.some((order) => steps.every(({ text }, index) => order.steps[index]?.text === text))
+    interleavings.length > 0 &&
+    !interleavings.some((order) => steps.every(({ text }, index) => order.steps[index]?.text === text))
   );
 }
 
@@ -62,7 +63,7 @@ function repeatsIn({ scenarios, reasons }: Judgement, { invariant }: ReportedVio
   const violations = verdict?.result === "fail" ? verdict.violations : [];
   const failed = new Map(violations.map((one) => [orderOf(history, one), one.message]));
   const warning = reasons[0] ?? (verdict?.result === "inconclusive" ? verdict.reason : undefined);
-  return history.orders.map((order): Repeat => {
+  return history.interleavings.map((order): Repeat => {
     const because = failed.get(order);
     if (because !== undefined) return { result: "failed", because };
     return warning === undefined ? { result: "held" } : { result: "inconclusive", because: warning };

@@ -98,7 +98,7 @@ export class TargetBench implements AsyncDisposable {
     });
     await stage.sessions.open();
     // A late second effect may come after the last responses, right before the database is read.
-    stage.books.expectLate();
+    stage.groundTruth.expectLate();
     const traffic = new Traffic(operation, stage, replicas.underLoad, options.load.seed);
     const measurements = new Map(operation.classes.map((one) => [one, newMeasurement()]));
     return new TargetBench(operation, { stage, traffic, measurements }, join(folder, "history.ndjson"), environment);

@@ -16,19 +16,19 @@ const requests: Record<string, HttpRequest> = {
 };
 const barriers: readonly Barrier[] = ["last-body-byte", "last-header-byte", "none"];
 
-for (const gate of barriers) {
+for (const barrier of barriers) {
   test.each(Object.entries(requests))(
-    `${gate}: of %s only the bytes behind the barrier are missing`,
+    `${barrier}: of %s only the bytes behind the barrier are missing`,
     async (_, request) => {
       await using server = await RawServer.start(wholeResponse);
-      const exchange = openExchange(server.url, request, { gate, timeoutMs: 5_000 });
+      const exchange = openExchange(server.url, request, { barrier, timeoutMs: 5_000 });
       await exchange.atBarrier;
       for (let times = 0; times < WAKE_BYTES; times += 1) exchange.wake();
       const expected = await settledReceipt(server);
       exchange.release();
       expect(await exchange.outcome).toMatchObject({ kind: "responded", status: 201 });
       const all = server.received;
-      expect(expected.length).toBe(heldFrom(all, gate));
+      expect(expected.length).toBe(heldFrom(all, barrier));
       expect(all.startsWith(expected)).toBe(true);
       expect(all.endsWith(`\r\n\r\n${Buffer.from(request.body).toString("latin1")}`)).toBe(true);
     },
@@ -43,7 +43,7 @@ test("each wake sends one more byte, and the release sends the rest", async () =
     [WAKE_BYTES + 1, '{"amount":1999'],
   ] as const) {
     await using server = await RawServer.start(wholeResponse);
-    const exchange = openExchange(server.url, post('{"amount":1999}'), { gate: "last-body-byte", timeoutMs: 5_000 });
+    const exchange = openExchange(server.url, post('{"amount":1999}'), { barrier: "last-body-byte", timeoutMs: 5_000 });
     await exchange.atBarrier;
     for (let times = 0; times < wakes; times += 1) exchange.wake();
     expect(await settledReceipt(server)).toSatisfy((all: string) => all.endsWith(`\r\n\r\n${arrived}`));
@@ -56,7 +56,7 @@ test("each wake sends one more byte, and the release sends the rest", async () =
 
 test("a release before the request waits at its barrier sends the whole request", async () => {
   await using server = await RawServer.start(wholeResponse);
-  const exchange = openExchange(server.url, post("{}"), { gate: "last-body-byte", timeoutMs: 5_000 });
+  const exchange = openExchange(server.url, post("{}"), { barrier: "last-body-byte", timeoutMs: 5_000 });
   exchange.release();
   expect(await exchange.outcome).toMatchObject({ kind: "responded", status: 201 });
 });
@@ -67,7 +67,7 @@ test("a large response is complete although the connection closes after it", asy
     if (!isWhole(connection.received())) return;
     connection.socket.end(`HTTP/1.1 200 OK\r\ncontent-length: ${body.length}\r\nconnection: close\r\n\r\n${body}`);
   });
-  const options = { gate: "none", timeoutMs: 5_000, bytesMax: 4_000_000 } as const;
+  const options = { barrier: "none", timeoutMs: 5_000, bytesMax: 4_000_000 } as const;
   const exchanges = Array.from({ length: 8 }, () => openExchange(server.url, post("{}"), options));
   for (const exchange of exchanges) {
     await exchange.atBarrier;

@@ -22,14 +22,14 @@ const behaviours: Record<string, (connection: RawConnection) => unknown> = {
   "/stalls": () => undefined,
 };
 
-test.each(BARRIERS)("%s: every request completes once, in its place, and no connection stays open", async (gate) => {
+test.each(BARRIERS)("%s: every request completes once, in its place, and no connection stays open", async (barrier) => {
   await using server = await RawServer.start(behave);
   const timers = countOf("Timeout");
   const paths = Array.from({ length: 56 }, (_, index) => Object.keys(behaviours)[index % 7] ?? "");
   const completed = new Map<number, number>();
   const completions = await fire(
     paths.map((path) => requestTo(path)),
-    { gate, urls: [server.url] },
+    { barrier, urls: [server.url] },
     (index) => completed.set(index, (completed.get(index) ?? 0) + 1),
   );
   expect([...completed.values()]).toEqual(paths.map(() => 1));
@@ -68,7 +68,7 @@ test("no request is released before the last one has a connection", async () => 
   );
   const urls = [quick.url, new URL(`https://127.0.0.1:${slow.port}`)];
   const requests = [0, 0, 1, 0].map((replica) => requestTo("/", { replica }));
-  const completions = await fire(requests, { gate: "last-body-byte", urls });
+  const completions = await fire(requests, { barrier: "last-body-byte", urls });
   expect(completions.map(({ outcome }) => outcome.kind)).toEqual(["responded", "responded", "refused", "responded"]);
   expect(firstWholeAt).toBeGreaterThan(shakenAt);
 });
@@ -77,7 +77,7 @@ test("requests go to the replicas that they name", async () => {
   await using one = await RawServer.start(behave);
   await using other = await RawServer.start(behave);
   const requests = [0, 1, 2, 3, 1].map((replica) => requestTo("/answers", { replica }));
-  await fire(requests, { gate: "last-body-byte", urls: [one.url, other.url] });
+  await fire(requests, { barrier: "last-body-byte", urls: [one.url, other.url] });
   expect([one.connections.length, other.connections.length]).toEqual([2, 3]);
 });
 
@@ -85,7 +85,7 @@ test("a request that takes another route still names its replica as the host", a
   await using server = await RawServer.start(behave);
   await using way = await RawServer.start(behave);
   const named = new URL(`http://target.example:${server.url.port}`);
-  await fire([{ ...requestTo("/answers"), url: way.url }], { gate: "none", urls: [named] });
+  await fire([{ ...requestTo("/answers"), url: way.url }], { barrier: "none", urls: [named] });
   expect(way.received).toContain(`\r\nhost: ${named.host}\r\n`);
   expect(server.received).toBe("");
 });
@@ -99,7 +99,7 @@ test("a client closes its connection after its time, unless the response came fi
       requestTo("/answers", { abortAfterMs: 60_000 }),
       requestTo("/stalls", { abortAfterMs: 0 }),
     ],
-    { gate: "last-body-byte", urls: [server.url] },
+    { barrier: "last-body-byte", urls: [server.url] },
   );
   expect(completions.map(({ outcome }) => summary(outcome))).toEqual(["aborted", "201", "aborted"]);
   const [{ releasedAt, completedAt } = { releasedAt: 0, completedAt: 0 }] = completions;
@@ -121,7 +121,7 @@ test("the time until a client gives up can count from a later event", async () =
       requestTo("/answers", { abortAfterMs: 0, abortSince: later }),
       requestTo("/stalls", { abortAfterMs: 0, abortSince: Promise.resolve() }),
     ],
-    { gate: "last-body-byte", urls: [server.url] },
+    { barrier: "last-body-byte", urls: [server.url] },
   );
   expect(completions.map(({ outcome }) => summary(outcome))).toEqual(["aborted", "201", "aborted"]);
   // Timers keep whole milliseconds.
@@ -136,7 +136,7 @@ test("a replica that is down does not affect the others", async () => {
   const { url } = down;
   await down[Symbol.asyncDispose]();
   const requests = [0, 1, 0, 1].map((replica) => requestTo("/answers", { replica }));
-  const completions = await fire(requests, { gate: "last-header-byte", urls: [up.url, url] });
+  const completions = await fire(requests, { barrier: "last-header-byte", urls: [up.url, url] });
   expect(completions.map(({ outcome }) => outcome.kind)).toEqual(["responded", "refused", "responded", "refused"]);
 });
 
@@ -147,7 +147,7 @@ test("an error while a completion is recorded ends the burst, and no connection 
   const full = () => {
     throw new Error("the disk is full");
   };
-  const fired = burst(requests, { ...options, gate: "last-body-byte", timeoutMs: 60_000, urls: [server.url] }, full);
+  const fired = burst(requests, { ...options, barrier: "last-body-byte", timeoutMs: 60_000, urls: [server.url] }, full);
   await expect(fired).rejects.toThrow("the disk is full");
   await untilNothingIsOpen(server);
   expect(countOf("Timeout")).toBeLessThanOrEqual(timers);
@@ -157,19 +157,19 @@ test("HTTP/2: each replica gets one connection, and none stays open", async () =
   await using one = await startRawHttp2((socket) => socket.end());
   await using other = await startRawHttp2(() => undefined);
   const requests = [0, 1, 0, 1].map((replica) => requestTo("/", { replica }));
-  const completions = await fire(requests, { gate: "http2", http2Urls: [one.url, other.url] });
+  const completions = await fire(requests, { barrier: "http2", http2Urls: [one.url, other.url] });
   expect(completions.map(({ outcome }) => summary(outcome))).toEqual(["closed", "timeout", "closed", "timeout"]);
   expect([one.connections.length, other.connections.length]).toEqual([1, 1]);
   await untilNothingIsOpen(one, other);
 });
 
 test("an empty burst is not an error, but a burst without a URL is", async () => {
-  expect(await fire([], { gate: "http2" })).toEqual([]);
-  await expect(fire([requestTo("/")], { gate: "none" })).rejects.toThrow("no URL");
+  expect(await fire([], { barrier: "http2" })).toEqual([]);
+  await expect(fire([requestTo("/")], { barrier: "none" })).rejects.toThrow("no URL");
 });
 
 const options: BurstOptions = {
-  gate: "none",
+  barrier: "none",
   timeoutMs: TIMEOUT_MS,
   urls: [],
   http2Urls: [],

@@ -39,7 +39,7 @@ export interface BurstRequest extends ClientAbort {
 }
 
 export interface BurstOptions {
-  readonly gate: Barrier;
+  readonly barrier: Barrier;
   readonly timeoutMs: number;
   readonly urls: readonly URL[];
   readonly http2Urls: readonly URL[];
@@ -61,7 +61,7 @@ export async function burst(
   onCompleted: (index: number, completion: Completion) => void,
 ): Promise<readonly Completion[]> {
   using connections = new Http2Connections(options.http2Urls);
-  if (options.gate === "http2") await connections.connect(requests.map(({ replica }) => replica));
+  if (options.barrier === "http2") await connections.connect(requests.map(({ replica }) => replica));
   const openedAt = performance.now();
   const exchanges = requests.map((request) => open(request, options, connections));
   const abortAll = (): void => {
@@ -77,10 +77,10 @@ export async function burst(
   using aborts = new ClientAborts();
   try {
     await untilAllWait(exchanges, connections);
-    if (options.gate !== "none") {
+    if (options.barrier !== "none") {
       await sleep(settleMs(exchanges.length, performance.now() - openedAt));
       // Over HTTP/2 one segment releases all requests, so the target needs no waking.
-      if (options.gate !== "http2" && exchanges.length > 1) await keepAwake(exchanges);
+      if (options.barrier !== "http2" && exchanges.length > 1) await keepAwake(exchanges);
     }
     const completedAt = exchanges.map(({ outcome }) => outcome.then(() => options.now()));
     const releasedAt = releaseAll(exchanges, options.now);
@@ -105,14 +105,14 @@ export async function burst(
 
 function open(sent: BurstRequest, options: BurstOptions, connections: Http2Connections): Exchange {
   const { request, replica, url } = sent;
-  const { gate, timeoutMs } = options;
-  if (sent.open !== undefined) return sent.open({ gate, timeoutMs });
-  if (gate === "http2") return connections.to(replica).open(request, { gate, timeoutMs });
+  const { barrier, timeoutMs } = options;
+  if (sent.open !== undefined) return sent.open({ barrier, timeoutMs });
+  if (barrier === "http2") return connections.to(replica).open(request, { barrier, timeoutMs });
   const own = urlOf(options.urls, replica);
-  if (url === undefined) return openExchange(own, request, { gate, timeoutMs });
+  if (url === undefined) return openExchange(own, request, { barrier, timeoutMs });
   // Some targets respond only to requests that name their own host.
   const headers = { host: own.host, ...request.headers };
-  return openExchange(url, { ...request, headers }, { gate, timeoutMs });
+  return openExchange(url, { ...request, headers }, { barrier, timeoutMs });
 }
 
 async function untilAllWait(exchanges: readonly Exchange[], connections: Http2Connections): Promise<void> {

@@ -63,6 +63,6 @@ test("a response over HTTP/2 is decompressed, and its length is that on the wire
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   using connection = new Http2Connection(new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`));
-  const exchange = connection.open(REQUEST, { gate: "http2", timeoutMs: 60_000 });
+  const exchange = connection.open(REQUEST, { barrier: "http2", timeoutMs: 60_000 });
   expect(await outcomeOf(exchange, new AbortController().signal)).toMatchObject({ body: { text: TEXT } });
 });

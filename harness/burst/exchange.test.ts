@@ -50,7 +50,7 @@ test.each<[string, (socket: Socket) => unknown]>([
 
 test("the limit counts from the release", async () => {
   await using server = await RawServer.start(({ socket, received }) => isWhole(received()) && socket.write(CREATED));
-  const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: SHORT_MS });
+  const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: SHORT_MS });
   await exchange.atBarrier;
   await sleep(2 * SHORT_MS);
   exchange.release();
@@ -86,7 +86,7 @@ test("nothing listens: refused, which proves that nothing was executed", async (
 test("a request that cannot be written is refused before anything is sent", async () => {
   await using server = await RawServer.start();
   const request = { ...REQUEST, headers: { "idempotency-key": "a\r\nb" } };
-  const exchange = openExchange(server.url, request, { gate: "none", timeoutMs: LONG_MS });
+  const exchange = openExchange(server.url, request, { barrier: "none", timeoutMs: LONG_MS });
   await exchange.atBarrier;
   exchange.release();
   expect(await exchange.outcome).toMatchObject({
@@ -102,7 +102,7 @@ test("a response before the release is the outcome, and the release then starts 
     if (received().includes("\r\n\r\n")) socket.write("HTTP/1.1 401 Unauthorized\r\ncontent-length: 0\r\n\r\n");
   });
   const timers = countOf("Timeout");
-  const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
+  const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: LONG_MS });
   expect(await exchange.outcome).toMatchObject({ kind: "responded", status: 401 });
   await exchange.atBarrier;
   exchange.release();
@@ -117,7 +117,7 @@ test("a request does not ask for a close, which would reset the connection of a 
     if (/^connection: close/im.test(received().toString())) socket.resetAndDestroy();
     else socket.write(CREATED);
   });
-  const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
+  const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: LONG_MS });
   await exchange.atBarrier;
   exchange.release();
   expect(await exchange.outcome).toMatchObject(created);
@@ -143,7 +143,7 @@ test.each<[string, (exchange: Exchange) => unknown]>([
 ])("the client hangs up %s", async (_, hangUp) => {
   await using server = await RawServer.start(() => undefined);
   const timers = countOf("Timeout");
-  const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
+  const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: LONG_MS });
   await exchange.atBarrier;
   hangUp(exchange);
   expect(await exchange.outcome).toEqual(indeterminate("aborted"));
@@ -155,7 +155,7 @@ test.each<[string, (exchange: Exchange) => unknown]>([
 
 test("the client hangs up before there is a connection", async () => {
   await using server = await RawServer.start();
-  const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
+  const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: LONG_MS });
   exchange.abort();
   await exchange.atBarrier;
   expect(await exchange.outcome).toEqual(indeterminate("aborted"));
@@ -164,7 +164,7 @@ test("the client hangs up before there is a connection", async () => {
 
 test("the target hangs up before the release", async () => {
   await using server = await RawServer.start(({ socket }) => socket.resetAndDestroy());
-  const exchange = openExchange(server.url, REQUEST, { gate: "last-body-byte", timeoutMs: LONG_MS });
+  const exchange = openExchange(server.url, REQUEST, { barrier: "last-body-byte", timeoutMs: LONG_MS });
   expect(await exchange.outcome).toEqual(indeterminate("reset"));
   exchange.release();
   await untilNothingIsOpen(server);
@@ -199,7 +199,7 @@ test.each(["localhost", "127.0.0.1"])(
 );
 
 async function fired(url: URL, timeoutMs: number): Promise<Outcome> {
-  const exchange = openExchange(url, REQUEST, { gate: "last-body-byte", timeoutMs });
+  const exchange = openExchange(url, REQUEST, { barrier: "last-body-byte", timeoutMs });
   await exchange.atBarrier;
   exchange.release();
   return exchange.outcome;
@@ -229,8 +229,8 @@ async function firedByTrustingProcess(url: URL): Promise<unknown> {
   const program = `
     import { openExchange } from ${JSON.stringify(new URL("./exchange.js", import.meta.url).href)};
     const outcomes = [];
-    for (const gate of ["last-body-byte", "last-header-byte", "none"]) {
-      const exchange = openExchange(new URL(${JSON.stringify(url.href)}), ${JSON.stringify(REQUEST)}, { gate, timeoutMs: 5_000 });
+    for (const barrier of ["last-body-byte", "last-header-byte", "none"]) {
+      const exchange = openExchange(new URL(${JSON.stringify(url.href)}), ${JSON.stringify(REQUEST)}, { barrier, timeoutMs: 5_000 });
       await exchange.atBarrier;
       exchange.release();
       outcomes.push(await exchange.outcome);

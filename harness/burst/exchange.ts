@@ -29,7 +29,7 @@ export interface Exchange {
 }
 
 export interface ExchangeOptions {
-  readonly gate: Barrier;
+  readonly barrier: Barrier;
   /** From the release to the end of the response. */
   readonly timeoutMs: number;
   /** Keeps the whole response up to this limit. Default: what the history records. */
@@ -47,7 +47,7 @@ export function openExchange(base: URL, request: HttpRequest, options: ExchangeO
   else receive(sent.client, opening, settlement, options.bytesMax);
   return exchangeOf(settlement, options, {
     atBarrier:
-      "error" in sent ? Promise.resolve() : untilAtBarrier(sent.client, opening, socket, options.gate, settlement),
+      "error" in sent ? Promise.resolve() : untilAtBarrier(sent.client, opening, socket, options.barrier, settlement),
     wake: () => socket.wake(),
     sendRest: () => socket.release(),
   });

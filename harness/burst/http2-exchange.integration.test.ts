@@ -158,7 +158,7 @@ test.each(["before the release", "after the release"])("the client hangs up %s",
       }),
   );
   using connection = new Http2Connection(server.url);
-  const exchange = connection.open(REQUEST, { gate: "http2", timeoutMs: LONG_MS });
+  const exchange = connection.open(REQUEST, { barrier: "http2", timeoutMs: LONG_MS });
   await connection.settle();
   if (when === "after the release") {
     exchange.release();
@@ -196,7 +196,7 @@ test.each<[string, HttpRequest]>([
     },
   );
   using connection = new Http2Connection(server.url);
-  const exchange = connection.open(request, { gate: "http2", timeoutMs: LONG_MS });
+  const exchange = connection.open(request, { barrier: "http2", timeoutMs: LONG_MS });
   expect(await connection.settle()).toBe(true);
   await sleep(30);
   expect({ begun, body, isWhole }).toEqual({ begun: 1, body: request.body.slice(0, -1), isWhole: false });
@@ -299,7 +299,7 @@ function duplicateOf(request: HttpRequest): BurstRequest {
 
 async function firedShots(url: URL, timeoutMs: number, requests: readonly BurstRequest[]): Promise<readonly Outcome[]> {
   const options = {
-    gate: "http2",
+    barrier: "http2",
     timeoutMs,
     urls: [],
     http2Urls: [url],
@@ -369,7 +369,7 @@ async function firedByTrustingProcess(url: URL): Promise<unknown> {
     import { burst } from ${JSON.stringify(new URL("./burst.js", import.meta.url).href)};
     const duplicateOf = { replica: 0, request: ${JSON.stringify(REQUEST)}, abortAfterMs: null };
     const urls = [new URL(${JSON.stringify(url.href)})];
-    const options = { gate: "http2", timeoutMs: 5_000, urls, http2Urls: urls, now: () => 0 };
+    const options = { barrier: "http2", timeoutMs: 5_000, urls, http2Urls: urls, now: () => 0 };
     const completions = await burst([duplicateOf, duplicateOf], options, () => undefined);
     console.log(JSON.stringify(completions.map(({ outcome }) => outcome)));
   `;

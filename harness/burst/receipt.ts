@@ -34,7 +34,7 @@ interface Span {
 
 export function receiptOf(
   scenario: string,
-  gate: Barrier,
+  barrier: Barrier,
   flights: readonly Flight[],
   arrival: ArrivalHeaders | undefined,
 ): RaceReceipt {
@@ -45,7 +45,7 @@ export function receiptOf(
   return {
     scenario,
     attempts: flights.map(({ attemptId }) => attemptId),
-    gate,
+    gate: barrier,
     releaseSpreadMicros: spread(released),
     arrivalSpreadMicros: atTarget ? spread(atTarget.map(({ from }) => from)) : null,
     closestMicros: closestIn(racesOf(spans)),

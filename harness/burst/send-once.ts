@@ -15,7 +15,7 @@ export async function sendOnce(base: URL, request: HttpRequest, options: SendOpt
   const { signal, timeoutMs, bytesMax } = options;
   signal.throwIfAborted();
   const limits = { timeoutMs, ...(bytesMax === undefined ? {} : { bytesMax }) };
-  return outcomeOf(openExchange(base, request, { gate: "none", ...limits }), signal);
+  return outcomeOf(openExchange(base, request, { barrier: "none", ...limits }), signal);
 }
 
 /** Releases the exchange. Rejects only when the signal is aborted, and then immediately. */

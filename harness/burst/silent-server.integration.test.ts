@@ -17,10 +17,10 @@ afterAll(() => void server.close());
 
 const BARRIERS: readonly Barrier[] = ["none", "last-body-byte", "last-header-byte", "http2"];
 
-function burstAt(gate: Barrier, timeoutMs: number, signal: AbortSignal) {
+function burstAt(barrier: Barrier, timeoutMs: number, signal: AbortSignal) {
   const request = { method: "POST", path: "/", headers: {}, body: "{}" };
   const requests = [1, 2].map(() => ({ replica: 0, request, abortAfterMs: null }));
-  const options = { gate, timeoutMs, urls: [base], http2Urls: [base], now: () => performance.now() * 1000, signal };
+  const options = { barrier, timeoutMs, urls: [base], http2Urls: [base], now: () => performance.now() * 1000, signal };
   return burst(requests, options, () => undefined);
 }
 

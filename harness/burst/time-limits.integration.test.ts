@@ -28,11 +28,11 @@ test.concurrent("a target that stops reading does not block the burst", async ()
   expect(outcome).toEqual({ kind: "indeterminate", reason: "timeout" });
 });
 
-async function fired(url: URL, gate: Barrier, body = "{}"): Promise<Outcome | undefined> {
+async function fired(url: URL, barrier: Barrier, body = "{}"): Promise<Outcome | undefined> {
   const request = { method: "POST", path: "/", headers: {}, body };
   const [completion] = await burst(
     [{ replica: 0, request, abortAfterMs: null }],
-    { gate, timeoutMs: 300, urls: [url], http2Urls: [url], now: () => performance.now() * 1000 },
+    { barrier, timeoutMs: 300, urls: [url], http2Urls: [url], now: () => performance.now() * 1000 },
     () => undefined,
   );
   return completion?.outcome;

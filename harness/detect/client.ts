@@ -180,7 +180,7 @@ export class Client {
         abortAfterMs: null,
       })),
       {
-        gate: "last-body-byte",
+        barrier: "last-body-byte",
         timeoutMs: timeoutOf(this.traffic),
         urls,
         http2Urls: [],

@@ -113,7 +113,7 @@ export function namesOf({ databases, processor, dependencies, failpoints, broker
 
 /** The names of the databases that a target file needs. The ground truth may be in one that no command names. */
 export function databasesOf(file: TargetFile, stores: readonly StartedStore[]): readonly string[] {
-  const books = [file.effects, file.totals, file.records].flatMap((source) =>
+  const queried = [file.effects, file.totals, file.records].flatMap((source) =>
     source === undefined
       ? []
       : "on" in source
@@ -122,7 +122,7 @@ export function databasesOf(file: TargetFile, stores: readonly StartedStore[]): 
           ? [...withoutParts(namesIn(source.command))]
           : [],
   );
-  return [...new Set([...namesInStart(file), ...books])].filter((name) => storeNamed(stores, name) !== undefined);
+  return [...new Set([...namesInStart(file), ...queried])].filter((name) => storeNamed(stores, name) !== undefined);
 }
 
 export function hasDependencies({ dependencies = {} }: TargetFile): boolean {

@@ -192,7 +192,7 @@ test("a connection can be used again after one of its commits was refused", asyn
 
 test("a request that hangs does not hold up others that share its connection", async () => {
   await using postgres = await ScriptedPostgres.start(() => [READY]);
-  const shared = new StatementFailpoints([postgres.gate]);
+  const shared = new StatementFailpoints([postgres.proxy]);
   const name = "select from keys where key = ?";
   const moment = { position: "before", name, pass: 1, isPublished: true, isLast: true, words: "" } as const;
   shared.learn(ENDPOINT, new Map([["replaying", moment]]));

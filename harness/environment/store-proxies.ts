@@ -22,7 +22,7 @@ export async function proxiedRoutes(
     Array.from({ length: replicas }, (_, replica) => proxiedRoute(databases, routes[replica] ?? {})),
   );
   return {
-    storeProxies: proxied.flatMap(({ gate }) => gate ?? []),
+    storeProxies: proxied.flatMap(({ proxy }) => proxy ?? []),
     routes: proxied.map(({ names }, replica) => ({ ...routes[replica], ...names })),
   };
 }
@@ -30,15 +30,15 @@ export async function proxiedRoutes(
 async function proxiedRoute(
   databases: readonly Database[],
   route: Names,
-): Promise<{ readonly gate: StoreProxy | null; readonly names: Names }> {
-  const gate = new StoreProxy();
+): Promise<{ readonly proxy: StoreProxy | null; readonly names: Names }> {
+  const proxy = new StoreProxy();
   const names: Record<string, string> = {};
   for (const { name, store, url: direct } of databases) {
     const url = route[name] ?? direct;
     const { address, isReadable } = store.endpointOf(url);
     if (!isReadable) continue;
-    const port = await gate.addListener({ name, upstream: address, dialect: await store.dialect() });
+    const port = await proxy.addListener({ name, upstream: address, dialect: await store.dialect() });
     names[name] = atAddress(url, "127.0.0.1", port);
   }
-  return { gate: Object.keys(names).length === 0 ? null : gate, names };
+  return { proxy: Object.keys(names).length === 0 ? null : proxy, names };
 }

@@ -108,7 +108,7 @@ async function narrowedStage(parts: Parameters<typeof openStage>[0]): Promise<St
   const withQueries = (queries: Queries): Stage =>
     openStage({ ...parts, target: { ...parts.target, file: { ...file, ...queries } } });
   const stage = withQueries(narrowed(file, startsWithAny([parts.runId])));
-  return (await stage.books.read()).failure === null ? stage : withQueries(file);
+  return (await stage.groundTruth.read()).failure === null ? stage : withQueries(file);
 }
 
 async function checkedTarget(

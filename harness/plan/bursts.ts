@@ -19,7 +19,7 @@ export function burstOfKeys(
   attempts: (name: string) => readonly AttemptPlan[],
 ): Step {
   const names = times(keys, (number) => `r${round}-k${number}`);
-  return { do: "burst", gate: barrierOf(context, round), attempts: names.flatMap(attempts) };
+  return { do: "burst", barrier: barrierOf(context, round), attempts: names.flatMap(attempts) };
 }
 
 /**
@@ -35,7 +35,7 @@ export function rivalsInTurnAndRacing(
     const racing = rivals(`s${sample}-race`);
     return [
       { do: "send", attempts: [...inTurn, ...inTurn] },
-      { do: "burst", gate: barrierOf(context, sample), attempts: racing },
+      { do: "burst", barrier: barrierOf(context, sample), attempts: racing },
       { do: "send", attempts: racing },
     ];
   }).flat();

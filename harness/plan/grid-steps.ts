@@ -82,7 +82,7 @@ function oneKill(injections: readonly Injection[], leaseMs: number): readonly St
   const hanging = waiting.flatMap(({ phase, attempt }) => placedAt(phase, { fault: "hang" }, [attempt]));
   return underFaults(hanging, [
     { do: "start", attempts: firedOn(FAULTY_REPLICA, waiting) },
-    { do: "until-struck" },
+    { do: "until-fired" },
     ...kill,
     { do: "join" },
   ]);

@@ -35,7 +35,7 @@ interface InterleavingScenario {
 
 const STORE_PROXY: Need = {
   text: "`start` with two replicas and a store without TLS",
-  unmet: ({ orders }) => ("skip" in orders ? orders : null),
+  unmet: ({ interleavings }) => ("skip" in interleavings ? interleavings : null),
 };
 
 export function interleavingsOf({
@@ -81,7 +81,7 @@ export function interleavingsOf({
         ...warmUpInTurn(context, first.name),
         ...others.flatMap(({ name }) => warmUpOf(context, name)),
         {
-          do: "orders",
+          do: "interleavings",
           cases: chosen,
           limits: limits.isWhole && only === undefined ? { ...limits, ms: limits.ms * share(context) } : limits,
         },
@@ -91,10 +91,10 @@ export function interleavingsOf({
 }
 
 /** A quick run has no `floorMs`. */
-function limitsOf(context: PlanContext): PlanContext["orders"] {
-  const { orders } = context;
-  if ("skip" in orders || orders.isWhole || !isQuick(context)) return orders;
-  const { floorMs: _, ...limits } = orders;
+function limitsOf(context: PlanContext): PlanContext["interleavings"] {
+  const { interleavings } = context;
+  if ("skip" in interleavings || interleavings.isWhole || !isQuick(context)) return interleavings;
+  const { floorMs: _, ...limits } = interleavings;
   return limits;
 }
 

@@ -31,7 +31,7 @@ export function whileReconcilerIsBusy(
   return [
     ...underFaults(placedAt(RECONCILING, { fault: "delay", ms: leaseMs * BUSY_LEASES }, bait), [
       ...abandon,
-      { do: "until-struck" },
+      { do: "until-fired" },
       ...steps,
     ]),
     { do: "persist", attempts: bait },

@@ -25,11 +25,11 @@ export function refusedInTurn(
     endpoint: endpoint.name,
     caller: callers[0],
   }));
-  const strikes = attempts.map((plan, index) => ({
+  const injections = attempts.map((plan, index) => ({
     do: "during" as const,
     fault: { fault: "write-refused" as const, moment: index + 1, isLastTried: index + 1 === attempts.length },
     steps: [{ do: "send" as const, attempts: [plan] }],
   }));
   const retries = retried(attempts);
-  return [{ do: "while-struck", strikes, inTime: retries }, ...retries];
+  return [{ do: "while-fired", injections, inTime: retries }, ...retries];
 }

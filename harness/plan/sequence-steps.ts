@@ -56,7 +56,7 @@ function stepsOf(lane: Lane, step: SequenceStep, rest: readonly Step[]): readonl
       return [send(attemptOf(lane, step.request)), ...rest];
     case "send-at-once": {
       const attempts = step.requests.map((request) => attemptOf(lane, request));
-      return [{ do: "burst", attempts, gate: lane.context.barriers[0], mayMiss: true }, ...rest];
+      return [{ do: "burst", attempts, barrier: lane.context.barriers[0], mayMiss: true }, ...rest];
     }
     case "end-lease":
       return [wait(lane.sequence.leaseMs + AFTER_LEASE_MS), ...rest];

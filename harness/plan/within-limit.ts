@@ -22,9 +22,12 @@ export function withinLimit(steps: readonly Step[], limit: number): readonly Ste
           .slice(1);
       case "during":
         return [{ ...step, steps: withinLimit(step.steps, limit) }];
-      case "while-struck": {
-        const strikes = step.strikes.map((injection) => ({ ...injection, steps: withinLimit(injection.steps, limit) }));
-        return [{ ...step, strikes, inTime: withinLimit(step.inTime ?? [], limit) }];
+      case "while-fired": {
+        const injections = step.injections.map((injection) => ({
+          ...injection,
+          steps: withinLimit(injection.steps, limit),
+        }));
+        return [{ ...step, injections, inTime: withinLimit(step.inTime ?? [], limit) }];
       }
       default:
         return [step];

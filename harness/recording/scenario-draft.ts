@@ -17,7 +17,7 @@ export class ScenarioDraft {
   readonly receipts: RaceReceipt[] = [];
   readonly jobs: Job[] = [];
   readonly recoveries: RecoveryCheck[] = [];
-  readonly #orders: RunInterleaving[] = [];
+  readonly #interleavings: RunInterleaving[] = [];
   readonly #explored: Explored[] = [];
   readonly #observations: { readonly from: Micros; readonly at: Micros; readonly books: GroundTruthReading }[] = [];
 
@@ -96,7 +96,7 @@ export class ScenarioDraft {
     { type: _, at: __, scenario: ___, ...order }: Extract<Event, { type: "order" }>,
     steps: readonly InterleavingStep[],
   ): void {
-    this.#orders.push({ ...order, steps });
+    this.#interleavings.push({ ...order, steps });
   }
 
   addExplored({ type: _, at: __, scenario: ___, ...explored }: Extract<Event, { type: "explored" }>): void {
@@ -135,7 +135,7 @@ export class ScenarioDraft {
       },
       receipts: this.receipts,
       jobs: this.jobs,
-      orders: this.#orders,
+      interleavings: this.#interleavings,
       explored: this.#explored,
       faults: this.faults.windows,
       ...around,

@@ -37,17 +37,17 @@ export function reportedInterleaving(
 
 /** The witnesses can be later requests of the same client. */
 export function orderOf(
-  { orders, attempts }: History,
+  { interleavings, attempts }: History,
   violation: Pick<Violation, "attempts" | "key">,
 ): RunInterleaving | null {
-  if (orders.length === 0) return null;
-  const direct = orders.find((order) => order.attempts.some((id) => violation.attempts.includes(id)));
+  if (interleavings.length === 0) return null;
+  const direct = interleavings.find((order) => order.attempts.some((id) => violation.attempts.includes(id)));
   if (direct !== undefined) return direct;
   const operations = new Set(
     attempts.flatMap(({ attempt }) => (violation.attempts.includes(attempt.id) ? [attempt.operation] : [])),
   );
   const ids = new Set(attempts.flatMap(({ attempt }) => (operations.has(attempt.operation) ? [attempt.id] : [])));
-  return orders.find((order) => order.attempts.some((id) => ids.has(id))) ?? null;
+  return interleavings.find((order) => order.attempts.some((id) => ids.has(id))) ?? null;
 }
 
 export function reportedInterleavings(histories: readonly History[]): NonNullable<Report["orders"]> {

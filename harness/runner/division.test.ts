@@ -38,7 +38,7 @@ test("a long scenario gets a shard for itself, while the short ones share anothe
 
 test("each pair of a scenario and an operation is explored by one shard", () => {
   const explored = scenarios.filter(({ usesStoreProxy }) => usesStoreProxy);
-  const size = { ...sizeOf({ seed: 0 }), orders: { switchesMax: null, ms: 1, isWhole: true } };
+  const size = { ...sizeOf({ seed: 0 }), interleavings: { switchesMax: null, ms: 1, isWhole: true } };
   const texts = (count: number) =>
     divideInterleavings(target, explored, size, count).map((one) => one.map((task) => JSON.stringify(task)));
   expect(texts(4).flat().sort()).toEqual(texts(1).flat().sort());

@@ -43,7 +43,7 @@ export function divideScenarios(target: Target, all: readonly Scenario[], size: 
 export function divideInterleavings(target: Target, all: readonly Scenario[], size: RunSize, count: number): Division {
   const weighed = all.flatMap((scenario): readonly Weighed[] => {
     const plan = planOf(scenario, expectedContext(target, size, scenario));
-    const cases = "length" in plan ? plan.flatMap((step) => (step.do === "orders" ? step.cases : [])) : [];
+    const cases = "length" in plan ? plan.flatMap((step) => (step.do === "interleavings" ? step.cases : [])) : [];
     const operations = [...new Set(cases.map(({ pair }) => pair[0].endpoint))];
     if (operations.length === 0) return [{ task: { scenario: scenario.id }, lane: "", ms: SKIPPED_MS }];
     return operations.map((operation) => ({ task: { scenario: scenario.id, operation }, lane: "faulty", ms: 2 }));

@@ -99,9 +99,9 @@ export async function openEnvironments(
   throw signal.reason;
 }
 
-function faultyEnvironmentsMax({ file }: Target, { takesTurns, orders }: RunSize): number {
+function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: RunSize): number {
   // Environments are prepared one after the other, which can take longer than the waits that a second one saves.
-  if (orders?.isWhole || (takesTurns && file.start?.prepare !== undefined)) return 1;
+  if (interleavings?.isWhole || (takesTurns && file.start?.prepare !== undefined)) return 1;
   return FAULTY_ENVIRONMENTS_MAX[takesTurns ? "quick" : "usual"];
 }
 

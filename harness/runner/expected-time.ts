@@ -42,9 +42,9 @@ function stepMs(step: Step, context: PlanContext): number {
       const faultMs = RESTARTS.includes(step.fault.fault) ? RESTART_MS : FAULT_MS;
       return faultMs + Math.max(expectedMs(step.steps, context), expectedMs(step.meanwhile ?? [], context));
     }
-    case "while-struck":
-      return expectedMs([...step.strikes, ...(step.inTime ?? [])], context);
-    case "orders": {
+    case "while-fired":
+      return expectedMs([...step.injections, ...(step.inTime ?? [])], context);
+    case "interleavings": {
       const counts = step.limits.counts ?? INTERLEAVINGS;
       return step.cases.reduce((sum, { start }) => sum + counts[start] * INTERLEAVING_MS, 0);
     }

@@ -10,22 +10,22 @@ const QUIET_WITHIN_MS = 10_000;
 
 /** Reads the ground truth when it has stopped changing, or when the wait for that is over. */
 export async function readGroundTruth(stage: Stage): Promise<void> {
-  const { name, target, books, journal, signal, now } = stage;
+  const { name, target, groundTruth, journal, signal, now } = stage;
   // An interrupted run does not wait until the ground truth stops changing.
   if (signal.aborted) return;
   try {
     await stage.jobs.finish(stage);
     await recordCalls(stage);
     const { tables } = stage.state;
-    if (!books.exists && tables === undefined) return;
+    if (!groundTruth.exists && tables === undefined) return;
     // A handler whose client hung up may still be running, for as long as a slow request can take.
     const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));
     await sleep(slowestMs, undefined, { signal });
     const readQueries = async (): Promise<void> => {
-      const last = await books.readAtTheEnd(QUIET_WITHIN_MS);
+      const last = await groundTruth.readAtTheEnd(QUIET_WITHIN_MS);
       journal.record({ type: "observed", at: now(), scenario: null, stage: name, books: last });
     };
-    await settleAll([books.exists ? readQueries() : undefined, tables?.settle()]);
+    await settleAll([groundTruth.exists ? readQueries() : undefined, tables?.settle()]);
     const reading = await tables?.read();
     if (reading !== undefined) journal.record({ type: "written", at: now(), stage: name, reading });
   } catch (error) {

@@ -51,7 +51,7 @@ function add(counts: Map<string, number>, name: string): void {
 function attemptsIn(steps: readonly Step[]): readonly AttemptPlan[] {
   return steps.flatMap((step) => {
     if ("attempts" in step) return step.attempts;
-    if (step.do === "orders") return step.cases.flatMap(({ pair }) => pair);
+    if (step.do === "interleavings") return step.cases.flatMap(({ pair }) => pair);
     return attemptsIn(stepsIn(step));
   });
 }

@@ -24,7 +24,7 @@ export interface RunSize extends LoadLimits {
   /** A quick run of all scenarios: of the long ones it includes only the core. Reports store it under this name. */
   readonly takesTurns?: boolean | undefined;
   /** Which interleavings are run. Default: a fixed number of those with the fewest switches. */
-  readonly orders?: InterleavingLimits | undefined;
+  readonly interleavings?: InterleavingLimits | undefined;
   /** The run ends by this time, by the clock of `performance.now`. */
   readonly scenariosUntil?: number | undefined;
   /** False: the target was seen to refuse a marker that it already has, even with a new key. */
@@ -88,7 +88,7 @@ export function planContextOf(
     unrecognisedWrite: [...(running.statements?.habits.values() ?? [])].flatMap(
       ({ unrecognised }) => unrecognised ?? [],
     )[0],
-    orders: ordersOf(target, running, size),
+    interleavings: interleavingsOf(target, running, size),
     callers: nonEmpty(Object.keys(file.callers)),
     credentials: Object.fromEntries(
       Object.entries(file.callers).flatMap(([name, { also = [], login }]) => {
@@ -121,11 +121,11 @@ const INTERLEAVING_LIMITS = {
 const INTERLEAVINGS_SHARE = 0.1;
 const FLOOR_SHARE = 0.3;
 
-function ordersOf(
+function interleavingsOf(
   { file }: Target,
   { storeProxies, databases }: EnvironmentParts,
   size: RunSize,
-): PlanContext["orders"] {
+): PlanContext["interleavings"] {
   if (file.start === undefined)
     return { skip: "Idemproof did not start the target, so it cannot hold the target's statements" };
   if (file.start.replicas < 2)
@@ -143,7 +143,7 @@ function ordersOf(
   const leftMs = (size.scenariosUntil ?? Infinity) - performance.now();
   const floorMs = Math.min(FLOOR_MS_MAX, Math.max(0, leftMs) * FLOOR_SHARE);
   return (
-    size.orders ?? {
+    size.interleavings ?? {
       ...INTERLEAVING_LIMITS[kind],
       floorMs,
       ms: Math.max(0, leftMs) * INTERLEAVINGS_SHARE,

@@ -48,5 +48,5 @@ export function faultsIn(steps: readonly Step[]): readonly FaultStep[] {
 export function stepsIn(step: Step): readonly Step[] {
   if (step.do === "together") return step.lanes.flat();
   if (step.do === "during") return [...step.steps, ...(step.meanwhile ?? [])];
-  return step.do === "while-struck" ? step.strikes : [];
+  return step.do === "while-fired" ? step.injections : [];
 }

@@ -89,7 +89,7 @@ test("no operation is attempted again when its retention is over", async () => {
   const retry: readonly Step[] = [
     { do: "send", attempts: [one] },
     { do: "persist", attempts: [one] },
-    { do: "burst", gate: "none", mayMiss: true, attempts: [one, one] },
+    { do: "burst", barrier: "none", mayMiss: true, attempts: [one, one] },
   ];
   try {
     await using stage = await stageAt(target.url, null, join(directory, "history.ndjson"));
@@ -172,7 +172,7 @@ test("a scenario whose burst on a used key never overlapped runs once more too, 
       await using stage = await stageAt(target.url, failpoints, path);
       const again = await play(stage, SCENARIO, [
         { do: "send", attempts: [plan] },
-        { do: "burst", gate: "last-body-byte", attempts: [plan, plan] },
+        { do: "burst", barrier: "last-body-byte", attempts: [plan, plan] },
       ]);
       expect(again).not.toBeNull();
       await again?.();
@@ -196,7 +196,7 @@ test.each([
     const plan = { operation: "held", endpoint: "create", caller: "alice" };
     try {
       await using stage = await stageAt(target.url, null, join(directory, "history.ndjson"));
-      const burst = { do: "burst", gate: "last-body-byte", mayMiss: true, meetsHolders: true } as const;
+      const burst = { do: "burst", barrier: "last-body-byte", mayMiss: true, meetsHolders: true } as const;
       const again = await play(stage, SCENARIO, [{ ...burst, attempts: [plan, plan] }]);
       expect(again !== null).toBe(isAgain);
     } finally {

@@ -143,7 +143,7 @@ class Runner {
       case "together":
         await settleAll(step.lanes.map((lane) => this.run(lane)));
         return;
-      case "orders":
+      case "interleavings":
         return this.#interleavings(step);
       case "burst":
         return this.#burst(step);
@@ -152,13 +152,13 @@ class Runner {
         return;
       case "during":
         return this.#faults.run(step);
-      case "while-struck":
+      case "while-fired":
         return this.#faults.whileFired(step);
       case "wait": {
         const ms = step.sinceFault ? Math.max(0, step.ms - this.#placedFaults.ageMs) : step.ms;
         return sleep(ms, undefined, { signal: this.#stage.signal });
       }
-      case "until-struck":
+      case "until-fired":
         return this.#placedFaults.untilFired();
       case "observe":
         return this.#observe();
@@ -178,7 +178,7 @@ class Runner {
     if (keys.length > 0) await running.statements?.slow.untilHeld(keys, Promise.allSettled(works));
   }
 
-  #interleavings(step: Extract<Step, { do: "orders" }>): Promise<void> {
+  #interleavings(step: Extract<Step, { do: "interleavings" }>): Promise<void> {
     return runInterleavings(step, {
       stage: this.#stage,
       scenario: this.#scenario,
@@ -213,16 +213,16 @@ class Runner {
 
   /** A burst proves something only if its requests overlapped. If they did not, it runs again under fresh names. */
   async #burst(step: Extract<Step, { do: "burst" }>): Promise<void> {
-    const { gate, mayMiss, meetsHolders } = step;
+    const { barrier, mayMiss, meetsHolders } = step;
     const plans = this.#chosen(step);
     if (plans.length === 0) return;
     const lacksSetup = this.#placedFaults.areAtWork && plans.some((plan) => this.#builder.hasSetup(plan));
     const canRepeat = this.#builder.isFresh(plans) && !lacksSetup;
     for (let tries = 1; ; tries += 1) {
       const built = plans.map((plan) => this.#builder.build(plan));
-      const landed = await this.#sender.send(built, gate);
+      const landed = await this.#sender.send(built, barrier);
       const flights = built.map((one, index) => flightOf(one, landed[index]));
-      const receipt = receiptOf(this.#scenario, gate, flights, this.#stage.target.file.arrival);
+      const receipt = receiptOf(this.#scenario, barrier, flights, this.#stage.target.file.arrival);
       this.#stage.journal.record({ type: "released", at: this.#stage.now(), receipt });
       this.#sender.checkTarget();
       if (meetsHolders && plans.every((plan) => this.#hasResponse(plan))) this.#hasMissed = true;
@@ -284,9 +284,9 @@ class Runner {
   }
 
   async #observe(): Promise<void> {
-    if (!this.#stage.books.exists) return;
+    if (!this.#stage.groundTruth.exists) return;
     const from = this.#stage.now();
-    const books = await this.#stage.books.read();
+    const books = await this.#stage.groundTruth.read();
     this.#stage.journal.record({ type: "observed", at: this.#stage.now(), from, scenario: this.#scenario, books });
   }
 

@@ -17,7 +17,7 @@ export interface StageParts {
   readonly target: Target;
   readonly running: RunningTarget;
   readonly journal: Journal;
-  readonly books: GroundTruthProbe;
+  readonly groundTruth: GroundTruthProbe;
   readonly secrets: readonly string[];
   readonly now: () => Micros;
   /** Aborts when the run must stop. */

@@ -39,13 +39,15 @@ export function newRunId(): string {
 }
 
 /** The only way to create a `Stage`. It adds the target's ground truth and an empty list of sent keys. */
-export function openStage(parts: Omit<StageParts, "books" | "keys" | "sessions" | "setups" | "setupRows">): Stage {
+export function openStage(
+  parts: Omit<StageParts, "groundTruth" | "keys" | "sessions" | "setups" | "setupRows">,
+): Stage {
   const { target, running, secrets, signal, runId, timeoutMs } = parts;
   const keys = new SentNames();
   const sessions = new CallerSessions({ target, running, url: running.urls[0], secrets, timeoutMs, signal });
   const { setups } = sessions;
   const setupRows = new SetupRows(setups);
-  const books = new GroundTruthProbe({
+  const groundTruth = new GroundTruthProbe({
     ...sourcesOf(parts),
     processor: running.processor,
     ofOperations: (source, rows) => setupRows.ofOperations(source, rows),
@@ -54,7 +56,7 @@ export function openStage(parts: Omit<StageParts, "books" | "keys" | "sessions" 
   });
   return {
     ...parts,
-    books,
+    groundTruth,
     keys,
     sessions,
     setups,

@@ -11,16 +11,16 @@ export function groundTruthRules(file: Json): readonly Mistake[] {
 }
 
 const COLUMNS = [
-  { books: "effects", column: "operation", meaning: "with the text that the request had as ${operation}" },
-  { books: "totals", column: "operation", meaning: "with the text that the request had as ${operation}" },
-  { books: "records", column: "key", meaning: "with the key" },
-  { books: "records", column: "state", meaning: "with the record's state" },
+  { sourceName: "effects", column: "operation", meaning: "with the text that the request had as ${operation}" },
+  { sourceName: "totals", column: "operation", meaning: "with the text that the request had as ${operation}" },
+  { sourceName: "records", column: "key", meaning: "with the key" },
+  { sourceName: "records", column: "state", meaning: "with the record's state" },
 ];
 
 /** Ground truth over HTTP names its columns in the file. Those of a query are only known when it has run. */
 function columns(file: Json): readonly Mistake[] {
-  return COLUMNS.flatMap(({ books, column, meaning }) => {
-    const path = [books, "columns"];
+  return COLUMNS.flatMap(({ sourceName, column, meaning }) => {
+    const path = [sourceName, "columns"];
     const given = valueIn(file, path);
     if (!isMap(given) || Object.hasOwn(given, column)) return [];
     return [{ path, problem: `found no column ${column}, expected one ${meaning}` }];
@@ -35,8 +35,8 @@ function environmentDatabase(file: Json): readonly Mistake[] {
       ? `found ${name}, a database that Idemproof starts, expected \${${name}} in start.env or start.command too, so that the target uses it`
       : `found ${name}, a database that Idemproof starts, expected a ${kindOf(name)}:// URL: Idemproof does not start this target`;
   const given = namesGivenToReplicas(file);
-  return ["effects", "totals", "records", "tables"].flatMap((books) => {
-    const path = [books, "on"];
+  return ["effects", "totals", "records", "tables"].flatMap((sourceName) => {
+    const path = [sourceName, "on"];
     return [valueIn(file, path)]
       .flat()
       .filter((name): name is string => typeof name === "string" && !given.has(name))

@@ -16,8 +16,8 @@ export function unknownInHeaders(file: Json): readonly Mistake[] {
       textsIn(file, ["operations", name, ...part, "headers"]),
     ),
   );
-  const books = ["effects", "records"].flatMap((name) => textsIn(file, [name, "headers"]));
-  return [...callers, ...operations, ...books].flatMap(({ path, text }) => {
+  const ofGroundTruth = ["effects", "records"].flatMap((name) => textsIn(file, [name, "headers"]));
+  return [...callers, ...operations, ...ofGroundTruth].flatMap(({ path, text }) => {
     const known = path[2] === "failpoints" ? ["phases"] : namesForHeaders(file, path);
     return unknownIn(text, known).map((name) => ({ path, problem: problemOf(name, known) }));
   });

@@ -11,12 +11,12 @@ export function withTasks(scenarios: readonly Scenario[], tasks: readonly Task[]
     const isOwn = (endpoint: string): boolean => own.some(({ operation = endpoint }) => operation === endpoint);
     const plan: Scenario["plan"] = (context) => {
       const whole = scenario.plan(context);
-      const { orders } = context;
-      if (!("length" in whole) || "skip" in orders || orders.only !== undefined) return whole;
+      const { interleavings } = context;
+      if (!("length" in whole) || "skip" in interleavings || interleavings.only !== undefined) return whole;
       return whole.map((step): Step => {
-        if (step.do !== "orders") return step;
+        if (step.do !== "interleavings") return step;
         const cases = step.cases.filter(({ pair }) => isOwn(pair[0].endpoint));
-        return { ...step, cases, limits: { ...step.limits, ms: orders.ms * share } };
+        return { ...step, cases, limits: { ...step.limits, ms: interleavings.ms * share } };
       });
     };
     return { ...scenario, plan };

@@ -48,7 +48,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     const others = more.length === 0 ? "" : ` (${counted(more.length, "other operation")} failed too)`;
     throw new Failure("not-ready", `${problem}${others}`);
   }
-  const { kept, ...books } =
+  const { kept, ...groundTruth } =
     explored.database === null || explored.given.own?.["effects"] !== undefined
       ? { ...withoutGroundTruth(NO_DATABASE), kept: tried }
       : await groundTruthOf(tried, explored.database, on);
@@ -65,12 +65,12 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   const written = kept.flatMap(({ line, tables }) =>
     tables.map(({ table, seen }) => `${table}: ${kept.length > 1 ? line : "one operation"}: ${seen}`),
   );
-  const isFound = "start" in explored.given.place || !books.effects.isOff;
+  const isFound = "start" in explored.given.place || !groundTruth.effects.isOff;
   return {
     key: { value: tried[0]?.key.placement ?? candidates[0].key, seen: "where the requests had their key" },
     operations: kept,
     contract: contractFrom([...kept.flatMap(({ observations }) => observations), ...shortKeys(tried[0])]),
-    ...books,
+    ...groundTruth,
     tables: explored.database?.hasStream ? { on: isFound ? null : on, seen: written } : null,
     findings,
     notes: [...notes, ...problems.map((one) => `left out ${one}`)],

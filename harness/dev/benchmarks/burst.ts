@@ -74,12 +74,12 @@ function ownClient(barrier: Barrier): Client {
   return { name: barrier, fire: () => fire(barrier, target.url("http2")) };
 }
 
-async function fire(gate: Barrier, http2Url: URL): Promise<number> {
+async function fire(barrier: Barrier, http2Url: URL): Promise<number> {
   const shots = Array.from({ length: DUPLICATES }, () => ({ replica: 0, request: REQUEST, abortAfterMs: null }));
   const landed = await burst(
     shots,
     {
-      gate,
+      barrier,
       timeoutMs: TIMEOUT_MS,
       urls: [target.url("http")],
       http2Urls: [http2Url],

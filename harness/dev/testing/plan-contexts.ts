@@ -90,7 +90,7 @@ export const richTarget: TargetFacts = {
   hasProcessor: true,
   links: { client: "there", database: "there", processor: "there" },
   seesStatements: false,
-  orders: { switchesMax: 2, ms: 4_000, isWhole: false },
+  interleavings: { switchesMax: 2, ms: 4_000, isWhole: false },
   callers: ["alice", "bob"],
   credentials: { alice: 1 },
   endpoints: [order, { ...order, name: "create-refund", delivery: "queue" }, charge],

@@ -7,7 +7,7 @@ import { mistakesIn } from "./plan-mistakes.ts";
 const one: AttemptPlan = { operation: "one", endpoint: "create-order", caller: "alice" };
 const atClaim = { operation: "one", phase: "claimed", pass: 1 };
 const send = (...attempts: readonly AttemptPlan[]): Step => ({ do: "send", attempts });
-const race: Step = { do: "burst", gate: "last-body-byte", attempts: [one, one] };
+const race: Step = { do: "burst", barrier: "last-body-byte", attempts: [one, one] };
 const during = (fault: FaultStep, ...steps: readonly Step[]): Step => ({ do: "during", fault, steps });
 
 test.each<[string, Step[], TargetFacts?]>([

@@ -38,7 +38,7 @@ function attemptsIn(steps: readonly Step[]): readonly AttemptPlan[] {
 
 function innerSteps(step: Step): readonly Step[] {
   if (step.do === "during") return step.steps;
-  return step.do === "while-struck" ? [...step.strikes, ...(step.inTime ?? [])] : [];
+  return step.do === "while-fired" ? [...step.injections, ...(step.inTime ?? [])] : [];
 }
 
 /** What an attempt asks of the target that the target does not offer. */
@@ -103,7 +103,7 @@ function withSeveralMeanings(attempts: readonly AttemptPlan[]): readonly string[
  */
 function sentBeforeTheirRace(steps: readonly Step[]): readonly string[] {
   const sent = new Set<string>();
-  const firstFault = steps.findIndex(({ do: kind }) => kind === "during" || kind === "while-struck");
+  const firstFault = steps.findIndex(({ do: kind }) => kind === "during" || kind === "while-fired");
   return steps.slice(0, firstFault < 0 ? steps.length : firstFault).flatMap((step) => {
     const names = new Set(attemptsIn([step]).map(({ operation }) => operation));
     const known = step.do === "burst" && !step.mayMiss ? [...names].filter((name) => sent.has(name)) : [];

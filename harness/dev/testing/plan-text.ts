@@ -33,21 +33,26 @@ function stepText(step: Step, facts: TargetFacts): string {
       return sendingText(
         "burst",
         step,
-        [step.gate, step.only && `only ${step.only}`, step.mayMiss && "may miss", step.meetsHolders && "meets holders"],
+        [
+          step.barrier,
+          step.only && `only ${step.only}`,
+          step.mayMiss && "may miss",
+          step.meetsHolders && "meets holders",
+        ],
         facts,
       );
-    case "orders":
+    case "interleavings":
       return step.cases
         .map(({ start, pair }) => {
           const [first, second] = pair.map((one) => `${one.operation}${aboutText(one, facts)}`);
-          return `orders from a ${start} key: ${first} and ${second}`;
+          return `interleavings from a ${start} key: ${first} and ${second}`;
         })
         .join("\n");
     case "during":
       return duringText(step, facts);
-    case "while-struck":
+    case "while-fired":
       return [
-        `while-struck:\n${indented(stepsText(step.strikes, facts))}`,
+        `while-fired:\n${indented(stepsText(step.injections, facts))}`,
         ...(step.inTime ? [`in time:\n${indented(stepsText(step.inTime, facts))}`] : []),
       ].join("\n");
     case "together":
@@ -55,7 +60,7 @@ function stepText(step: Step, facts: TargetFacts): string {
     case "wait":
       return `wait ${step.ms} ms`;
     case "join":
-    case "until-struck":
+    case "until-fired":
     case "observe":
       return step.do;
   }

@@ -12,7 +12,7 @@ export const READY = message("Z", Buffer.from("I"));
 const STARTUP = message("", Buffer.from([0, 3, 0, 0, 0]));
 
 export class ScriptedPostgres implements AsyncDisposable {
-  readonly gate = new StoreProxy();
+  readonly proxy = new StoreProxy();
   readonly #server = createServer((socket) => this.#serve(socket));
   readonly #sockets = new Set<Socket>();
   readonly #clients: Socket[] = [];
@@ -29,7 +29,7 @@ export class ScriptedPostgres implements AsyncDisposable {
     await once(postgres.#server, "listening");
     const address = postgres.#server.address();
     const port = typeof address === "object" ? (address?.port ?? 0) : 0;
-    postgres.#port = await postgres.gate.addListener({
+    postgres.#port = await postgres.proxy.addListener({
       name: "postgres",
       dialect: PostgresDialect,
       upstream: { host: "127.0.0.1", port },
@@ -58,7 +58,7 @@ export class ScriptedPostgres implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const client of this.#clients) client.destroy();
-    await this.gate[Symbol.asyncDispose]();
+    await this.proxy[Symbol.asyncDispose]();
     await once(this.#server.close(), "close");
   }
 

@@ -67,7 +67,7 @@ function setStage(options: SimulationOptions, record: (event: Event) => void): S
     pace,
     server,
     client: new SimulatedClient({ time, pace, server, loss, random: random.fork("client") }),
-    books: new SimulatedGroundTruth(time, server, (key) => keys.has(key)),
+    groundTruth: new SimulatedGroundTruth(time, server, (key) => keys.has(key)),
     record,
   };
 }
@@ -100,7 +100,7 @@ function* run(stage: SimulatedStage, { scenarios, size }: SimulationOptions): Pr
   const { time, target, record } = stage;
   record({ type: "run", format: 1, at: time.now, run: simulatedRunFacts(target, size.seed) });
   yield* runAll(stage, scenarios, size);
-  const books = yield* stage.books.readWhenQuiet();
+  const books = yield* stage.groundTruth.readWhenQuiet();
   record({ type: "observed", at: time.now, scenario: null, books });
   record({ type: "ended", at: time.now, ending: "done", message: null });
 }

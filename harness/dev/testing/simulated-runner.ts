@@ -26,7 +26,7 @@ export interface SimulatedStage extends BuilderStage {
   readonly pace: Pace;
   readonly server: SimulatedServer;
   readonly client: SimulatedClient;
-  readonly books: SimulatedGroundTruth;
+  readonly groundTruth: SimulatedGroundTruth;
   readonly record: (event: Event) => void;
 }
 
@@ -76,7 +76,7 @@ export class SimulatedRunner {
       case "join":
         return yield* this.join();
       case "burst":
-        return yield* this.#burst(this.#chosen(step), step.gate);
+        return yield* this.#burst(this.#chosen(step), step.barrier);
       case "persist": {
         const clients = this.#chosen(step).map((plan) => this.#stage.time.start(this.#persist(plan)));
         for (const client of clients) yield* client.join();
@@ -89,7 +89,7 @@ export class SimulatedRunner {
         return;
       case "observe": {
         const from = this.#stage.time.now;
-        const books = yield* this.#stage.books.read();
+        const books = yield* this.#stage.groundTruth.read();
         this.#record({ type: "observed", from, scenario: this.#scenario, books });
       }
     }
@@ -109,14 +109,14 @@ export class SimulatedRunner {
     return begunAt === undefined || isRetryInTime(target.contract, begunAt, time.now);
   }
 
-  *#burst(plans: readonly AttemptPlan[], gate: Barrier): Process {
+  *#burst(plans: readonly AttemptPlan[], barrier: Barrier): Process {
     if (plans.length === 0) return;
     const canRepeat = this.#builder.isFresh(plans);
     for (let tries = 1; ; tries += 1) {
       const built = plans.map((plan) => this.#builder.build(plan));
-      const outcomes = yield* this.#send(built, gate);
+      const outcomes = yield* this.#send(built, barrier);
       const flights = outcomes.map((one, index) => ({ ...flightOf(built[index]), ...one }));
-      const receipt = receiptOf(this.#scenario, gate, flights, this.#stage.target.file.arrival);
+      const receipt = receiptOf(this.#scenario, barrier, flights, this.#stage.target.file.arrival);
       this.#record({ type: "released", receipt });
       if (receipt.inFlight >= 2 || plans.length < 2) return;
       if (!canRepeat || tries >= BURST_TRIES) {
@@ -155,13 +155,13 @@ export class SimulatedRunner {
     this.#record({ ...event, state: "healed" });
   }
 
-  *#send(built: readonly BuiltAttempt[], gate: Barrier): Process<readonly TimedOutcome[]> {
+  *#send(built: readonly BuiltAttempt[], barrier: Barrier): Process<readonly TimedOutcome[]> {
     const { client, secrets, target } = this.#stage;
     for (const { attempt } of built) {
       this.#record({ type: "invoked", attempt });
       if (!this.#begunAt.has(attempt.operation)) this.#begunAt.set(attempt.operation, this.#stage.time.now);
     }
-    return yield* client.send(built, gate !== "none", (index, { outcome }) => {
+    return yield* client.send(built, barrier !== "none", (index, { outcome }) => {
       const { id: attemptId = "", operation = "" } = built[index]?.attempt ?? {};
       if (isFinal(target.contract, outcome)) this.#responded.add(operation);
       this.#record({ type: "completed", attemptId, outcome: redactedOutcome(outcome, secrets) });

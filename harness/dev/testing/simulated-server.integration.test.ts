@@ -43,7 +43,7 @@ const mixed: Scenario = {
       { do: "start", attempts: [one, two, { ...two, replica }] },
       { do: "wait", ms: heldMs },
       { do: "observe" },
-      { do: "burst", gate: "none", attempts: [one, two, one, two] },
+      { do: "burst", barrier: "none", attempts: [one, two, one, two] },
     ];
     return [
       { do: "start", attempts: [one, { ...one, abortAfterMs: random.below(400) }] },

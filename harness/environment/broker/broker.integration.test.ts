@@ -62,7 +62,7 @@ describe("a RabbitMQ of this machine", { tags: "rabbitmq" }, () => {
   async function deliver(id: string, replica = 0, queue = QUEUE, timeoutMs = TIMEOUT_MS) {
     const seen: (SeenDelivery & { outcome?: Outcome })[] = [];
     const request = { method: "PUBLISH", path: queue, headers: { "message-id": id }, body: `{"of":"${id}"}` };
-    const exchange = broker.exchange(request, replica, { gate: "none", timeoutMs }, (delivery) => {
+    const exchange = broker.exchange(request, replica, { barrier: "none", timeoutMs }, (delivery) => {
       const one: (typeof seen)[number] = { ...delivery };
       seen.push(one);
       return (outcome) => {

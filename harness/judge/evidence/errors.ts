@@ -35,7 +35,7 @@ export const repeatedErrors = oncePerHistory((history): ReadonlyMap<Recorded, Re
 });
 
 /** Ids of the attempts of interleavings whose statement the store refused. Their connection worked. */
-export function refusedByStore({ orders }: History): ReadonlySet<string> {
-  const steps = orders.flatMap((order) => order.steps);
+export function refusedByStore({ interleavings }: History): ReadonlySet<string> {
+  const steps = interleavings.flatMap((order) => order.steps);
   return new Set(steps.filter(({ result }) => result.startsWith("error")).map(({ attemptId }) => attemptId));
 }

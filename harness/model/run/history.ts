@@ -153,7 +153,7 @@ export interface History {
   /** What became of the operations that finish after their response. */
   readonly jobs: readonly Job[];
   /** The interleavings that were run, and how many there are. */
-  readonly orders: readonly RunInterleaving[];
+  readonly interleavings: readonly RunInterleaving[];
   readonly explored: readonly Explored[];
   readonly faults: readonly FaultWindow[];
   /** Faults of the other scenarios in the same environment. Their consequences may last for a while. */

@@ -112,7 +112,7 @@ export interface PlanContext extends LoadLimits {
   /** A write that cannot be matched to its request, in words. It may hide a phase. */
   readonly unrecognisedWrite?: string | undefined;
   /** How many interleavings to run, or why none can be run. */
-  readonly orders: InterleavingLimits | Skip;
+  readonly interleavings: InterleavingLimits | Skip;
   readonly callers: readonly [string, ...string[]];
   /** How many further credentials each caller has. Callers without any are left out. */
   readonly credentials: Readonly<Record<string, number>>;
@@ -184,7 +184,7 @@ interface During {
  * once more.
  */
 export type Step =
-  /** One attempt after another. `only` is explained at `while-struck`. */
+  /** One attempt after another. `only` is explained at `while-fired`. */
   | { readonly do: "send"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   /**
    * All attempts are released in one tick. If none overlapped, the burst is repeated under new names, unless one was
@@ -194,7 +194,7 @@ export type Step =
       readonly do: "burst";
       readonly attempts: readonly AttemptPlan[];
       readonly only?: "begun";
-      readonly gate: Barrier;
+      readonly barrier: Barrier;
       /**
        * The burst is useful even if its own attempts do not overlap, for example because other attempts hold the keys.
        */
@@ -208,10 +208,10 @@ export type Step =
   /** Starts all attempts at once and continues. `join` waits for them. `final`: the clients retry, as in `persist`. */
   | { readonly do: "start"; readonly attempts: readonly AttemptPlan[]; readonly until?: "final" }
   | { readonly do: "join" }
-  /** Runs the lanes at the same time, and waits for all. `join` and `until-struck` see every lane. */
+  /** Runs the lanes at the same time, and waits for all. `join` and `until-fired` see every lane. */
   | { readonly do: "together"; readonly lanes: readonly (readonly Step[])[] }
   /** Runs the interleavings of the statements of two requests, those with the fewest switches first. */
-  | { readonly do: "orders"; readonly cases: readonly InterleavingPair[]; readonly limits: InterleavingLimits }
+  | { readonly do: "interleavings"; readonly cases: readonly InterleavingPair[]; readonly limits: InterleavingLimits }
   /** Clients that retry until they have a final response and obey Retry-After, all at the same time. */
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   | During
@@ -221,11 +221,11 @@ export type Step =
    * `unanswered`: those of them without a final response. `inTime`: these steps also run between two faults when the
    * first operations would soon outlive their retention, after which a retry proves nothing.
    */
-  | { readonly do: "while-struck"; readonly strikes: readonly During[]; readonly inTime?: readonly Step[] }
+  | { readonly do: "while-fired"; readonly injections: readonly During[]; readonly inTime?: readonly Step[] }
   /** `sinceFault`: the time counts from the last injection, so that the steps since then are a part of it. */
   | { readonly do: "wait"; readonly ms: number; readonly sinceFault?: true }
   /** Waits until every fault around this step has fired. A fault that never fires ends the wait after a time limit. */
-  | { readonly do: "until-struck" }
+  | { readonly do: "until-fired" }
   /** Reads the ground truth now. */
   | { readonly do: "observe" };
 

@@ -96,7 +96,7 @@ function longestFirst(secrets: readonly string[]): readonly string[] {
 
 function rawSecrets(file: TargetFile): readonly string[] {
   const { callers, operations, effects, totals, records, urls = [] } = file;
-  const books = [effects, totals, records].flatMap((source) => source ?? []);
+  const sources = [effects, totals, records].flatMap((source) => source ?? []);
   const credentials = Object.values(callers).flatMap(({ headers, also = [] }) => [
     headers,
     ...also.map((one) => one.headers),
@@ -107,7 +107,7 @@ function rawSecrets(file: TargetFile): readonly string[] {
       valuesOf(request.headers, (name) => SECRET_HEADER.test(name)),
     ),
     ...Object.values(operations).flatMap(({ sign }) => (sign === undefined ? [] : [sign.secret])),
-    ...books.flatMap((source) => {
+    ...sources.flatMap((source) => {
       if ("http" in source) return valuesOf(source.headers, (name) => !PUBLIC_HEADER.test(name));
       return "on" in source ? [source.on].flat().flatMap(passwordIn) : [];
     }),

@@ -98,4 +98,4 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
 }
 
 /** With any database. The reader of target files narrows this to the known stores. */
-export const books = groundTruthOn(z.union([z.string(), z.array(z.string())]));
+export const groundTruthKeys = groundTruthOn(z.union([z.string(), z.array(z.string())]));

@@ -11,7 +11,7 @@ import { HARM_IDS, SITUATIONS } from "./harm.ts";
 import { field, text } from "./schema-text.ts";
 import { delivery } from "./target-delivery.ts";
 import { dependencies } from "./target-dependencies.ts";
-import { books } from "./target-ground-truth.ts";
+import { groundTruthKeys } from "./target-ground-truth.ts";
 import { operation, operationName, type variation } from "./target-operation.ts";
 import { start, variables } from "./target-start.ts";
 
@@ -125,7 +125,7 @@ export const targetSchema = z
       .describe(
         "How long a key may stay in progress after its holder was lost, if no lease is documented. A key that outlives this fails the run",
       ),
-    ...books,
+    ...groundTruthKeys,
   })
   .meta({ title: "a map with name and operations" });
 

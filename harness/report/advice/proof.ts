@@ -45,7 +45,7 @@ export function triggerOf(incident: Incident, shown: readonly Recorded[], faults
     return "error";
   // A fault that reached none of these attempts may have left something behind.
   const earlier = incident.history.faults.findLast(({ from }) => from <= incident.last.completedAt);
-  if (earlier !== undefined && incident.history.orders.length === 0) return triggerOfFault(earlier);
+  if (earlier !== undefined && incident.history.interleavings.length === 0) return triggerOfFault(earlier);
   if (shown.some((one) => !isSameRequest(first, one) || hasOtherCredential(first, one))) return "other-request";
   const others = shown.length === 1 ? incident.history.attempts : incident.attempts;
   return others.some((other) => overlap(first, other)) || overlapsAny(shown) ? "concurrent" : "plain";

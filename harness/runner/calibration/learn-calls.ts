@@ -123,7 +123,7 @@ class Sampler {
   }
 
   async #hasTwoEffects(first: Sent, second: Sent): Promise<boolean> {
-    const { effects } = await this.#stage.books.read();
+    const { effects } = await this.#stage.groundTruth.read();
     if (effects !== null) return effects.filter(({ operation }) => operation === first.reference).length > 1;
     const [one, other] = [first, second].map(({ outcome }) => (outcome.kind === "responded" ? outcome.body.text : ""));
     return one !== other;

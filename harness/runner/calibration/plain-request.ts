@@ -43,7 +43,7 @@ export async function readUntil(
 ): Promise<GroundTruthReading> {
   const end = performance.now() + withinMs;
   for (;;) {
-    const groundTruth = await stage.books.read();
+    const groundTruth = await stage.groundTruth.read();
     if (isThere(groundTruth) || performance.now() > end) return groundTruth;
     await sleep(BETWEEN_READINGS_MS, undefined, { signal: stage.signal });
   }

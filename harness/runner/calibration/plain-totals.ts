@@ -18,7 +18,7 @@ export async function plainTotals(
   if (totals === undefined) return {};
   // A total may be written a moment after the response.
   await readUntil(stage, (one) => attempts.some((attempt) => columnsOf(one, attempt) !== null), EFFECT_WITHIN_MS);
-  const groundTruth = await stage.books.readWhenQuiet(EFFECT_WITHIN_MS);
+  const groundTruth = await stage.groundTruth.readWhenQuiet(EFFECT_WITHIN_MS);
   if (groundTruth.failure !== null)
     throw new Failure("not-ready", `${name}: the ground truth cannot be read: ${groundTruth.failure}`);
   const found = new Map<string, PlainTotals>();

@@ -262,11 +262,11 @@ async function checkEffect(stage: Stage, endpoint: string, reference: string): P
   if (effects === undefined) return null;
   const isThere = (groundTruth: GroundTruthReading): boolean =>
     groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
-  const first = await stage.books.read();
+  const first = await stage.groundTruth.read();
   const last = isThere(first) ? first : await readUntil(stage, isThere, EFFECT_WITHIN_MS);
   if (isThere(last)) {
-    stage.books.remember(reference);
-    if (last !== first) stage.books.expectLate();
+    stage.groundTruth.remember(reference);
+    if (last !== first) stage.groundTruth.expectLate();
     return last.effects?.find(({ operation }) => operation === reference) ?? null;
   }
   throw new Failure(
@@ -291,7 +291,7 @@ async function checkRecord(stage: Stage, endpoint: string, key: string | null): 
   const last = await readUntil(stage, isFinished, RECORD_WITHIN_MS);
   if (isFinished(last)) return [];
   const states = statesIn(last);
-  const part = states.length === 0 && last.failure === null ? await stage.books.storedPartOf(key) : null;
+  const part = states.length === 0 && last.failure === null ? await stage.groundTruth.storedPartOf(key) : null;
   if (part !== null) {
     return [
       `${endpoint} was sent with the key ${key}, and its record has the key ${part}, which is only a part of it: the target treats two keys that share this part as the same key. Key records are not compared`,

@@ -62,8 +62,8 @@ export class FaultRunner {
       await checkRecovery({ ...this.#parts, operations: this.#operations }, this.#cut);
   }
 
-  async whileFired({ strikes, inTime = [] }: Extract<Step, { do: "while-struck" }>): Promise<void> {
-    const [first] = strikes;
+  async whileFired({ injections, inTime = [] }: Extract<Step, { do: "while-fired" }>): Promise<void> {
+    const [first] = injections;
     if (first === undefined) return;
     const { now, target } = this.#parts.stage;
     const { retentionMs } = target.contract;
@@ -72,7 +72,7 @@ export class FaultRunner {
     let since = now();
     const takeBack = await PlacedFault.prepare(this.#placedFaultBy(first));
     try {
-      for (const inject of strikes) {
+      for (const inject of injections) {
         if (!(await this.during(inject, { isPrepared: true, mayMiss: inject !== first }))) return;
         if (now() - since < turnMicros) continue;
         await this.#parts.run(inTime);

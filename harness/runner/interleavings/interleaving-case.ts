@@ -183,14 +183,14 @@ export class InterleavingCase {
   }
 
   #request(built: BuiltAttempt, side: Side): Request {
-    const gate = this.#tools.stage.running.storeProxies[side];
-    if (gate === undefined) throw new Error("an interleaving needs two replicas with a store proxy each");
+    const proxy = this.#tools.stage.running.storeProxies[side];
+    if (proxy === undefined) throw new Error("an interleaving needs two replicas with a store proxy each");
     const { key } = built.attempt;
     const send = async (): Promise<void> => {
       const outcome = (await this.#tools.send(built))?.outcome;
       if (outcome?.kind !== "responded" || outcome.status >= 500) this.#failed.add(built);
     };
-    return { gate, keyNames: key === null ? [] : namesOfKey(key), send };
+    return { proxy, keyNames: key === null ? [] : namesOfKey(key), send };
   }
 
   /** The number of an operation with a fresh or a finished key. */

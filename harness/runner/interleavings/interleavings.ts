@@ -16,7 +16,7 @@ const LAST_MS = 1_000;
 const TURN = { fresh: 12, used: 4, manySwitches: 50 };
 
 export async function runInterleavings(
-  { cases, limits }: Extract<Step, { do: "orders" }>,
+  { cases, limits }: Extract<Step, { do: "interleavings" }>,
   given: InterleavingTools,
 ): Promise<void> {
   const { running, signal, habits } = given.stage;
@@ -99,8 +99,8 @@ function turnOf(one: InterleavingCase): number {
   return Math.floor(one.coverage.runs / turn);
 }
 
-async function hasFailed({ books, name, now }: Stage, { earlyStop }: InterleavingLimits): Promise<boolean> {
+async function hasFailed({ groundTruth, name, now }: Stage, { earlyStop }: InterleavingLimits): Promise<boolean> {
   if (earlyStop?.isDue() !== true) return false;
-  const reading = books.exists ? await books.read() : null;
+  const reading = groundTruth.exists ? await groundTruth.read() : null;
   return earlyStop.hasFailed(reading && { type: "observed", at: now(), scenario: null, stage: name, books: reading });
 }

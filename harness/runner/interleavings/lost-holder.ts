@@ -16,8 +16,8 @@ const LOOK_EVERY_MS = 5;
 export type Loss = "lost" | "finished" | "unseen";
 
 /** The claim is the first write that changes a row and contains the key. Without `keyNames`, any values will do. */
-export async function loseHolder({ gate, keyNames, send }: Request, signal: AbortSignal): Promise<Loss> {
-  gate.close(keyNames);
+export async function loseHolder({ proxy, keyNames, send }: Request, signal: AbortSignal): Promise<Loss> {
+  proxy.close(keyNames);
   let hasResponse = false;
   let loss: Loss = "unseen";
   const responded = send().finally(() => {
@@ -36,8 +36,8 @@ export async function loseHolder({ gate, keyNames, send }: Request, signal: Abor
   };
   const giveUpAt = performance.now() + GIVE_UP_MS;
   while (!hasResponse && !signal.aborted && performance.now() < giveUpAt) {
-    const [step] = gate.held;
-    if (step === undefined) await gate.change(LOOK_EVERY_MS);
+    const [step] = proxy.held;
+    if (step === undefined) await proxy.change(LOOK_EVERY_MS);
     // It may have to wait for a statement that is held on another connection.
     else if (loss === "unseen") void follow(step);
     else {
@@ -45,7 +45,7 @@ export async function loseHolder({ gate, keyNames, send }: Request, signal: Abor
       loss = "lost";
     }
   }
-  gate.reopen();
+  proxy.reopen();
   await responded;
   return loss;
 }

@@ -9,7 +9,7 @@ import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { RequestHabits } from "./request-habits.ts";
 
 export interface Request {
-  readonly gate: StoreProxy;
+  readonly proxy: StoreProxy;
   /** Under which names its key can appear in statements. */
   readonly keyNames: readonly string[];
   /** Sends the request; resolves when it has its response, or none. */
@@ -36,7 +36,7 @@ const REACTION_MS = 3;
 
 export class ScheduledRequest implements Disposable {
   readonly side: Side;
-  readonly gate: StoreProxy;
+  readonly proxy: StoreProxy;
   /** When it got its HTTP response. Zero: not yet. */
   respondedAt = 0;
   /** How many of its statements are released and wait for a lock. */
@@ -55,7 +55,7 @@ export class ScheduledRequest implements Disposable {
   /** `madeMoves`: how many moves both requests have made. */
   constructor(side: Side, proxy: StoreProxy, options: RequestOptions, madeMoves: () => number) {
     this.side = side;
-    this.gate = proxy;
+    this.proxy = proxy;
     this.#options = options;
     this.#madeMoves = madeMoves;
     this.#stopListening = proxy.onChange(() => this.wake());
@@ -63,7 +63,7 @@ export class ScheduledRequest implements Disposable {
 
   /** The one that came first is at the front. */
   get ready(): readonly HeldMove[] {
-    return this.gate.held.map((step) => this.#moves.get(step) ?? this.#arrive(step));
+    return this.proxy.held.map((step) => this.#moves.get(step) ?? this.#arrive(step));
   }
 
   get isDone(): boolean {
@@ -122,7 +122,7 @@ export class ScheduledRequest implements Disposable {
   }
 
   get #isPreparing(): boolean {
-    return [...this.gate.sessions].some(({ isPreparing }) => isPreparing);
+    return [...this.proxy.sessions].some(({ isPreparing }) => isPreparing);
   }
 
   #arrive(step: Step): HeldMove {

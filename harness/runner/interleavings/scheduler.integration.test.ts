@@ -19,7 +19,7 @@ const CLAIM = `insert into keys values ('${KEY}') on conflict do nothing`;
 const { signal } = new AbortController();
 
 interface Replica {
-  readonly gate: StoreProxy;
+  readonly proxy: StoreProxy;
   readonly client: pg.Client;
 }
 type Handler = (client: pg.Client) => Promise<unknown>;
@@ -42,7 +42,7 @@ beforeEach(async () => {
   await beside.query("delete from keys");
   [one, other] = [await replica(), await replica()];
 });
-afterEach(() => Promise.all([one, other].map(({ gate }) => gate[Symbol.asyncDispose]())));
+afterEach(() => Promise.all([one, other].map(({ proxy }) => proxy[Symbol.asyncDispose]())));
 afterAll(async () => {
   await beside.end();
   await reaper[Symbol.asyncDispose]();
@@ -56,15 +56,15 @@ async function connected(connectionString: string): Promise<pg.Client> {
 }
 
 async function replica(): Promise<Replica> {
-  const [gate, proxied] = [new StoreProxy(), new URL(url)];
+  const [proxy, proxied] = [new StoreProxy(), new URL(url)];
   proxied.port = String(
-    await gate.addListener({
+    await proxy.addListener({
       name: "postgres",
       dialect: PostgresDialect,
       upstream: { host: proxied.hostname, port: Number(proxied.port) },
     }),
   );
-  return { gate, client: await connected(proxied.href) };
+  return { proxy, client: await connected(proxied.href) };
 }
 
 function sending(...statements: readonly string[]): Handler {
@@ -73,8 +73,8 @@ function sending(...statements: readonly string[]): Handler {
   };
 }
 
-function requestOf({ gate, client }: Replica, handler: Handler): Request {
-  return { gate, keyNames: [KEY], send: () => handler(client).catch(() => undefined) };
+function requestOf({ proxy, client }: Replica, handler: Handler): Request {
+  return { proxy, keyNames: [KEY], send: () => handler(client).catch(() => undefined) };
 }
 
 function run(first: Handler, second = sending(), sides?: readonly Side[]) {
@@ -85,20 +85,20 @@ function run(first: Handler, second = sending(), sides?: readonly Side[]) {
 }
 
 async function learn(timer: Handler): Promise<void> {
-  one.gate.learnBackground();
+  one.proxy.learnBackground();
   await timer(one.client);
-  one.gate.stopLearning();
+  one.proxy.stopLearning();
 }
 
 test.each([
   ["outside of a transaction", sending(CLAIM)],
   ["in a transaction", sending("begin", CLAIM, "commit")],
 ])("a statement %s that is running when the store proxy opens gets its response", async (_, handler) => {
-  one.gate.close();
+  one.proxy.close();
   const responded = handler(one.client);
-  await expect.poll(() => one.gate.held.length, { timeout: 10_000 }).toBe(1);
-  void one.gate.held[0]?.session.release();
-  one.gate.reopen();
+  await expect.poll(() => one.proxy.held.length, { timeout: 10_000 }).toBe(1);
+  void one.proxy.held[0]?.session.release();
+  one.proxy.reopen();
   await responded;
   expect((await one.client.query("select key from keys")).rows).toEqual([{ key: KEY }]);
 });
@@ -166,11 +166,11 @@ test("a request that loads a row several times keeps its turn", async () => {
 });
 
 test("a client that stops waiting for a held statement has lost its session", async () => {
-  one.gate.close();
+  one.proxy.close();
   void requestOf(one, sending(CLAIM)).send();
-  await one.gate.change(10_000);
+  await one.proxy.change(10_000);
   await one.client.end();
-  await expect.poll(() => one.gate.hasLostSession).toBe(true);
+  await expect.poll(() => one.proxy.hasLostSession).toBe(true);
 });
 
 test.each([

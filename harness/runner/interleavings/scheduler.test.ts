@@ -20,8 +20,8 @@ async function requestsOf(replicas: readonly [ScriptedPostgres, ScriptedPostgres
         await once(client, "data");
       }
     };
-    const { gate } = replicas[side as Side];
-    return { gate, keyNames: [key], send };
+    const { proxy } = replicas[side as Side];
+    return { proxy, keyNames: [key], send };
   }) as [Request, Request];
 }
 

@@ -62,11 +62,11 @@ export async function runInterleaving(
   options: SchedulerOptions,
 ): Promise<Scheduled> {
   const moves: Made[] = [];
-  using first = new ScheduledRequest(0, requests[0].gate, options, () => moves.length);
-  using second = new ScheduledRequest(1, requests[1].gate, options, () => moves.length);
+  using first = new ScheduledRequest(0, requests[0].proxy, options, () => moves.length);
+  using second = new ScheduledRequest(1, requests[1].proxy, options, () => moves.length);
   const scheduler = new Scheduler([first, second], moves, schedule, options);
   const isPlanned = "moves" in schedule && schedule.moves.length > 0;
-  for (const { gate, keyNames } of requests) gate.close(keyNames, { splitsBatches: "moves" in schedule });
+  for (const { proxy, keyNames } of requests) proxy.close(keyNames, { splitsBatches: "moves" in schedule });
   const responses: Promise<unknown>[] = [];
   try {
     for (const request of [first, second]) {
@@ -75,7 +75,7 @@ export async function runInterleaving(
     }
     return await scheduler.run();
   } finally {
-    for (const { gate } of requests) gate.reopen();
+    for (const { proxy } of requests) proxy.reopen();
     await Promise.all(responses);
   }
 }
@@ -158,7 +158,7 @@ class Scheduler {
     if (this.#isChoice(polling)) this.#choices += 1;
     const made: Made = { ...move, polling, woken: [] };
     this.#moves.push(made);
-    const storeProxies = this.#requests.map(({ gate }) => gate);
+    const storeProxies = this.#requests.map(({ proxy }) => proxy);
     const released = new ReleasedStep(move, storeProxies, this.#options);
     await released.untilOverOrBlocked(this.#meetsOpenTransaction(move));
     if (released.result === null) {

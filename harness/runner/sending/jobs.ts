@@ -65,7 +65,7 @@ export class Jobs {
 
   /** Follows every job to its end and records it. `stage`: with the signal of the whole run. */
   async finish(stage: StageParts): Promise<void> {
-    const { journal, now, secrets, signal, books } = stage;
+    const { journal, now, secrets, signal, groundTruth } = stage;
     const jobs = [...this.#jobs.values()].flat();
     await follow(stage, jobs);
     for (const { attempt, attempts, path, sight } of jobs) {
@@ -74,7 +74,7 @@ export class Jobs {
     }
     // A request whose response was lost, or a duplicate, may have started a job that no response named.
     const leftMs = this.#busyUntil - performance.now();
-    if (books.exists && leftMs > 0) await sleep(leftMs, undefined, { signal });
+    if (groundTruth.exists && leftMs > 0) await sleep(leftMs, undefined, { signal });
   }
 }
 

@@ -7,6 +7,6 @@ export function attemptsIn(steps: readonly Step[]): readonly AttemptPlan[] {
     if ("attempts" in step) return step.attempts;
     if ("steps" in step) return attemptsIn([...step.steps, ...(step.meanwhile ?? [])]);
     if ("lanes" in step) return attemptsIn(step.lanes.flat());
-    return "strikes" in step ? attemptsIn(step.strikes) : [];
+    return "injections" in step ? attemptsIn(step.injections) : [];
   });
 }

@@ -21,7 +21,7 @@ function send(
   { attempt, request, isMessage }: BuiltAttempt,
 ): Promise<Outcome> {
   if (isMessage) {
-    const options = { gate: "none", timeoutMs } as const;
+    const options = { barrier: "none", timeoutMs } as const;
     return outcomeOf(
       brokerOf(running).exchange(request, attempt.replica, options, () => () => undefined),
       signal,

@@ -52,7 +52,7 @@ export class Sender {
     return landed;
   }
 
-  async #sendNow(planned: readonly BuiltAttempt[], gate: Barrier): Promise<readonly (Landed & Tried)[]> {
+  async #sendNow(planned: readonly BuiltAttempt[], barrier: Barrier): Promise<readonly (Landed & Tried)[]> {
     const waits = planned.some(({ token, isAfterJob }) => token === "new" || isAfterJob);
     const built = waits ? await this.#whenReady(planned) : planned;
     const { journal, running, secrets, now, timeoutMs, signal, target, sessions } = this.#stage;
@@ -87,7 +87,7 @@ export class Sender {
         ...(waitsUntilFired ? { abortSince: this.#placedFaults.untilFired(attempt.operation) } : {}),
         ...(isThroughLink ? { url: linkUrl(running, attempt.replica) } : {}),
       })),
-      { gate, timeoutMs, urls: running.urls, http2Urls: running.http2Urls, now, signal },
+      { barrier, timeoutMs, urls: running.urls, http2Urls: running.http2Urls, now, signal },
       (index, { completedAt, outcome }, renewals) => {
         over[index]?.();
         landings[index]?.(outcome);
@@ -138,9 +138,9 @@ export class Sender {
   }
 
   #note(attempt: Attempt, outcome: Outcome, isWithoutToken: boolean): void {
-    const { target, books } = this.#stage;
+    const { target, groundTruth } = this.#stage;
     if (isFinal(target.contract, outcome) && !isWithoutToken) this.responded.add(attempt.operation);
-    if (isAcknowledged(target, attempt, outcome)) books.expect(attempt.reference);
+    if (isAcknowledged(target, attempt, outcome)) groundTruth.expect(attempt.reference);
     this.#stage.jobs.note(this.#stage, attempt, outcome);
   }
 }

@@ -166,8 +166,8 @@ async function floor(handler: Handler, { isOnce = false, multipleStatements = tr
   for (const client of clients) client.on("error", () => undefined);
   return await floorOf({
     requestsFor: (key) => [
-      { gate: one, keyNames: [key], send: () => handler(clients[0], key) },
-      { gate: other, keyNames: [key], send: async () => isOnce || handler(clients[1], key) },
+      { proxy: one, keyNames: [key], send: () => handler(clients[0], key) },
+      { proxy: other, keyNames: [key], send: async () => isOnce || handler(clients[1], key) },
     ],
     effectsOf: async (key) =>
       isOnce ? 0 : (await beside.query(`select 1 from ledger where name = '${key}'`)).rows.length,

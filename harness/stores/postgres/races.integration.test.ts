@@ -32,7 +32,7 @@ const SCHEMA = `
 type Handler = (pool: pg.Pool, key: string) => Promise<unknown>;
 
 const reaper = new Reaper();
-const replicas: { readonly gate: StoreProxy; readonly pool: pg.Pool }[] = [];
+const replicas: { readonly proxy: StoreProxy; readonly pool: pg.Pool }[] = [];
 let folder = "";
 let beside: pg.Pool;
 let monitor: LockMonitor;
@@ -44,16 +44,16 @@ beforeAll(async () => {
   await beside.query(SCHEMA.replace("database postgres", `database "${new URL(url).pathname.slice(1)}"`));
   await beside.query("set search_path = public, app");
   monitor = await openLockMonitor(url, new AbortController().signal);
-  for (const gate of [new StoreProxy(), new StoreProxy()]) {
+  for (const proxy of [new StoreProxy(), new StoreProxy()]) {
     const proxied = new URL(url);
     const upstream = { host: proxied.hostname, port: Number(proxied.port) };
-    proxied.port = String(await gate.addListener({ name: "postgres", dialect: PostgresDialect, upstream }));
-    replicas.push({ gate, pool: new pg.Pool({ connectionString: proxied.href, idleTimeoutMillis: 0 }) });
+    proxied.port = String(await proxy.addListener({ name: "postgres", dialect: PostgresDialect, upstream }));
+    replicas.push({ proxy, pool: new pg.Pool({ connectionString: proxied.href, idleTimeoutMillis: 0 }) });
   }
 });
 afterAll(async () => {
   await Promise.all([beside.end(), monitor[Symbol.asyncDispose](), ...replicas.map(({ pool }) => pool.end())]);
-  await Promise.all(replicas.map(({ gate }) => gate[Symbol.asyncDispose]()));
+  await Promise.all(replicas.map(({ proxy }) => proxy[Symbol.asyncDispose]()));
   await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
@@ -61,7 +61,7 @@ afterAll(async () => {
 async function floor(handler: Handler) {
   return floorOf({
     requestsFor: (key) =>
-      replicas.map(({ gate, pool }) => ({ gate, keyNames: [key], send: () => handler(pool, key) })) as unknown as [
+      replicas.map(({ proxy, pool }) => ({ proxy, keyNames: [key], send: () => handler(pool, key) })) as unknown as [
         Request,
         Request,
       ],
@@ -209,8 +209,8 @@ test.each<[string, Handler]>([
   };
   await floorOf({
     requestsFor: () => [
-      { gate: first.gate, keyNames: [], send },
-      { gate: second.gate, keyNames: [], send: async () => undefined },
+      { proxy: first.proxy, keyNames: [], send },
+      { proxy: second.proxy, keyNames: [], send: async () => undefined },
     ],
     effectsOf: async () => 0,
   });

@@ -41,14 +41,14 @@ afterAll(async () => {
 });
 
 async function replica(protocol: 2 | 3) {
-  const [gate, proxied] = [new StoreProxy(), new URL(url)];
+  const [proxy, proxied] = [new StoreProxy(), new URL(url)];
   const upstream = { host: proxied.hostname, port: Number(proxied.port) };
-  proxied.port = String(await gate.addListener({ name: "redis", dialect: RedisDialect, upstream }));
+  proxied.port = String(await proxy.addListener({ name: "redis", dialect: RedisDialect, upstream }));
   const client = createClient({ url: proxied.href, RESP: protocol }).on("error", () => undefined);
   const worker = client.duplicate().on("error", () => undefined);
   await Promise.all([client.connect(), worker.connect()]);
   closers.push(
-    () => gate[Symbol.asyncDispose](),
+    () => proxy[Symbol.asyncDispose](),
     () => [client, worker].map((one) => one.destroy()),
   );
   await client.subscribe("news", () => undefined);
@@ -57,14 +57,14 @@ async function replica(protocol: 2 | 3) {
   void (async () => {
     for (;;) await worker.sendCommand(["brpop", "jobs", "0.05"]);
   })().catch(() => undefined);
-  return { gate, send: (...words: string[]) => client.sendCommand(words) };
+  return { proxy, send: (...words: string[]) => client.sendCommand(words) };
 }
 
 async function floor(protocol: 2 | 3, handler: Handler) {
   const replicas = [await replica(protocol), await replica(protocol)] as const;
   const effects: string[] = [];
-  const requestOf = ({ gate, send }: (typeof replicas)[0], key: string): Request => ({
-    gate,
+  const requestOf = ({ proxy, send }: (typeof replicas)[0], key: string): Request => ({
+    proxy,
     keyNames: [key],
     send: async () => (await handler(send, key)) && effects.push(key),
   });
