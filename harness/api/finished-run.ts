@@ -2,6 +2,7 @@
 import type { Judgement } from "../judge/judge.ts";
 import type { Result } from "../model/run/invariant.ts";
 import type { Report } from "../report/report.ts";
+import { resultOf } from "../report/reporters/known-text.ts";
 import type { Progress } from "../runner/progress.ts";
 import { keepFailures } from "./open-failures.ts";
 import { saveReports } from "./save-reports.ts";
@@ -32,8 +33,10 @@ export async function finish(finished: FinishedRun, { onJudged, onSaved }: Obser
   return finished;
 }
 
-export function resultOf({ verdict, known, limits }: Report, failOnLimits: boolean | undefined): Result {
-  return failOnLimits && limits !== undefined ? "fail" : (known?.result ?? verdict);
+/** The report and the result after `--fail-on-limits`. */
+export function concluded(found: Report, failOnLimits: boolean | undefined): Pick<FinishedRun, "report" | "result"> {
+  const report: Report = failOnLimits && found.limits !== undefined ? { ...found, failsOnLimits: true } : found;
+  return { report, result: resultOf(report) };
 }
 
 const WORST_FIRST = ["fail", "inconclusive", "skip", "pass"] as const;

@@ -14,7 +14,7 @@ import type { RunSize } from "../runner/plan-context.ts";
 import { runAll } from "../runner/running-order.ts";
 import { type RunningEnvironments, run } from "./engine.ts";
 import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
-import { type FinishedRun, finish, type Observer, resultOf } from "./finished-run.ts";
+import { type FinishedRun, finish, type Observer, concluded } from "./finished-run.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { checkHosts } from "./hosts.ts";
 import { knownFiles, knownReports } from "./known-reports.ts";
@@ -141,7 +141,7 @@ async function runPart(
   const conclude = (judgement: Judgement): Promise<FinishedRun> => {
     const found = compared(reportOf(judgement));
     const report = part.source === null ? withRepeatCalls(found, (id) => runCall(choices, size.seed, id)) : found;
-    return finish(asShard({ report, judgement, directory, result: resultOf(report, choices.failOnLimits) }), observer);
+    return finish(asShard({ ...concluded(report, choices.failOnLimits), judgement, directory }), observer);
   };
   let finished: FinishedRun | undefined;
   const judgement = await run(part.target, scenarios, invariants, {

@@ -2,7 +2,7 @@
 
 import type { LoadFigures, LoadReport, LoadStep } from "../report/load-report.ts";
 import { isLate } from "../report/load-steps.ts";
-import { countText, rateText, timeText } from "../report/reporters/load-words.ts";
+import { countText, LOAD_INTERRUPTED, rateText, thresholdText, timeText } from "../report/reporters/load-words.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
 import { headlineOf } from "./headline.ts";
 import { RATE_MAX } from "./load-plan.ts";
@@ -37,7 +37,7 @@ export function conclude(
     judgeLoadThreshold(threshold, figures, disruptions, untrusted ?? null),
   );
   const ofThresholds = (result: string): string[] =>
-    thresholds.filter((one) => one.result === result && !isPart).map(({ text, reason }) => `${text}: ${reason}`);
+    thresholds.filter((one) => one.result === result && !isPart).map(thresholdText);
   const doubts = [...gaps, ...endingReasons(measured), ...measured.judged.gaps, ...(behind === null ? [] : [behind])];
   if (measured.total.completed === 0 && doubts.length === 0) doubts.push("no operation succeeded during the load");
   const missed = [
@@ -99,7 +99,7 @@ function peakOf(steps: readonly LoadStep[]): LoadReport["peak"] {
 function endingReasons({ ending, endingMessage }: MeasuredLoad): readonly string[] {
   if (ending === "done") return [];
   const what = {
-    interrupted: "the load was interrupted",
+    interrupted: LOAD_INTERRUPTED,
     "target-lost": "the target was lost",
     failed: "the load ended early",
   };

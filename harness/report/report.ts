@@ -293,6 +293,8 @@ export const reportSchema = z.strictObject({
       fixed: z.array(defect),
     })
     .optional(),
+  /** A documented limit was seen, and `--fail-on-limits` makes the run fail. `verdict` does not show that. */
+  failsOnLimits: z.literal(true).optional(),
   /** Harms that happened and that the publisher documents. */
   limits: z
     .array(

@@ -83,6 +83,20 @@ test("the retry guide does not certify a service that charged twice, also from t
   }
 });
 
+test("with --fail-on-limits, a documented limit is a failure in every format", () => {
+  const limits = [{ harm: "twice", when: "concurrent", says: "It can happen", source: "README" } as const];
+  const events = new HistorySketch().attempt({}, 0, 20).attempt({}, 10, 30).books([effect("op"), effect("op")]).events()
+    .map((event) => (event.type === "run" ? { ...event, run: { ...event.run, limits } } : event));
+  const tolerated = reportOf(judge(historyOf(events), invariants));
+  expect(printed(tolerated)).toMatch(/! duplicate effects.*^PASS/ms);
+  expect(junitReport(tolerated)).not.toContain("<failure");
+  const report: Report = { ...tolerated, failsOnLimits: true };
+  expect(printed(report)).toMatch(/✗ duplicate effects.*--fail-on-limits is set\nFAIL/s);
+  expect(junitReport(report)).toMatch(/name="no duplicate effects"[^>]*>\s*<failure/);
+  expect(markdownReport(report)).toMatch(/^# ❌/);
+  expect(htmlReport(report, [])).toContain('class="verdict fail"');
+});
+
 test("a pass prints every open question in full, however many there are, and has no tick for its harm", () => {
   const judgement = withTables({ warnings: Array.from({ length: 12 }, (_, index) => question(`usage${index}`)) });
   const report = reportOf(judgement);

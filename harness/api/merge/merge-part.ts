@@ -9,7 +9,7 @@ import { storiesOf } from "../../report/make-story.ts";
 import type { Report } from "../../report/report.ts";
 import type { MergedShards } from "../../report/shard-report.ts";
 import type { Story } from "../../report/story.ts";
-import { type FinishedRun, resultOf } from "../finished-run.ts";
+import { type FinishedRun, concluded } from "../finished-run.ts";
 import { withKnown } from "../known-reports.ts";
 import { withPlaces } from "../page.ts";
 import { loadScenarios } from "../scenarios.ts";
@@ -48,7 +48,7 @@ export async function mergePart(
   const facts = judgement.history.run === null && { target: settings["target"] ?? "unknown", startedAt };
   const report = withKnownOfShards({ ...plain, ...facts, notes, shards }, starts, plan);
   const stories = await storiesFrom(judgement, labelled, scenarios);
-  return { report, judgement, directory, stories, result: resultOf(report, plan.failOnLimits) };
+  return { ...concluded(report, plan.failOnLimits), judgement, directory, stories };
 }
 
 function shardsOf(starts: readonly JudgedStart[], count: number): MergedShards {

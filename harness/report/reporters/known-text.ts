@@ -4,9 +4,9 @@ import { counted } from "./counted.ts";
 
 type Known = NonNullable<Report["known"]>;
 
-/** The verdict that the reports show. Known failures do not count. */
-export function resultOf({ known, verdict }: Report): Report["verdict"] {
-  return known?.result ?? verdict;
+/** The verdict that the reports show. It decides the exit code. Known failures do not count. */
+export function resultOf({ known, verdict, failsOnLimits }: Report): Report["verdict"] {
+  return failsOnLimits ? "fail" : (known?.result ?? verdict);
 }
 
 /** The verdict of a scenario or an invariant. `known`: it failed, and none of its violations is new. */

@@ -1,4 +1,5 @@
 /** A load for the terminal: the result in two sentences, the figures, the evidence, and one last line. */
+import { thresholdText } from "./load-words.ts";
 import pc from "picocolors";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
 import { disruptionText, stepTable, summaryText } from "./load-lines.ts";
@@ -31,13 +32,13 @@ export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: s
       ...disruptions
         .slice(0, DISRUPTIONS_MAX)
         .map((one) => `${mark(STATES[one.recovery], colors)} ${disruptionText(one)}`),
-      ...thresholds.map((one) => `${mark(STATES[one.result], colors)} ${one.text}: ${one.reason}`),
+      ...thresholds.map((one) => `${mark(STATES[one.result], colors)} ${thresholdText(one)}`),
     ],
     ...violations.map((one) => violationLines(one, colors, pathOf)),
     // Violations and thresholds have their own lines.
     report.reasons
       .slice(violations.length)
-      .filter((reason) => !thresholds.some(({ text }) => reason.startsWith(`${text}: `)))
+      .filter((reason) => !thresholds.some((one) => reason === thresholdText(one)))
       .map((reason) => `${mark(result === "missed" ? "fail" : "inconclusive", colors)} ${reason}`),
     notes.map((note) => colors.dim(`note: ${note}`)),
     [

@@ -19,3 +19,10 @@ export function percentText(share: number): string {
   if (percent > 0 && percent < 0.01) return "below 0.01 %";
   return `${Number(percent.toFixed(percent >= 10 ? 0 : percent >= 1 ? 1 : 2))} %`;
 }
+
+/** Reasons of a load that a view also shows in another place. */
+export const LOAD_INTERRUPTED = "the load was interrupted";
+
+export function thresholdText({ text, reason }: { readonly text: string; readonly reason: string }): string {
+  return `${text}: ${reason}`;
+}

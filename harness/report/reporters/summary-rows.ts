@@ -37,7 +37,7 @@ function withQuestions({ questions, scenarios }: SummaryResult, { state, text }:
   return { state: state === "fail" ? state : "inconclusive", text: scenarios.length === 0 ? open : `${text}; ${open}` };
 }
 
-function wordsOf(id: keyof Summary, { state, scenarios, reason }: SummaryResult, { known, watched }: Report): Words {
+function wordsOf(id: keyof Summary, { state, scenarios, reason }: SummaryResult, { known, watched, failsOnLimits }: Report): Words {
   const found = `found in ${counted(scenarios.length, "scenario")}`;
   switch (state) {
     case "held":
@@ -51,7 +51,7 @@ function wordsOf(id: keyof Summary, { state, scenarios, reason }: SummaryResult,
     case "inconclusive":
       return { state, text: scenarios.length === 0 ? "not decided" : `not decided: ${found} of an unreliable run` };
     case "limit":
-      return { state: "known", text: `${found}; a documented limit` };
+      return { state: failsOnLimits ? "fail" : "known", text: `${found}; a documented limit` };
     case "advice":
       return { state: "known", text: `${found}; does not fail the run` };
     case "broken": {

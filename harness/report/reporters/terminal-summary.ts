@@ -2,7 +2,7 @@
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
-import { resultOf, stateOf } from "./known-text.ts";
+import { stateOf } from "./known-text.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { summaryRows } from "./summary-rows.ts";
@@ -69,7 +69,7 @@ export function summaryLines(report: Report, result: Verdict, colors: Colors): s
   });
   const known = broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
   const scope = isResponsesOnly(report) ? "; judged responses only" : "";
-  const byLimit = result === resultOf(report) ? [] : ["a documented limit was seen, and --fail-on-limits is set"];
+  const byLimit = result === (report.known?.result ?? report.verdict) ? [] : ["a documented limit was seen, and --fail-on-limits is set"];
   return [
     ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
       colors.yellow(`because ${reason}`),

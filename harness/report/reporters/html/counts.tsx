@@ -6,7 +6,7 @@ import type { Story } from "../../story.ts";
 import { counted } from "../counted.ts";
 import { MarkShape } from "./marks.tsx";
 import { pluralOf } from "./nouns.ts";
-import { countedIn } from "./picture-parts.ts";
+import { countedIn, nounOf } from "./picture-parts.ts";
 import { promisedFound } from "./promised-found.ts";
 import { shortened } from "./text-width.ts";
 
@@ -18,7 +18,7 @@ export function Counts({ violation, story }: { violation: ReportedViolation; sto
   if (story === null || violation.harm !== "twice" || effects.length < 2)
     return <Words violation={violation} story={story} />;
   const { route } = story;
-  const thing = route?.noun ?? (effects[0]?.name.startsWith("charge ") ? "charge" : story.thing);
+  const thing = nounOf(violation, story);
   const place = thing === "charge" && story.charges !== null ? "At the processor" : "In the database";
   return (
     <dl class="count">

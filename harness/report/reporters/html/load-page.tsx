@@ -1,4 +1,5 @@
 /** load.html. Its first screen says at which rate the service breaks, and whether it does harm then. */
+import { LOAD_INTERRUPTED } from "../load-words.ts";
 import type { VNode } from "preact";
 import type { LoadReport } from "../../load-report.ts";
 import { machineText } from "../bench-words.ts";
@@ -43,7 +44,7 @@ export function loadPage(given: LoadReport): string {
           <Summary report={report} />
           {violations.length === 0 && (
             <Reasons
-              reasons={report.reasons.filter((reason) => reason !== "the load was interrupted").map(asSentence)}
+              reasons={report.reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)}
             />
           )}
           <Charts report={report} />

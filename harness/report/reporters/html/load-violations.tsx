@@ -22,9 +22,8 @@ const HARM_TITLES: Readonly<Record<NonNullable<LoadViolation["harm"]>, string>> 
 export function LoadViolations({ report }: { report: LoadReport }): VNode | null {
   const { violations, command, reasons } = report;
   if (violations.length === 0) return null;
-  const others = reasons.filter(
-    (reason) => !violations.some(({ invariant }) => reason.startsWith(`${invariant} is violated`)),
-  );
+  // Each violation has the reason at its own index.
+  const others = reasons.slice(violations.length);
   return (
     <section id="violations">
       <h2>Violations</h2>

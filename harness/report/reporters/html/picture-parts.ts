@@ -27,6 +27,7 @@ export function partsOf(violation: ReportedViolation, story: Story): readonly Pa
   // Effects that no response names belong to no bar, unless a request without a response explains them.
   const effects = all.some(({ request }) => request !== null) ? all : [];
   const left = effects.filter(({ request }) => request === null);
+  const verb = nounOf(violation, story) === "charge" ? "makes" : "creates";
   const owned = story.requests.map((request) => {
     const isOpen = (request.answer.status ?? 500) >= 500 && all.filter((one) => one.request !== null).length < 2;
     // An effect that no response names belongs to a request that got no response.
@@ -43,7 +44,7 @@ export function partsOf(violation: ReportedViolation, story: Story): readonly Pa
     const at = times[index] ?? null;
     const isExcess = violation.harm === "twice" && index !== first;
     const mark = own
-      ? { kind: isExcess ? ("excess" as const) : ("effect" as const), at, verb: verbOf(own), name: own.name }
+      ? { kind: isExcess ? ("excess" as const) : ("effect" as const), at, verb, name: own.name }
       : isLost(violation, request)
         ? { kind: "missing" as const, at: null, verb: "not in the database:", name: `the ${story.thing}` }
         : null;
@@ -86,8 +87,9 @@ export function countedIn({ invariant }: ReportedViolation, { charges, effects }
   return (isCharged ? charges : effects) ?? [];
 }
 
-function verbOf({ name }: StoryEffect): string {
-  return name.startsWith("charge ") ? "makes" : "creates";
+/** What one of these effects is called. */
+export function nounOf(violation: ReportedViolation, story: Story): string {
+  return story.route?.noun ?? (countedIn(violation, story) === story.charges ? "charge" : story.thing);
 }
 
 function isLost({ kind, attempts }: ReportedViolation, { id, answer: { status } }: StoryRequest): boolean {
