@@ -14,7 +14,7 @@ import type { RunSize } from "../runner/plan-context.ts";
 import { runAll } from "../runner/running-order.ts";
 import { type RunningEnvironments, run } from "./engine.ts";
 import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
-import { type FinishedRun, finish, type Observer, concluded } from "./finished-run.ts";
+import { concluded, type FinishedRun, finish, type Observer } from "./finished-run.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { checkHosts } from "./hosts.ts";
 import { knownFiles, knownReports } from "./known-reports.ts";

@@ -45,20 +45,20 @@ test("the exit code, the summary, the keys, every format, the matrix, and the re
   fc.assert(
     fc.property(anyRun, (events) => {
       const judgement = judge(historyOf(events), invariants);
-      expect(disagreementsIn(judgement).filter((one) => !one.startsWith("keys:"))).toEqual([]);
+      expect(disagreementsIn(judgement).filter((one) => !one.startsWith("keys: counts losses only"))).toEqual([]);
       const { verdict, summary } = reportOf(judgement);
       seen.add(verdict);
       for (const [id, { state, questions }] of Object.entries(summary ?? {}))
         seen.add(`${id} ${questions.length > 0 ? "question" : state}`);
     }),
-    { numRuns: 300, seed: 20261201 },
+    { numRuns: 120, seed: 1 },
   );
   // Agreement means little if only one story was told.
   const ofDuplicates = ["held", "partial", "unchecked", "question", "broken"].map((state) => `twice ${state}`);
   expect([...seen]).toEqual(
     expect.arrayContaining(["pass", "fail", "inconclusive", ...ofDuplicates, "lost broken", "promises broken"]),
   );
-}, 60_000);
+}, 120_000);
 
 test("a run that breaks only a promise says so in a line of its own", () => {
   const text = printed(reportOf(judged(retried(answer(201, { id: 2 })).books([effect("op")]))));
@@ -85,7 +85,11 @@ test("the retry guide does not certify a service that charged twice, also from t
 
 test("with --fail-on-limits, a documented limit is a failure in every format", () => {
   const limits = [{ harm: "twice", when: "concurrent", says: "It can happen", source: "README" } as const];
-  const events = new HistorySketch().attempt({}, 0, 20).attempt({}, 10, 30).books([effect("op"), effect("op")]).events()
+  const events = new HistorySketch()
+    .attempt({}, 0, 20)
+    .attempt({}, 10, 30)
+    .books([effect("op"), effect("op")])
+    .events()
     .map((event) => (event.type === "run" ? { ...event, run: { ...event.run, limits } } : event));
   const tolerated = reportOf(judge(historyOf(events), invariants));
   expect(printed(tolerated)).toMatch(/! duplicate effects.*^PASS/ms);

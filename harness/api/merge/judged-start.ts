@@ -31,7 +31,8 @@ export async function judgedStart(found: FoundShard, folder: string, isIdle: boo
   const judgement = await judgementOf(join(directory, "history.ndjson"));
   const saved = await readReport(join(directory, "report.json")).catch(() => null);
   if ([judgement?.history.run, saved].some((one) => one && one.shard?.id !== shard.id)) throw notAShard(directory);
-  const hasLostFailure = saved !== null && (saved.known?.result ?? saved.verdict) === "fail" && judgement?.result !== "fail";
+  const hasLostFailure =
+    saved !== null && (saved.known?.result ?? saved.verdict) === "fail" && judgement?.result !== "fail";
   const start = { shard, directory, judgement, saved, hasLostFailure };
   if (judgement === null) {
     const reason = saved === null ? "it ended before its first scenario" : "its history.ndjson is missing or damaged";

@@ -9,7 +9,7 @@ import { storiesOf } from "../../report/make-story.ts";
 import type { Report } from "../../report/report.ts";
 import type { MergedShards } from "../../report/shard-report.ts";
 import type { Story } from "../../report/story.ts";
-import { type FinishedRun, concluded } from "../finished-run.ts";
+import { concluded, type FinishedRun } from "../finished-run.ts";
 import { withKnown } from "../known-reports.ts";
 import { withPlaces } from "../page.ts";
 import { loadScenarios } from "../scenarios.ts";

@@ -21,14 +21,26 @@ function mostly<Value>(usual: Value, ...others: readonly Value[]): fc.Arbitrary<
 const times = mostly(1, 0, 2);
 
 /** A request and its retry. `counts`: what each source shows in the end. */
-const operation = fc.record({
+const usual = fc.record({
   first: mostly<"success" | "lost" | 400 | 500>("success", "lost", 400, 500),
   retry: mostly<"replay" | "other" | 400 | 409>("replay", "other", 400, 409),
   isOverlapping: fc.boolean(),
   counts: fc.record({ rows: times, total: times, notes: times, charges: times, mails: times }),
 });
 
-type Operation = (typeof operation extends fc.Arbitrary<infer Value> ? Value : never) & { readonly name: string };
+/** The first request fails and its retry is refused, after none, a part, or all of the work. */
+const refused = fc.record({
+  first: fc.constantFrom("lost" as const, 500 as const, 400 as const),
+  retry: fc.constant(400 as const),
+  isOverlapping: fc.constant(false),
+  counts: fc
+    .tuple(fc.constantFrom(0, 1), fc.constantFrom(0, 1))
+    .map(([rows, charges]) => ({ rows, total: rows, notes: rows, charges, mails: charges })),
+});
+
+const operation = fc.oneof({ weight: 6, arbitrary: usual }, { weight: 1, arbitrary: refused });
+
+type Operation = (typeof usual extends fc.Arbitrary<infer Value> ? Value : never) & { readonly name: string };
 
 const LIMIT: Limit = { harm: "twice", when: "concurrent", says: "It can happen", source: "README" };
 
@@ -39,7 +51,7 @@ export const anyRun: fc.Arbitrary<readonly Event[]> = fc
     hasTotals: fc.boolean(),
     hasTables: fc.boolean(),
     calls: fc.constantFrom("none", "processor", "dependencies"),
-    hasCrash: mostly(false, true),
+    hasCrash: fc.boolean(),
     limits: mostly<readonly Limit[]>([], [LIMIT]),
     ending: mostly<"done" | "failed" | "interrupted">("done", "failed", "interrupted"),
   })

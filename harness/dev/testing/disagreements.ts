@@ -113,7 +113,9 @@ function ofKeys(judgement: Judgement, { brief, html }: Views): readonly Claim[] 
   return [
     ["HTML has the keys of the terminal", html.includes(line)],
     ["keys: counts duplicates exactly if they were found", Number(duplicated) > 0 === isFound(judgement, "twice")],
-    ["keys: counts losses exactly if they were found", Number(lost) > 0 === isFound(judgement, "lost")],
+    ["keys: counts losses only if they were found", Number(lost) === 0 || isFound(judgement, "lost")],
+    // A key with both harms counts as duplicated.
+    ["keys: counts the losses that were found", !isFound(judgement, "lost") || Number(lost) + Number(duplicated) > 0],
   ];
 }
 

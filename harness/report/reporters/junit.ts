@@ -47,7 +47,13 @@ export function junitReport(given: Report): string {
   const isExplained = summaryRows(report).some(({ state }) => state === "fail") || report.summary === undefined;
   if (resultOf(report) === "fail" ? !isExplained : resultOf(report) === "inconclusive" && report.reasons.length > 0) {
     // An interrupted run is inconclusive, even if every scenario passed. A merge fails if a shard lost its evidence.
-    const run = { name: "the whole run", verdict: resultOf(report), message: report.reasons.join("; "), reasons: report.reasons, text: "" };
+    const run = {
+      name: "the whole run",
+      verdict: resultOf(report),
+      message: report.reasons.join("; "),
+      reasons: report.reasons,
+      text: "",
+    };
     addCase(scenarios, `${report.target}.run`, { ...run, seconds: report.durationMs / 1000 });
   }
   const invariants = junit.testSuite().name("invariants");

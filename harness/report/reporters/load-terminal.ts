@@ -1,9 +1,9 @@
 /** A load for the terminal: the result in two sentences, the figures, the evidence, and one last line. */
-import { thresholdText } from "./load-words.ts";
+
 import pc from "picocolors";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
 import { disruptionText, stepTable, summaryText } from "./load-lines.ts";
-import { countText } from "./load-words.ts";
+import { countText, thresholdText } from "./load-words.ts";
 import { printable } from "./printable.ts";
 import { type Colors, mark, paint } from "./terminal-style.ts";
 

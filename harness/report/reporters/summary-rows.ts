@@ -37,7 +37,11 @@ function withQuestions({ questions, scenarios }: SummaryResult, { state, text }:
   return { state: state === "fail" ? state : "inconclusive", text: scenarios.length === 0 ? open : `${text}; ${open}` };
 }
 
-function wordsOf(id: keyof Summary, { state, scenarios, reason }: SummaryResult, { known, watched, failsOnLimits }: Report): Words {
+function wordsOf(
+  id: keyof Summary,
+  { state, scenarios, reason }: SummaryResult,
+  { known, watched, failsOnLimits }: Report,
+): Words {
   const found = `found in ${counted(scenarios.length, "scenario")}`;
   switch (state) {
     case "held":

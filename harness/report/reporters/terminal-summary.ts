@@ -69,7 +69,10 @@ export function summaryLines(report: Report, result: Verdict, colors: Colors): s
   });
   const known = broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
   const scope = isResponsesOnly(report) ? "; judged responses only" : "";
-  const byLimit = result === (report.known?.result ?? report.verdict) ? [] : ["a documented limit was seen, and --fail-on-limits is set"];
+  const byLimit =
+    result === (report.known?.result ?? report.verdict)
+      ? []
+      : ["a documented limit was seen, and --fail-on-limits is set"];
   return [
     ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
       colors.yellow(`because ${reason}`),

@@ -1,9 +1,10 @@
 /** load.html. Its first screen says at which rate the service breaks, and whether it does harm then. */
-import { LOAD_INTERRUPTED } from "../load-words.ts";
+
 import type { VNode } from "preact";
 import type { LoadReport } from "../../load-report.ts";
 import { machineText } from "../bench-words.ts";
 import { counted } from "../counted.ts";
+import { LOAD_INTERRUPTED } from "../load-words.ts";
 import { clockText } from "./chart-axis.ts";
 import { CHART_STYLE } from "./chart-style.ts";
 import { documentOf } from "./document.tsx";
@@ -43,9 +44,7 @@ export function loadPage(given: LoadReport): string {
         <section class="first">
           <Summary report={report} />
           {violations.length === 0 && (
-            <Reasons
-              reasons={report.reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)}
-            />
+            <Reasons reasons={report.reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)} />
           )}
           <Charts report={report} />
           <Notes notes={report.notes.map(asSentence)} />
