@@ -10,6 +10,7 @@ import { passwordIn } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { startBaseline, startCounted } from "./bench-replicas.ts";
 import { withIsolationHint } from "./compose/isolation-hint.ts";
+import { unknownStoresIn } from "./compose/unknown-stores.ts";
 import { controlsOver } from "./controls.ts";
 import { urlsOf } from "./databases.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
@@ -95,6 +96,7 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     ...alreadyRunning(file),
     databases: urlsOf(servers.databases),
     names: withUrlParts(namesOf(servers)),
+    ...(stack && { unknownStores: unknownStoresIn(stack.plan) }),
     lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),
     environmentEnded: servers.ended,
   };

@@ -27,6 +27,8 @@ export interface RunningTarget {
   readonly storeProxies: readonly StoreProxy[];
   /** The URLs of the environment's databases, by their names in the target file. */
   readonly databases: Readonly<Record<string, string>>;
+  /** The services of a compose stack that look like stores of other kinds, such as MongoDB. */
+  readonly unknownStores?: readonly string[];
   /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
   readonly names: Readonly<Record<string, string>>;
   /** Connects to the environment's databases, to ask which session blocks which. */

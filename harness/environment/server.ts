@@ -7,6 +7,8 @@ export interface ServerOptions {
   readonly secrets: readonly string[];
   /** Aborted when the run is to stop. */
   readonly signal: AbortSignal;
+  /** The server has a change stream, which shows the rows that a request wrote. */
+  readonly showsChanges?: boolean;
 }
 
 export interface RunningServer {

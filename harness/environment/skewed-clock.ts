@@ -26,6 +26,11 @@ export function isSkewed(shown: Date, now: Date): boolean {
   return shown.getTime() - now.getTime() > (SKEW_HOURS / 2) * 3_600_000;
 }
 
+/** What our clock showed when a replica's clock, moved or not, showed this recent time. */
+export function unskewedMs(shownMs: number): number {
+  return isSkewed(new Date(shownMs), new Date()) ? shownMs - SKEW_HOURS * 3_600_000 : shownMs;
+}
+
 function libraryFound(): string | null {
   const folders = [...foldersIn(LIBRARIES), LIBRARIES, "/usr/lib64", "/usr/local/lib"];
   return folders.map((folder) => join(folder, LIBRARY)).find((path) => existsSync(path)) ?? null;

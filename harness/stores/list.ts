@@ -6,6 +6,7 @@ import { redis } from "./redis/store.ts";
 import { type FileContext, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
 import type { SqlAccess, Store } from "./store.ts";
 
+export { sqliteLogs } from "./sqlite/file-logs.ts";
 export { sqliteControls } from "./sqlite/refused-writes.ts";
 
 /** Network faults and a bench's costs apply to one database: that of the first store here that supports them. */

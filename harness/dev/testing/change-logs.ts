@@ -21,6 +21,7 @@ export async function changesIn(log: ChangeLog): Promise<readonly unknown[]> {
 export async function expectBounds(log: ChangeLog, write: () => Promise<unknown>): Promise<void> {
   const before = await log.position();
   await sleep(PAUSE_MS);
+  log.mark?.();
   const sentMs = Date.now();
   await write();
   const doneMs = Date.now();

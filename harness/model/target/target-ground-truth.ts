@@ -63,13 +63,13 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
         on: on
           .optional()
           .describe(
-            "The PostgreSQL databases to watch. Default: those that Idemproof starts, and those of `effects` and `totals`",
+            "The databases to watch. Default: those that Idemproof starts, the SQLite files in ${scratch}, and those of `effects` and `totals`",
           ),
-        watch: z.boolean().optional().describe("`false`: do not read the change stream"),
+        watch: z.boolean().optional().describe("`false`: watch no table"),
       })
       .optional()
       .describe(
-        "On PostgreSQL, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. This corrects what it learns",
+        "On PostgreSQL, MySQL, and SQLite, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. This corrects what it learns",
       ),
     totals: z
       .union([sql, http, program])

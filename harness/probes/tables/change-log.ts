@@ -7,13 +7,15 @@ export interface ChangeLog extends AsyncDisposable {
   tables(): readonly TableShape[];
   /** Everything that is committed by now has at most this position. */
   position(): Promise<bigint>;
+  /** Call it when a request begins or ends. A log without exact times then keeps its bounds on one side of this moment. */
+  mark?(): void;
   /** The commits since the last call, in order and in batches. After an error the log has a gap. */
   read(): AsyncIterable<readonly Commit[]>;
 }
 
 export interface Commit {
   readonly position: bigint;
-  /** It was committed between these times, by `Date.now()` of this process. */
+  /** It was committed between these times, by `Date.now()` of this process. SQLite gives the time of the statement. */
   readonly fromMs: number;
   readonly atMs: number;
   /** It is the difference between two readings of the tables, so it can hold many transactions. */

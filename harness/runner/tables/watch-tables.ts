@@ -9,10 +9,9 @@ import { type ChangeLog, MESSAGE_TABLE } from "../../probes/tables/change-log.ts
 import { OperationNames } from "../../probes/tables/operation-names.ts";
 import { TableProbe } from "../../probes/tables/table-probe.ts";
 import { readStatement } from "../../store-proxy/statement.ts";
-import { storeAt } from "../../stores/list.ts";
 import { sendSamples } from "../calibration/footprint-samples.ts";
 import type { Stages } from "../running-order.ts";
-import type { Stage } from "../stage.ts";
+import { type Logs, openLogs } from "./open-logs.ts";
 import { TableWatch } from "./table-watch.ts";
 
 /** Call it after the first plain requests, which may write more than later ones. Dispose of it after the last reading. */
@@ -29,20 +28,16 @@ export async function watchTables(stages: Stages, backends?: Partial<Backends>):
   }
 }
 
-/** For each environment: its logs, and a text for each database that has none. */
-async function begin(stages: Stages, found: readonly (readonly (ChangeLog | string)[])[]): Promise<void> {
+/** `found`: for each environment. */
+async function begin(stages: Stages, found: readonly Logs[]): Promise<void> {
   const [{ runId, journal, target }] = stages;
   const shared = { names: new OperationNames(runId), changedColumns: new Set<string>() };
   const rules = rulesOf(target.file);
   const probes = stages.map((stage, index) => {
-    const all = found[index] ?? [];
-    const logs = all.filter((one) => typeof one !== "string");
-    // An operation may write to any of the databases, so watching only some of them would show effects as lost.
-    const probe = logs.length > 0 && logs.length === all.length ? new TableProbe(logs, shared) : null;
-    const omitted = () =>
-      all.flatMap((one) => (typeof one === "string" ? withoutStream(one, target.file) : one.omitted));
+    const { logs = [], omitted = () => [] } = found[index] ?? {};
+    const probe = logs.length > 0 ? new TableProbe(logs, shared) : null;
     const first = stages[0].state.tables ?? null;
-    if (all.length > 0) stage.state.tables = new TableWatch({ stage, probe, rules, omitted, first });
+    if (probe !== null || omitted().length > 0) stage.state.tables = new TableWatch({ stage, probe, rules, omitted, first });
     if (probe !== null && index === 0) checkCounted(target.file, logs);
     return probe;
   });
@@ -50,6 +45,9 @@ async function begin(stages: Stages, found: readonly (readonly (ChangeLog | stri
   if (!probes[0] || watch === undefined) return;
   const open = new Map<string, Attempt>();
   journal.listen((event) => {
+    if (event.type === "invoked" || event.type === "completed") {
+      for (const { logs } of found) for (const log of logs) log.mark?.();
+    }
     if (event.type === "invoked") {
       open.set(event.attempt.id, event.attempt);
       shared.names.note(event.attempt, null);
@@ -60,34 +58,6 @@ async function begin(stages: Stages, found: readonly (readonly (ChangeLog | stri
     }
   });
   await sendSamples(stages[0], watch, shared.names);
-}
-
-function openLogs(stage: Stage, isOwnServer: boolean, opened: ChangeLog[]): Promise<readonly (ChangeLog | string)[]> {
-  const { target, running, signal } = stage;
-  const opening = placesOf(target.file, Object.keys(running.databases)).flatMap((place) => {
-    const own = running.databases[place];
-    const options = { signal, isOwnDatabase: own !== undefined, isOwnServer: isOwnServer && own !== undefined };
-    return storeAt(own ?? place)?.sql?.changeLog?.(own ?? place, options) ?? [];
-  });
-  return settleAll(
-    opening.map(async (one) => {
-      const log = await one;
-      if (typeof log !== "string") opened.push(log);
-      return log;
-    }),
-  );
-}
-
-/** Names of the run's databases, and URLs. */
-function placesOf({ tables, effects, totals }: TargetFile, started: readonly string[]): readonly string[] {
-  if (tables?.watch === false) return [];
-  const queried = [effects, totals].flatMap((source) => (source !== undefined && "on" in source ? source.on : []));
-  return [...new Set(tables?.on === undefined ? [...started, ...queried] : [tables.on].flat())];
-}
-
-function withoutStream(reason: string, { effects }: TargetFile): string {
-  const instead = effects === undefined ? "or name the effects with `effects`" : "`effects` was used instead";
-  return `no table was watched, because PostgreSQL gave no change stream (${reason}): it needs wal_level = logical and a user with REPLICATION; ${instead}`;
 }
 
 function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {

@@ -1,5 +1,6 @@
 /** MySQL or MariaDB as a service of a compose file. */
 import { type ComposeStore, databaseOf, loginIn, optionIn } from "../../environment/compose/compose-store.ts";
+import { BINARY_LOG } from "./log-settings.ts";
 import { MysqlSession } from "./session.ts";
 
 /** In place of a random password. Only Idemproof can reach the server. */
@@ -13,13 +14,17 @@ export const mysqlService: ComposeStore = {
   portOf: (service) => optionIn(service, "--port|-P") ?? service.env["MYSQL_TCP_PORT"],
 
   // Only root sees which session waits for a lock.
-  adapt({ env }) {
+  adapt({ command, env }, isBench) {
     const random = Object.keys(env).filter((name) => name.endsWith("_RANDOM_ROOT_PASSWORD") && env[name]);
     const known = random.flatMap((name) => [
       [name, ""],
       [name.replace("_RANDOM", ""), ROOT_PASSWORD],
     ]);
-    return { environment: { MYSQL_ROOT_HOST: "%", ...Object.fromEntries(known) } };
+    const environment = { MYSQL_ROOT_HOST: "%", ...Object.fromEntries(known) };
+    // The service's own settings come later, so they win. Options such as `--defaults-file` must stay first.
+    const at = command.findLastIndex((word) => /^(mysqld|mariadbd|--(no-)?defaults.*)$/.test(word)) + 1;
+    const takesSettings = /^(mysqld$|mariadbd$|-)/.test(command[0] ?? "");
+    return { environment, ...(takesSettings && !isBench && { command: command.toSpliced(at, 0, ...BINARY_LOG) }) };
   },
 
   async logins(service) {

@@ -6,6 +6,7 @@ import { ClusterTemplate } from "../../environment/cluster-template.ts";
 import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
 import { outputOf } from "../../environment/program.ts";
 import type { ServerOptions } from "../../environment/server.ts";
+import { BINARY_LOG } from "./log-settings.ts";
 
 /** Debian puts servers into the `sbin` beside a `bin`, which is not on the PATH of ordinary users. */
 function foldersToSearch(): readonly string[] {
@@ -17,7 +18,6 @@ function foldersToSearch(): readonly string[] {
 const LOG_SIZE = "8M";
 const SETTINGS = [
   "--bind-address=127.0.0.1",
-  "--skip-log-bin",
   // With 0, a killed server loses commits that it had acknowledged.
   "--innodb-flush-log-at-trx-commit=2",
   "--innodb-buffer-pool-size=32M",
@@ -61,7 +61,7 @@ interface InstalledServer {
 export async function installedServer(
   reaper: Reaper,
   log: string,
-  { secrets, signal }: ServerOptions,
+  { secrets, signal, showsChanges }: ServerOptions,
 ): Promise<InstalledServer | null> {
   const found = await findServer();
   if (found === null) return null;
@@ -85,6 +85,7 @@ export async function installedServer(
   await unlessAborted(signal, new ClusterTemplate().fill({ reaper, data, madeFrom, initialise, tar }));
   // The length of the socket's path is limited, so it is relative to the data.
   const settings = [...SETTINGS, ...flavour.settings, ...asRoot, `--datadir=${data}`, "--socket=socket"];
+  settings.push(...(showsChanges ? BINARY_LOG : ["--skip-log-bin"]));
   return {
     data,
     madeFrom,

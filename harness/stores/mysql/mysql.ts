@@ -11,6 +11,7 @@ import { folderSnapshots } from "../../environment/snapshots.ts";
 import { startOnFreePort } from "../../environment/start-on-free-port.ts";
 import { databaseOnServer } from "./existing-server.ts";
 import { installedServer } from "./installed.ts";
+import { BINARY_LOG } from "./log-settings.ts";
 import { MysqlSession } from "./session.ts";
 
 /** A container needs some seconds to prepare its data. */
@@ -68,11 +69,11 @@ async function startContainer(
   port: number,
   logs: string,
   log: string,
-  { secrets }: ServerOptions,
+  { secrets, showsChanges }: ServerOptions,
 ): Promise<KeptProcess> {
   const env = ownEnvironment();
   const args = ["--publish", `127.0.0.1:${port}:3306`, "--env", "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD=1", IMAGE];
-  const command = await dockerRun(reaper, { server: "mysql", env, logs }, args);
+  const command = await dockerRun(reaper, { server: "mysql", env, logs }, [...args, ...(showsChanges ? BINARY_LOG : [])]);
   return reaper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
 }
 

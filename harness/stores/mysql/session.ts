@@ -8,7 +8,12 @@ const CONNECT_MS = 5_000;
 /** A server that hangs does not confirm the end of a session. */
 const END_MS = 1_000;
 
+/** The driver gives times and JSON as the texts of the server. */
+export const EXACT_VALUES = { dateStrings: true, jsonStrings: true, timezone: "Z" };
+
 export interface MysqlSessionOptions {
+  /** With `EXACT_VALUES`. */
+  readonly isExact?: boolean;
   readonly connectMs?: number;
   /** Limit for each statement. Default: none. */
   readonly statementMs?: number;
@@ -35,6 +40,7 @@ export class MysqlSession implements AsyncDisposable {
       connectTimeout: options.connectMs ?? CONNECT_MS,
       // Numbers beyond 2^53 stay exact as texts.
       supportBigNumbers: true,
+      ...(options.isExact && EXACT_VALUES),
     });
     // Queries report a connection that broke.
     this.#connection.on("error", () => undefined);

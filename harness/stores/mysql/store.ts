@@ -17,7 +17,11 @@ export const mysql: Store = {
   },
   dialect: async () => (await import("./dialect.ts")).MysqlDialect,
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
-  sql: { syntax, query: async (...args) => (await import("./query.ts")).readMysql(...args) },
+  sql: {
+    syntax,
+    query: async (...args) => (await import("./query.ts")).readMysql(...args),
+    changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
+  },
   costMeter: async (url) => (await import("./costs.ts")).MysqlCostMeter.open(url),
   growth(url, records) {
     const table = records !== undefined && "sql" in records ? /\bfrom\s+`?(\w+)/i.exec(records.sql)?.[1] : undefined;

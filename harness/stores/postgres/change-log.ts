@@ -38,7 +38,7 @@ export async function openChangeLog(url: string, options: ChangeLogOptions): Pro
   } catch (error) {
     await log[Symbol.asyncDispose]();
     options.signal.throwIfAborted();
-    return messageOf(error);
+    return `PostgreSQL gave no change stream (${messageOf(error)}): it needs wal_level = logical and a user with REPLICATION`;
   }
 }
 

@@ -18,6 +18,4 @@ export interface PostgresOptions extends ServerOptions {
   readonly template?: ClusterTemplate;
   /** A bench needs a database that keeps what it commits and that counts statements. */
   readonly isBench?: boolean;
-  /** The server has a change stream, which shows the rows that a request wrote. */
-  readonly showsChanges?: boolean;
 }

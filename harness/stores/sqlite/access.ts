@@ -30,12 +30,15 @@ const syntax: SqlAccess["syntax"] = {
   },
 };
 
-export function sqliteAccess({ directory, names }: FileContext = { directory: ".", names: {} }): SqlAccess {
+export function pathOf(url: string, { directory, names }: FileContext): string {
+  return resolve(directory, filledIn(url.slice(SQLITE_PREFIX.length), names));
+}
+
+export function sqliteAccess(context: FileContext = { directory: ".", names: {} }): SqlAccess {
   return {
     syntax,
     async query(url, ...args) {
-      const path = resolve(directory, filledIn(url.slice(SQLITE_PREFIX.length), names));
-      return (await import("./query.ts")).readSqlite(path, ...args);
+      return (await import("./query.ts")).readSqlite(pathOf(url, context), ...args);
     },
   };
 }

@@ -1,0 +1,134 @@
+/**
+ * The changes of a MySQL or MariaDB database, from the row-based binary log. Its own times have only seconds. So a
+ * commit lies between the last question for the end of the log that did not find it, and its arrival in the stream.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
+import { BinlogStream, type LoggedCommit, type LogPlace, positionOf } from "./binlog-stream.ts";
+import type { LastingSession } from "./lasting-session.ts";
+import { type StoredTable, storedTables, valuesOf } from "./table-shapes.ts";
+
+/** For commits while no request begins or ends. */
+const MARK_EVERY_MS = 100;
+const ARRIVAL_MS = 30_000;
+const ARRIVAL_PAUSE_MS = 5;
+
+/** Whatever has a higher position was committed after this time. */
+interface Mark {
+  readonly position: bigint;
+  readonly askedMs: number;
+}
+
+export class BinaryLog implements ChangeLog {
+  readonly #session: LastingSession;
+  readonly #endQuery: string;
+  readonly #signal: AbortSignal;
+  #stream: BinlogStream | undefined;
+  #tables: ReadonlyMap<string, StoredTable> = new Map();
+  /** Tables of the log that the database no longer has. */
+  readonly #gone = new Set<string>();
+  /** In order, from the last one before the next commit. */
+  readonly #marks: Mark[] = [];
+  #waitingMarks = 0;
+  /** Undefined: the log is not open. */
+  #timer: NodeJS.Timeout | undefined;
+
+  /** `endQuery` shows the end of the log. */
+  constructor(session: LastingSession, endQuery: string, signal: AbortSignal) {
+    this.#session = session;
+    this.#endQuery = endQuery;
+    this.#signal = signal;
+  }
+
+  /** Throws if this user may not read the log. */
+  async start(url: string, database: string): Promise<void> {
+    this.#tables = await this.#session.use(storedTables);
+    const from = await this.#end();
+    this.#stream = new BinlogStream(url, database, from);
+    await this.#untilArrived(positionOf(from), 0);
+    this.#timer = setInterval(() => this.mark(), MARK_EVERY_MS).unref();
+  }
+
+  get omitted(): readonly string[] {
+    return this.#stream?.hasStatements ? ["writes of MySQL sessions without binlog_format = ROW were not seen"] : [];
+  }
+
+  tables() {
+    return [...this.#tables.values()].map(({ shape }) => shape);
+  }
+
+  async position(): Promise<bigint> {
+    return positionOf(await this.#end());
+  }
+
+  mark(): void {
+    // One question is under way, and the next one will be asked after this moment.
+    if (this.#waitingMarks >= 2 || this.#timer === undefined) return;
+    this.#waitingMarks += 1;
+    // A fault may have stopped the server. The bounds are then wider.
+    void this.#end()
+      .catch(() => undefined)
+      .then(() => this.#waitingMarks--);
+  }
+
+  async *read(): AsyncIterable<readonly Commit[]> {
+    await this.#untilArrived(await this.position(), ARRIVAL_MS);
+    const logged = this.#stream?.commits.splice(0) ?? [];
+    await this.#learnTables(logged);
+    let passed = 0;
+    const commits = logged.map(({ position, arrivedMs, rows }): Commit => {
+      while ((this.#marks[passed + 1]?.position ?? position) < position) passed += 1;
+      const changes = rows.flatMap(({ table: name, before, after }): RowChange[] => {
+        const table = this.#tables.get(name);
+        if (table === undefined) return [];
+        const kind = before === null ? "insert" : after === null ? "delete" : "update";
+        const values = { before: before && valuesOf(before, table), after: after && valuesOf(after, table) };
+        return [{ table: table.shape, kind, ...values }];
+      });
+      return { position, fromMs: this.#marks[passed]?.askedMs ?? 0, atMs: arrivedMs, changes };
+    });
+    this.#marks.splice(0, passed);
+    yield commits.filter(({ changes }) => changes.length > 0);
+  }
+
+  #end(): Promise<LogPlace> {
+    return this.#session.use(async (session) => {
+      const askedMs = Date.now();
+      const [row] = (await session.query(this.#endQuery)).rows;
+      if (row === undefined) throw new Error("the binary log is switched off");
+      const place = { filename: String(row["File"]), position: Number(row["Position"]) };
+      const [position, last = 0n] = [positionOf(place), this.#marks.at(-1)?.position];
+      if (position < last) throw new Error("the binary log was reset");
+      if (position === last) this.#marks.pop();
+      this.#marks.push({ position, askedMs });
+      return place;
+    });
+  }
+
+  /** `patienceMs`: how long a stream that has broken off may try to continue. */
+  async #untilArrived(position: bigint, patienceMs: number): Promise<void> {
+    const from = performance.now();
+    while (this.#stream !== undefined && this.#stream.reached < position) {
+      const { error } = this.#stream;
+      if (performance.now() - from > (error === null ? ARRIVAL_MS : patienceMs)) {
+        throw error ?? new Error(`the binary log did not arrive within ${ARRIVAL_MS} ms`);
+      }
+      await sleep(ARRIVAL_PAUSE_MS, undefined, { signal: this.#signal });
+    }
+  }
+
+  async #learnTables(logged: readonly LoggedCommit[]): Promise<void> {
+    const names = new Set(logged.flatMap(({ rows }) => rows.map(({ table }) => table)));
+    const unknown = [...names].filter((name) => !this.#tables.has(name) && !this.#gone.has(name));
+    if (unknown.length === 0) return;
+    this.#tables = new Map([...(await this.#session.use(storedTables)), ...this.#tables]);
+    for (const name of unknown) if (!this.#tables.has(name)) this.#gone.add(name);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+    this.#stream?.[Symbol.dispose]();
+    await this.#session[Symbol.asyncDispose]();
+  }
+}

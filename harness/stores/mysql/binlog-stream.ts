@@ -1,0 +1,123 @@
+/** Follows the binary log of a server as a replica does, also across its restarts. */
+import { randomInt } from "node:crypto";
+import ZongJi, { type AnyBinlogEvent, type RowData } from "@vlasky/zongji";
+import { EXACT_VALUES } from "./session.ts";
+
+const RECONNECT_MS = 100;
+/** A file of the log has at most about a gigabyte, unless one transaction is larger. */
+const OFFSET_BITS = 40n;
+
+export interface LogPlace {
+  readonly filename: string;
+  readonly position: number;
+}
+
+export interface LoggedRow {
+  readonly table: string;
+  readonly before: RowData | null;
+  readonly after: RowData | null;
+}
+
+export interface LoggedCommit {
+  readonly position: bigint;
+  readonly arrivedMs: number;
+  readonly rows: readonly LoggedRow[];
+}
+
+/** The files are numbered, as in `binlog.000002`. */
+export function positionOf({ filename, position }: LogPlace): bigint {
+  return (BigInt(filename.replace(/.*\./, "")) << OFFSET_BITS) + BigInt(position);
+}
+
+export class BinlogStream implements Disposable {
+  /** Those that the caller has not removed yet. */
+  readonly commits: LoggedCommit[] = [];
+  /** All commits up to here have arrived. */
+  reached = 0n;
+  /** Why the stream last broke off, or null if it has moved on since. */
+  error: Error | null = null;
+  /** A session has logged a write as a statement, without its rows. */
+  hasStatements = false;
+  readonly #url: string;
+  readonly #database: string;
+  /** The server ends the stream of another replica with the same id. */
+  readonly #serverId = randomInt(2 ** 30, 2 ** 31);
+  /** The rows of XA transactions that await their commit. */
+  readonly #prepared = new Map<string, LoggedRow[]>();
+  readonly #savepoints = new Map<string, number>();
+  #rows: LoggedRow[] = [];
+  #filename: string;
+  #resumeAt: LogPlace;
+  #replica: ZongJi | null = null;
+  #retry: NodeJS.Timeout | undefined;
+
+  constructor(url: string, database: string, from: LogPlace) {
+    this.#url = url;
+    this.#database = database;
+    this.#resumeAt = from;
+    this.#filename = from.filename;
+    this.#connect();
+  }
+
+  #connect(): void {
+    const replica = new ZongJi({ uri: this.#url, ...EXACT_VALUES });
+    this.#replica = replica;
+    this.#rows = [];
+    replica.on("binlog", (event) => replica === this.#replica && this.#take(event));
+    replica.on("error", (error) => {
+      if (replica !== this.#replica) return;
+      this[Symbol.dispose]();
+      this.error = error;
+      this.#retry = setTimeout(() => this.#connect(), RECONNECT_MS);
+    });
+    replica.start({ ...this.#resumeAt, serverId: this.#serverId, includeSchema: { [this.#database]: true } });
+  }
+
+  #take(event: AnyBinlogEvent): void {
+    const isRotation = "position" in event && event.getEventName() === "rotate";
+    if (isRotation) this.#filename = event.binlogName;
+    const place = { filename: this.#filename, position: isRotation ? Number(event.position) : event.nextPosition };
+    if ("rows" in event) this.#addRows(event);
+    const ended = this.#endedBy(event);
+    const position = positionOf(place);
+    if (ended !== null) {
+      if (ended.length > 0) this.commits.push({ position, arrivedMs: Date.now(), rows: ended });
+      [this.#rows, this.#resumeAt] = [[], place];
+    }
+    if (position > this.reached) [this.reached, this.error] = [position, null];
+  }
+
+  #addRows(event: Extract<AnyBinlogEvent, { rows: unknown }>): void {
+    const table = event.tableMap[event.tableId]?.tableName ?? "";
+    const kind = event.getEventName();
+    for (const row of event.rows as RowData[]) {
+      if (kind === "updaterows") this.#rows.push({ table, ...(row as Omit<LoggedRow, "table">) });
+      else this.#rows.push({ table, before: null, after: null, [kind === "writerows" ? "after" : "before"]: row });
+    }
+  }
+
+  /** The rows that this event commits. Null: it ends no transaction. */
+  #endedBy(event: AnyBinlogEvent): readonly LoggedRow[] | null {
+    if (event.getEventName() === "xid") return this.#rows;
+    if ("onePhase" in event) return event.onePhase ? this.#rows : [];
+    if (!("query" in event)) return null;
+    const [, verb, name = ""] = /^(COMMIT|ROLLBACK TO|ROLLBACK|SAVEPOINT|XA END|XA COMMIT) ?(.*)/.exec(event.query) ?? [];
+    if (verb === "COMMIT") return this.#rows;
+    if (verb === "ROLLBACK") return [];
+    if (verb === "XA COMMIT") return this.#prepared.get(name.replace(/ ONE PHASE$/, ""))?.splice(0) ?? [];
+    if (verb === "XA END") this.#prepared.set(name, this.#rows);
+    if (verb === "SAVEPOINT") this.#savepoints.set(name, this.#rows.length);
+    if (verb === "ROLLBACK TO") this.#rows.splice(this.#savepoints.get(name) ?? 0);
+    if (event.schema === this.#database && /^\s*(insert|update|delete|replace)\b/i.test(event.query)) {
+      this.hasStatements = true;
+    }
+    return null;
+  }
+
+  [Symbol.dispose](): void {
+    const replica = this.#replica;
+    this.#replica = null;
+    clearTimeout(this.#retry);
+    replica?.stop();
+  }
+}

@@ -1,0 +1,47 @@
+/** A session that lasts for a run: it takes one piece of work at a time, and connects again after a restart. */
+import { MysqlSession } from "./session.ts";
+
+const STATEMENT_MS = 60_000;
+
+export class LastingSession implements AsyncDisposable {
+  readonly #url: string;
+  readonly #signal: AbortSignal;
+  #session: MysqlSession | null = null;
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(url: string, signal: AbortSignal) {
+    this.#url = url;
+    this.#signal = signal;
+  }
+
+  /** The work must only read, because it may run twice. */
+  use<Value>(work: (session: MysqlSession) => Promise<Value>): Promise<Value> {
+    const done = this.#turn.then(() =>
+      this.#session === null ? this.#try(work) : this.#try(work).catch(() => this.#try(work)),
+    );
+    this.#turn = done.catch(() => undefined);
+    return done;
+  }
+
+  async #try<Value>(work: (session: MysqlSession) => Promise<Value>): Promise<Value> {
+    const options = { signal: this.#signal, statementMs: STATEMENT_MS, isExact: true };
+    this.#session ??= await MysqlSession.open(this.#url, options);
+    try {
+      return await work(this.#session);
+    } catch (error) {
+      await this.#close();
+      throw error;
+    }
+  }
+
+  async #close(): Promise<void> {
+    const session = this.#session;
+    this.#session = null;
+    await session?.[Symbol.asyncDispose]();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#turn;
+    await this.#close();
+  }
+}

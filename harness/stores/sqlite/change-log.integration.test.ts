@@ -1,0 +1,139 @@
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import Database from "libsql";
+import { afterAll, describe, expect, test } from "vitest";
+import { changesIn, commitsIn, expectBounds } from "../../dev/testing/change-logs.ts";
+import type { ChangeLog } from "../../probes/tables/change-log.ts";
+import { sqliteAccess } from "./access.ts";
+import { openChangeLog } from "./change-log.ts";
+import { sqliteLogs } from "./file-logs.ts";
+import { sqliteControls } from "./refused-writes.ts";
+
+const { signal } = new AbortController();
+const root = await mkdtemp(join(tmpdir(), "idemproof-change-log-"));
+afterAll(() => rm(root, { recursive: true, force: true }));
+
+/** The service does not wait for locks. */
+async function service(schema: string) {
+  const folder = await mkdtemp(join(root, "service-"));
+  const path = join(folder, "shop data");
+  const database = new Database(path, { timeout: 0 });
+  const run = (sql: string): void => void database.exec(sql);
+  run(`pragma synchronous = off; ${schema}`);
+  return { folder, path, run };
+}
+
+async function opened(path: string, isOwn = true): Promise<ChangeLog> {
+  const log = await openChangeLog(path, { signal, isOwnDatabase: isOwn, isOwnServer: isOwn });
+  if (typeof log === "string") throw new Error(log);
+  return log;
+}
+
+describe.each([
+  ["triggers", true, "delete"],
+  ["triggers", true, "wal"],
+  ["a comparison", false, "delete"],
+  ["a comparison", false, "wal"],
+])("%s (own file: %s, journal: %s)", (_, isOwn, mode) => {
+  const journal = `pragma journal_mode = ${mode};`;
+
+  test("the log has inserts, old values, and deletes, and nothing of a rollback", async () => {
+    const { path, run } = await service(`${journal} create table "a ""b""" (id integer primary key, items int);
+      insert into "a ""b""" values (1, 10), (2, 5)`);
+    await using log = await opened(path, isOwn);
+    run(`begin; update "a ""b""" set items = 0; rollback`);
+    run(`begin; delete from "a ""b""" where id = 2; update "a ""b""" set items = 9;
+      insert into "a ""b""" values (3, null); commit`);
+    expect(await changesIn(log)).toEqual([
+      ['a "b"', { id: "2", items: "5" }, null],
+      ['a "b"', { id: "1", items: "10" }, { id: "1", items: "9" }],
+      ['a "b"', null, { id: "3", items: null }],
+    ]);
+    expect(await changesIn(log)).toEqual([]);
+  });
+
+  test("values are exact, and bytes that are not UTF-8 do no harm", async () => {
+    const { path, run } = await service(`${journal} create table t (big, rate, bytes, broken, note, empty)`);
+    await using log = await opened(path, isOwn);
+    run("insert into t values (9223372036854775807, 0.1 + 0.2, x'61ff', cast(x'61ff' as text), 'it''s, NULL', '')");
+    const numbers = { big: "9223372036854775807", rate: "0.30000000000000004" };
+    const texts = { bytes: "61ff", broken: "a\ufffd", note: "it's, NULL", empty: "" };
+    expect(await changesIn(log)).toEqual([["t", null, { ...numbers, ...texts }]]);
+  });
+
+  test("readings do not lock out the service, and lose nothing meanwhile", async () => {
+    const { path, run } = await service(`${journal} create table t (id integer primary key, note text)`);
+    await using log = await opened(path, isOwn);
+    let [written, seen] = [0, 0];
+    const errors: unknown[] = [];
+    const writer = setInterval(() => {
+      try {
+        run(`insert into t values (${++written}, hex(randomblob(500)))`);
+      } catch (error) {
+        errors.push(error);
+      }
+    }, 2);
+    while (written < 300) seen += (await changesIn(log)).length;
+    clearInterval(writer);
+    expect([errors, seen + (await changesIn(log)).length]).toEqual([[], written]);
+  });
+});
+
+test("a change has the time of its statement", async () => {
+  const { path, run } = await service("create table ticks (n int)");
+  await using log = await opened(path);
+  await expectBounds(log, async () => run("insert into ticks values (1)"));
+});
+
+test("an insert that replaces a row shows it, and one that gives way shows nothing", async () => {
+  const { path, run } = await service(`create table t (id integer primary key, key text unique, n int);
+    insert into t values (1, 'a', 10), (2, 'b', 20)`);
+  await using log = await opened(path);
+  run(`insert or ignore into t values (1, 'x', 0); insert into t values (3, 'c', 30);
+    insert or replace into t values (1, 'a', 9); replace into t (key, n) values ('b', 19);
+    insert into t values (9, 'c', 0) on conflict (key) do update set n = 29`);
+  const changes = (await commitsIn(log)).flatMap((commit) => commit.changes);
+  expect(changes.map(({ kind, before, after }) => `${kind} ${before?.["n"] ?? ""}>${after?.["n"] ?? ""}`)).toEqual([
+    ...["insert >30", "update 10>9", "delete 20>", "insert >19", "update 30>29"],
+  ]);
+});
+
+test("the log survives the housekeeping of a restart, and fails if a table is replaced", async () => {
+  const { path, run } = await service("create table t (n int); create table old (n int); create index i on t (n)");
+  await using log = await opened(path);
+  run("insert into t values (1); analyze; drop index i; drop table old; vacuum; create table later (n int)");
+  run("insert into t values (2)");
+  expect(await changesIn(log)).toEqual([1, 2].map((n) => ["t", null, { n: `${n}` }]));
+  expect(log.omitted).toEqual([expect.stringMatching(/not watched: later$/)]);
+  run("drop table t; create table t (n int)");
+  await expect(changesIn(log)).rejects.toThrow("replaced the table t");
+});
+
+test("neither init nor the fault that refuses a write sees the log, and the log does not see that fault", async () => {
+  const { path, run } = await service("create table t (n int)");
+  await using log = await opened(path);
+  const { query, syntax } = sqliteAccess();
+  const [columns] = await query(`sqlite://${path}`, [syntax.columns], signal, 30_000);
+  expect(columns?.rows.map(({ owner }) => owner)).toEqual(['"t"']);
+  const controls = sqliteControls(path);
+  await controls.learnWrites(async () => run("insert into t values (1)"));
+  expect(await (await controls.failOnce(2))()).toEqual({ hasFired: false });
+  expect([(await changesIn(log)).length, log.omitted]).toEqual([2, []]);
+});
+
+test("files in the scratch folder are found, and a file that a link there leads to is not changed", async () => {
+  const [own, users] = [await service("create table own (n int)"), await service("create table users (n int)")];
+  await mkdir(join(own.folder, "data"));
+  await symlink(users.path, join(own.folder, "data", "link.db"));
+  const bytes = await readFile(users.path);
+  const search = { directory: ".", names: { scratch: own.folder }, searches: true, signal };
+  const { named, found } = await sqliteLogs(["postgres", "sqlite://${scratch}/data/link.db"], search);
+  const logs = (await Promise.all([...named, ...found])).filter((log) => typeof log !== "string");
+  await Promise.all(logs.map((log) => log[Symbol.asyncDispose]()));
+  expect(logs.map((log) => [log.tables()[0]?.name, log.omitted.length])).toEqual([
+    ["users", 1],
+    ["own", 0],
+  ]);
+  expect([await readFile(users.path), await readdir(users.folder)]).toEqual([bytes, ["shop data"]]);
+});

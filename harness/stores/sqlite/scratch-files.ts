@@ -1,0 +1,33 @@
+/** Finds the SQLite files in the scratch folder of an environment, whatever they are called. */
+import { open, readdir, realpath } from "node:fs/promises";
+import { join, sep } from "node:path";
+
+const MAGIC = "SQLite format 3\0";
+const LEVELS_MAX = 4;
+/** A service may keep a copy of its program in the folder. */
+const FOREIGN = /^(node_modules|vendor|\.git|\.?venv|\.cache)$/;
+
+/** It follows no links. */
+export async function sqliteFilesBelow(folder: string, levels = LEVELS_MAX): Promise<readonly string[]> {
+  const found: string[] = [];
+  // The service may delete a folder meanwhile.
+  for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+    const path = join(folder, entry.name);
+    const isSearched = entry.isDirectory() && levels > 1 && !FOREIGN.test(entry.name);
+    if (isSearched) found.push(...(await sqliteFilesBelow(path, levels - 1)));
+    if (entry.isFile() && (await isSqlite(path).catch(() => false))) found.push(path);
+  }
+  return found.sort();
+}
+
+async function isSqlite(path: string): Promise<boolean> {
+  await using file = await open(path);
+  const { buffer } = await file.read(Buffer.alloc(MAGIC.length), 0, MAGIC.length, 0);
+  return buffer.toString("latin1") === MAGIC;
+}
+
+/** A link in the folder may lead to a file of the user. */
+export async function isInside(folder: string, path: string): Promise<boolean> {
+  const [inner, outer] = await Promise.all([path, folder].map((one) => realpath(one).catch(() => null)));
+  return typeof outer === "string" && inner?.startsWith(`${outer}${sep}`) === true;
+}

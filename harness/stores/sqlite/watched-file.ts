@@ -1,0 +1,51 @@
+/** A SQLite file that a run reads again and again. The driver blocks its thread, so it has a process of its own. */
+import { fork } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { FileJob, FileResult, TextRow } from "./file-process.ts";
+
+export class WatchedFile implements AsyncDisposable {
+  readonly #path: string;
+  readonly #copy = join(tmpdir(), `idemproof-copy-${randomBytes(8).toString("hex")}`);
+  readonly #child = fork(new URL("./file-process.js", import.meta.url), { execArgv: [], stdio: "ignore" });
+  readonly #exited = new AbortController();
+  readonly #signal: AbortSignal;
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(path: string, signal: AbortSignal) {
+    this.#path = path;
+    this.#signal = signal;
+    const end = (): void => this.#exited.abort();
+    this.#child.on("error", end).on("exit", end);
+  }
+
+  /** The rows of each query, as of one moment. The queries name the file as the schema `watched`. */
+  read(queries: readonly string[]): Promise<readonly (readonly TextRow[])[]> {
+    return this.#run(queries, false);
+  }
+
+  async write(statements: readonly string[]): Promise<void> {
+    await this.#run(statements, true);
+  }
+
+  #run(statements: readonly string[], isWrite: boolean): Promise<readonly (readonly TextRow[])[]> {
+    const done = this.#turn.then(async () => {
+      this.#child.send({ path: this.#path, copy: this.#copy, statements, isWrite } satisfies FileJob);
+      const signal = AbortSignal.any([this.#signal, this.#exited.signal]);
+      const [result]: FileResult[] = await once(this.#child, "message", { signal }).catch(() => []);
+      this.#signal.throwIfAborted();
+      if (result === undefined || "error" in result) throw new Error(result?.error ?? "the SQLite driver crashed");
+      return result.rows;
+    });
+    this.#turn = done.catch(() => undefined);
+    return done;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#child.kill("SIGKILL")) await once(this.#child, "exit");
+    await rm(this.#copy, { force: true });
+  }
+}
