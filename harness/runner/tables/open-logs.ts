@@ -16,14 +16,20 @@ export interface Logs {
 export async function openLogs(stage: Stage, isOwnServer: boolean, opened: ChangeLog[]): Promise<Logs> {
   const { target, running, signal } = stage;
   const { tables, effects } = target.file;
-  if (tables?.watch === false) return { logs: [], omitted: () => ["no table is watched, because tables.watch is false"] };
+  if (tables?.watch === false)
+    return { logs: [], omitted: () => ["no table is watched, because tables.watch is false"] };
   const places = placesOf(target.file, Object.keys(running.databases));
   const onServers = places.flatMap((place) => {
     const own = running.databases[place];
     const options = { signal, isOwnDatabase: own !== undefined, isOwnServer: isOwnServer && own !== undefined };
     return storeAt(own ?? place)?.sql?.changeLog?.(own ?? place, options) ?? [];
   });
-  const files = await sqliteLogs(places, { ...target, names: running.names, searches: tables?.on === undefined, signal });
+  const files = await sqliteLogs(places, {
+    ...target,
+    names: running.names,
+    searches: tables?.on === undefined,
+    signal,
+  });
   const keep = async (opening: Promise<ChangeLog | string>): Promise<ChangeLog | string> => {
     const log = await opening;
     if (typeof log !== "string") opened.push(log);

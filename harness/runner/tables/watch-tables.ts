@@ -37,7 +37,8 @@ async function begin(stages: Stages, found: readonly Logs[]): Promise<void> {
     const { logs = [], omitted = () => [] } = found[index] ?? {};
     const probe = logs.length > 0 ? new TableProbe(logs, shared) : null;
     const first = stages[0].state.tables ?? null;
-    if (probe !== null || omitted().length > 0) stage.state.tables = new TableWatch({ stage, probe, rules, omitted, first });
+    if (probe !== null || omitted().length > 0)
+      stage.state.tables = new TableWatch({ stage, probe, rules, omitted, first });
     if (probe !== null && index === 0) checkCounted(target.file, logs);
     return probe;
   });

@@ -101,7 +101,8 @@ export class BinlogStream implements Disposable {
     if (event.getEventName() === "xid") return this.#rows;
     if ("onePhase" in event) return event.onePhase ? this.#rows : [];
     if (!("query" in event)) return null;
-    const [, verb, name = ""] = /^(COMMIT|ROLLBACK TO|ROLLBACK|SAVEPOINT|XA END|XA COMMIT) ?(.*)/.exec(event.query) ?? [];
+    const [, verb, name = ""] =
+      /^(COMMIT|ROLLBACK TO|ROLLBACK|SAVEPOINT|XA END|XA COMMIT) ?(.*)/.exec(event.query) ?? [];
     if (verb === "COMMIT") return this.#rows;
     if (verb === "ROLLBACK") return [];
     if (verb === "XA COMMIT") return this.#prepared.get(name.replace(/ ONE PHASE$/, ""))?.splice(0) ?? [];

@@ -73,7 +73,10 @@ async function startContainer(
 ): Promise<KeptProcess> {
   const env = ownEnvironment();
   const args = ["--publish", `127.0.0.1:${port}:3306`, "--env", "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD=1", IMAGE];
-  const command = await dockerRun(reaper, { server: "mysql", env, logs }, [...args, ...(showsChanges ? BINARY_LOG : [])]);
+  const command = await dockerRun(reaper, { server: "mysql", env, logs }, [
+    ...args,
+    ...(showsChanges ? BINARY_LOG : []),
+  ]);
   return reaper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
 }
 

@@ -31,7 +31,9 @@ export async function openChangeLog(path: string, options: ChangeLogOptions): Pr
 async function allRows(file: WatchedFile, limit: number, skipped: readonly string[]): Promise<readonly TableRows[]> {
   const tables = (await storedTables(file)).filter(({ shape }) => !skipped.includes(shape.name));
   const found = await file.read(
-    tables.map((one) => `select cast(${rowText(one, "t")} as blob) from watched.${quoted(one.shape.name)} t limit ${limit}`),
+    tables.map(
+      (one) => `select cast(${rowText(one, "t")} as blob) from watched.${quoted(one.shape.name)} t limit ${limit}`,
+    ),
   );
   return tables.map((table, index) => ({
     shape: table.shape,

@@ -64,7 +64,9 @@ async function run({ path, copy, statements, isWrite }: FileJob): Promise<FileRe
 }
 
 function textsOf(row: readonly unknown[]): TextRow {
-  return row.map((value) => (value === null ? null : String(value instanceof ArrayBuffer ? Buffer.from(value) : value)));
+  return row.map((value) =>
+    value === null ? null : String(value instanceof ArrayBuffer ? Buffer.from(value) : value),
+  );
 }
 
 /** Resolves to whether it has made a copy during which no transaction wrote to the file. */

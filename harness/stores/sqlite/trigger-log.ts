@@ -88,7 +88,9 @@ class TriggerLog implements ChangeLog {
     const lost = watched.find((name, source) => names.includes(name) && !triggers.has(`${TRIGGER}_${source}_insert`));
     if (lost !== undefined) throw new Error(`the service has replaced the table ${lost}, or dropped its triggers`);
     const others = names.filter((name) => !watched.includes(name)).join(", ");
-    this.omitted = others ? [`SQLite tables that are virtual, or were made during the run, are not watched: ${others}`] : [];
+    this.omitted = others
+      ? [`SQLite tables that are virtual, or were made during the run, are not watched: ${others}`]
+      : [];
   }
 
   #commitIn([position, source, logged, day, old, written]: TextRow): Commit | [] {
