@@ -58,7 +58,7 @@ services:
   processor:
     <<: *node
     volumes: [".:/idemproof:ro"]
-    command: ["node", "dist/harness/environment/processor/processor-process.js"]
+    command: ["node", "dist/harness/environment/dependencies/processor-process.js"]
     environment: { PORT: "3003" }
     depends_on: [postgres]
     healthcheck: *listens

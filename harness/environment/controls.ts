@@ -2,7 +2,6 @@
 
 import { Failure } from "../core/fail.ts";
 import type { Controls, Variables } from "../model/run/controls.ts";
-import { instructAll } from "./dependencies/instruct.ts";
 import type { Replica } from "./replica.ts";
 import type { Servers } from "./servers.ts";
 import { isSkewed } from "./skewed-clock.ts";
@@ -11,7 +10,7 @@ import { controlsOverStores } from "./store-controls.ts";
 /** Keeps the numbers of the paused replicas in `paused`. */
 export function controlsOver(
   replicas: readonly Replica[],
-  { processor, dependencies, databases }: Servers,
+  { processor, dependencies, callFaults, databases }: Servers,
   redeployed: Variables | null,
   paused: Set<number>,
   skewed: Variables | null,
@@ -45,7 +44,7 @@ export function controlsOver(
             },
           },
         }),
-    ...((processor ?? dependencies) && { instruct: instructAll(processor, dependencies) }),
+    ...((processor ?? dependencies) && { instruct: async (...instruction) => callFaults.instruct(...instruction) }),
     ...controlsOverStores(databases.map(({ server }) => server)),
   };
 }

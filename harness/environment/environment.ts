@@ -76,6 +76,7 @@ export class Environment implements AsyncDisposable {
     await this.target.counted?.end();
     await this.#reaper?.[Symbol.asyncDispose]();
     this.target.dependencies?.[Symbol.dispose]();
+    this.target.processor?.[Symbol.dispose]();
     await Promise.all(this.target.storeProxies.map((proxy) => proxy[Symbol.asyncDispose]()));
     await this.#links?.[Symbol.asyncDispose]();
   }

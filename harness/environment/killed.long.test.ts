@@ -185,17 +185,14 @@ describe.concurrent("a harness that is interrupted", () => {
 });
 
 describe.concurrent("a lab that loses a server does not accuse the target", () => {
-  test.each([
-    ["PostgreSQL", "/bin/postgres -D"],
-    ["the processor", "processor-process.js"],
-  ])("%s killed for good", async (name, command) => {
+  test("PostgreSQL killed for good", async () => {
     const run = await start(REFERENCE, ...QUICK);
     await run.until('"type":"released"');
-    const found = (await livingOf(run.mark, run.directory)).filter((one) => one.command.includes(command));
+    const found = (await livingOf(run.mark, run.directory)).filter((one) => one.command.includes("/bin/postgres -D"));
     expect(found).toHaveLength(1);
     for (const { pid } of found) process.kill(pid, "SIGKILL");
     expect(await run.ended).toEqual({ code: 3, signal: null });
-    expect(await run.history()).toContain(`"ending":"failed","message":"${name} ended with SIGKILL`);
+    expect(await run.history()).toContain('"ending":"failed","message":"PostgreSQL ended with SIGKILL');
     const report = JSON.parse(await readFile(join(run.reports, "report.json"), "utf8")) as {
       invariants: { violations: object[] }[];
     };

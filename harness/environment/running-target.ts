@@ -8,10 +8,10 @@ import type { StoreProxy } from "../store-proxy/store-proxy.ts";
 import type { CountedReplicas } from "./bench-replicas.ts";
 import type { Broker } from "./broker/broker.ts";
 import type { Dependencies } from "./dependencies/dependencies.ts";
+import type { Processor } from "./dependencies/running-processor.ts";
 import type { Failpoints } from "./failpoints.ts";
 import { LockWaits } from "./lock-waits.ts";
 import type { Supervision } from "./process/supervision.ts";
-import type { Processor } from "./processor/processor.ts";
 import type { StatementFailpoints } from "./statement-failpoints.ts";
 
 export interface RunningTarget {

@@ -6,12 +6,13 @@ import { Broker } from "./broker/broker.ts";
 import { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
 import type { Stack } from "./compose/stack.ts";
 import { type StartedDatabase, startDatabases, urlsOf } from "./databases.ts";
+import { CallFaults } from "./dependencies/call-faults.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
+import { openProcessor, type Processor, spawnProcessor } from "./dependencies/running-processor.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { Failpoints } from "./failpoints.ts";
 import { type Network, NO_NETWORK, startNetwork } from "./network.ts";
 import type { Reaper } from "./process/reaper.ts";
-import { Processor } from "./processor/processor.ts";
 import type { RunningServer } from "./server.ts";
 import { usedNames } from "./start-names.ts";
 import { type StartedStore, storeNamed } from "./store.ts";
@@ -20,6 +21,8 @@ export interface Servers {
   readonly databases: readonly StartedDatabase[];
   readonly processor: Processor | null;
   readonly dependencies: Dependencies | null;
+  /** The faults of the processor and of the dependencies. */
+  readonly callFaults: CallFaults;
   readonly failpoints: Failpoints | null;
   readonly broker: Broker | null;
   readonly network: Network;
@@ -40,12 +43,11 @@ export async function startServers(
   const ofStack = stack === null ? [] : stackDatabases(stack, file, options.stores);
   const missing = databasesOf(file, options.stores).filter((name) => !stack?.servers.has(name));
   const usesBroker = names.has("amqp") || (stack !== null && hasQueues(file));
+  const callFaults = new CallFaults();
   const [network, own, processor, rabbitmq] = await settleAll([
     options.usesLinks ? startNetwork(reaper, options) : NO_NETWORK,
     startDatabases(missing, reaper, options),
-    names.has("processor")
-      ? Processor.start(reaper, options.logs, { ...options, honoursKeys: file.processor?.honoursKeys ?? true })
-      : null,
+    names.has("processor") ? startProcessor(reaper, file, callFaults, options) : null,
     usesBroker ? (stack?.servers.get("amqp") ?? startRabbitmq(reaper, options)) : null,
   ]);
   options.signal.throwIfAborted();
@@ -58,7 +60,8 @@ export async function startServers(
   return {
     databases,
     processor,
-    dependencies: hasDependencies(file) ? await Dependencies.open(reaper, file, options) : null,
+    callFaults,
+    dependencies: hasDependencies(file) ? await Dependencies.open(reaper, file, callFaults, options) : null,
     failpoints: names.has("failpoints") ? await Failpoints.open() : null,
     broker: rabbitmq === null ? null : await Broker.open(rabbitmq.url, file.start?.replicas ?? 0),
     network,
@@ -88,6 +91,11 @@ function stackDatabases(stack: Stack, file: TargetFile, stores: readonly Started
 
 function hasQueues({ deliveries = {} }: TargetFile): boolean {
   return Object.values(deliveries).some(({ queue }) => queue !== undefined);
+}
+
+function startProcessor(reaper: Reaper, file: TargetFile, faults: CallFaults, options: EnvironmentOptions) {
+  const honoursKeys = file.processor?.honoursKeys ?? true;
+  return options.isBench ? spawnProcessor(honoursKeys, reaper, options) : openProcessor(honoursKeys, faults);
 }
 
 function startRabbitmq(reaper: Reaper, options: EnvironmentOptions): Promise<RunningServer> {

@@ -1,5 +1,5 @@
 /** An operation after it was tried at a service. */
-import type { Processor } from "../../environment/processor/processor.ts";
+import type { Processor } from "../../environment/dependencies/running-processor.ts";
 import type { Client } from "../client.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import type { WrittenTable } from "../ground-truth/written-tables.ts";

@@ -1,5 +1,6 @@
 /** The stand-ins of one environment without a target, for tests that make the calls themselves. */
 import { Failure } from "../../core/fail.ts";
+import { CallFaults } from "../../environment/dependencies/call-faults.ts";
 import { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { TargetFile } from "../../model/target/target.ts";
@@ -19,7 +20,9 @@ export function fileWithDependencies(dependencies: object, env?: object): Target
 
 export async function openStandIns(declared: object) {
   const reaper = new Reaper();
-  const dependencies = await Dependencies.open(reaper, fileWithDependencies(declared), { secrets: ["top-secret"] });
+  const dependencies = await Dependencies.open(reaper, fileWithDependencies(declared), new CallFaults(), {
+    secrets: ["top-secret"],
+  });
   return {
     dependencies,
     urlOf: (name: string, replica = 0) => new URL(dependencies.namesOf(replica)[`dependency.${name}`] ?? ""),

@@ -5,7 +5,7 @@ import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { Directive } from "../../model/run/injection.ts";
 import { CALL_PHASES, type CallPosition, phaseOfCall, siteOf } from "../../model/run/outbound.ts";
 import type { Injection, Placed } from "../failpoints.ts";
-import type { CallPlans } from "./call-plans.ts";
+import { CallPlans } from "./call-plans.ts";
 import type { SeenCall } from "./seen-call.ts";
 
 /** A request that does not wait for a call responds within this time while the call is held. */
@@ -19,7 +19,7 @@ interface Instruction {
   /** Default: the call that its endpoint's faults usually target. */
   readonly site: string | undefined;
   readonly left: ProcessorBehaviour[];
-  place?: string;
+  fired?: FiredFault;
 }
 
 interface Armed extends Placed {
@@ -32,24 +32,19 @@ interface Armed extends Placed {
 export class CallFaults {
   /** Holds every call for a moment, which shows whether its request waits for it. */
   isLearning = false;
-  readonly #plans: CallPlans;
+  readonly plans = new CallPlans();
   readonly #instructions = new Set<Instruction>();
   readonly #armed = new Set<Armed>();
-
-  constructor(plans: CallPlans) {
-    this.#plans = plans;
-  }
 
   /** Says how to treat the next calls of an operation. The cure says whether there was such a call. */
   instruct(reference: string, behaviours: readonly ProcessorBehaviour[], site?: string): () => Promise<FiredFault> {
     const instruction: Instruction = { reference, site, left: [...behaviours] };
     this.#instructions.add(instruction);
     return async () => {
-      const end = performance.now() + (this.#plans.mayComeLate(site) ? LATE_CALL_MS : 0);
-      while (instruction.place === undefined && performance.now() < end) await sleep(LOOK_EVERY_MS);
+      const end = performance.now() + (this.plans.mayComeLate(site) ? LATE_CALL_MS : 0);
+      while (instruction.fired === undefined && performance.now() < end) await sleep(LOOK_EVERY_MS);
       this.#instructions.delete(instruction);
-      const { place } = instruction;
-      return place === undefined ? { hasFired: false } : { hasFired: true, place };
+      return instruction.fired ?? { hasFired: false };
     };
   }
 
@@ -68,21 +63,17 @@ export class CallFaults {
   }
 
   behaviourFor(call: SeenCall): ProcessorBehaviour | undefined {
-    const owner = call.guess?.owner;
-    if (owner === undefined || owner.isSetup) return undefined;
-    const usual = this.#plans.of(owner.endpoint)?.usual;
-    const instruction = [...this.#instructions].find(
-      ({ reference, site = usual, left }) => reference === owner.reference && site === siteOf(call) && left.length > 0,
-    );
+    const instruction = [...this.#instructions].find((one) => one.left.length > 0 && this.#isFor(one, call));
     if (instruction === undefined) return undefined;
-    instruction.place = siteOf(call);
+    // The faults of `${processor}` name no place, since it has only one route.
+    instruction.fired = { hasFired: true, ...(call.marker === undefined && { place: siteOf(call) }) };
     call.isFired = true;
     return instruction.left.shift();
   }
 
   /** Resolves when the call, or its response, may continue. `fail`: the target gets a server error. */
   async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
-    if (this.isLearning && position === "before") await sleep(AWAITED_MS);
+    if (this.isLearning && position === "before" && call.marker === undefined) await sleep(AWAITED_MS);
     const armed = this.#dueAt(call, position);
     if (armed === undefined) return "go";
     call.isFired = true;
@@ -103,9 +94,16 @@ export class CallFaults {
     }
   }
 
+  #isFor({ reference, site }: Instruction, call: SeenCall): boolean {
+    if (call.marker !== undefined) return call.marker === reference && site === undefined;
+    const owner = call.guess?.owner;
+    if (owner?.reference !== reference || owner.isSetup) return false;
+    return (site ?? this.plans.of(owner.endpoint)?.usual) === siteOf(call);
+  }
+
   #dueAt(call: SeenCall, position: CallPosition): Armed | undefined {
     const owner = call.guess?.owner;
-    const plan = owner && this.#plans.of(owner.endpoint);
+    const plan = owner && this.plans.of(owner.endpoint);
     if (owner === undefined || plan === undefined) return undefined;
     const site = siteOf(call);
     const phases = [

@@ -1,10 +1,15 @@
 /** The routes that the target file gives a dependency: fixed responses, and the rest forwarded to the team's own server. */
+
+import { messageOf } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import type { DependencyFile } from "../../model/target/target-dependencies.ts";
-import type { Incoming } from "../processor/processor-server.ts";
-import { forwarded } from "./forward.ts";
+import { forwarded } from "../processor/forward.ts";
+import { type Incoming, jsonReply } from "../processor/processor-server.ts";
 import { type Executed, type Handler, newId, type Preset } from "./preset.ts";
+
+/** Longer than the target's own clients wait. */
+const FORWARD_MS = 30_000;
 
 /** Null: neither the file nor the preset has this route. */
 export function handlerOf(file: DependencyFile, preset: Preset, request: Incoming, text: string): Handler | null {
@@ -52,7 +57,9 @@ function fixedHandler({ respond = {} }: DependencyFile, request: Incoming): Hand
 function forwardHandler({ forward }: DependencyFile, request: Incoming): Handler | null {
   if (forward === undefined) return null;
   const execute = async (): Promise<Executed> => {
-    const reply = await forwarded(new URL(forward), request);
+    const reply = await forwarded(new URL(forward), request, AbortSignal.timeout(FORWARD_MS)).catch((error: unknown) =>
+      jsonReply(502, { error: `Idemproof could not forward the call: ${messageOf(error)}` }),
+    );
     return { result: resultOf(reply.status), reply };
   };
   return { route: routeOf(request), noun: "call", isForwarded: true, execute };

@@ -9,9 +9,9 @@ import type { Reaper } from "../process/reaper.ts";
 import { type Api, processorServer } from "../processor/processor-server.ts";
 import type { ServerOptions } from "../server-options.ts";
 import type { Names } from "../target-command.ts";
-import { CallFaults } from "./call-faults.ts";
+import type { CallFaults } from "./call-faults.ts";
 import { CallLog } from "./call-log.ts";
-import { CallPlans } from "./call-plans.ts";
+import type { CallPlans } from "./call-plans.ts";
 import { proxyServer } from "./proxy.ts";
 import { writeProxyFiles } from "./proxy-settings.ts";
 import { StandIn } from "./stand-in.ts";
@@ -21,8 +21,8 @@ const HOST = "127.0.0.1";
 type Options = Pick<ServerOptions, "isBench" | "secrets">;
 
 export class Dependencies implements Disposable {
-  readonly plans = new CallPlans();
-  readonly faults = new CallFaults(this.plans);
+  readonly plans: CallPlans;
+  readonly faults: CallFaults;
   readonly log: CallLog;
   /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
   storeProxies: readonly StoreProxy[] = [];
@@ -31,13 +31,15 @@ export class Dependencies implements Disposable {
   readonly #sockets = new Set<Socket>();
   readonly #names = new Map<number | null, Names>();
 
-  private constructor({ dependencies = {} }: TargetFile, { isBench, secrets }: Options) {
+  private constructor({ dependencies = {} }: TargetFile, faults: CallFaults, { isBench, secrets }: Options) {
+    this.faults = faults;
+    this.plans = faults.plans;
     this.log = new CallLog(!isBench, (site) => this.plans.isLate(site), secrets);
     this.#standIns = Object.entries(dependencies).map(([name, one]) => new StandIn(name, one, this.log, this.faults));
   }
 
-  static async open(reaper: Reaper, file: TargetFile, options: Options): Promise<Dependencies> {
-    const opened = new Dependencies(file, options);
+  static async open(reaper: Reaper, file: TargetFile, faults: CallFaults, options: Options): Promise<Dependencies> {
+    const opened = new Dependencies(file, faults, options);
     const hosts = opened.#standIns.flatMap(({ file }) => file.host ?? []);
     // Loading its library takes a noticeable time, and most targets need no TLS.
     const tls = hosts.length > 0 && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
@@ -69,7 +71,10 @@ export class Dependencies implements Disposable {
   }
 
   #apiOf(standIn: StandIn, replica: number | null): Api {
-    return (request) => standIn.respond(request, replica, replica === null ? undefined : this.storeProxies[replica]);
+    return async (request) => {
+      const proxy = replica === null ? undefined : this.storeProxies[replica];
+      return (await standIn.serve(request, replica, proxy)).reaction;
+    };
   }
 
   async #openStandIns(replica: number | null): Promise<Names> {

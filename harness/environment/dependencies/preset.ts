@@ -1,7 +1,8 @@
 /** A preset knows the routes of one kind of dependency. Keys, faults, and the record of calls are the same for all. */
 import { randomBytes } from "node:crypto";
+import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
-import { type Incoming, jsonReply, type Reply } from "../processor/processor-server.ts";
+import { type Incoming, jsonReply, type Reaction, type Reply } from "../processor/processor-server.ts";
 
 export interface Executed {
   readonly reply: Reply;
@@ -25,6 +26,10 @@ export interface Handler {
   readonly isGuarded?: boolean;
   /** Another server executes it, and keeps the keys. */
   readonly isForwarded?: boolean;
+  /** The marker of its operation, if the API has a field for it. Then a fault needs no tie to find the call. */
+  readonly marker?: string;
+  /** An injected decline, if it is more than the preset's error. */
+  decline?(): Executed;
   execute(lookup: KeyLookup): Executed | Promise<Executed>;
 }
 
@@ -35,6 +40,10 @@ export interface Preset {
   readonly key: KeyPlace | null;
   /** The header that marks a replay. */
   readonly replayHeader?: string;
+  /** It executes every call. Its keys serve only to look a call up. */
+  readonly ignoresKeys?: boolean;
+  /** What the caller gets for a fault, where that differs from other presets. */
+  readonly reactions?: Partial<Record<ProcessorBehaviour["do"], Reaction>>;
   /** `text` is the body. Null: the preset has no such route. */
   handlerFor(request: Incoming, text: string): Handler | null;
   errorReply(problem: Problem, noun: string | null): Reply;

@@ -15,6 +15,8 @@ export interface Arrival extends Route {
   readonly key: string | null;
   /** Equal for calls that differ only in their provider key. */
   readonly digest: string;
+  /** The marker that it states, as `Handler.marker`. */
+  readonly marker?: string | undefined;
   isGuarded: boolean;
   readonly replica: number | null;
   readonly names: readonly string[];

@@ -23,6 +23,11 @@ import type { SeenCall } from "./seen-call.ts";
 /** A stalled call is closed after this time, as a gateway would do. Stripe's SDKs would wait for 80 s. */
 const STALL_MS = 2_000;
 
+interface Served {
+  readonly call: SeenCall;
+  readonly reaction: Reaction;
+}
+
 export class StandIn {
   readonly name: string;
   readonly file: DependencyFile;
@@ -34,17 +39,17 @@ export class StandIn {
   readonly #log: CallLog;
   readonly #faults: CallFaults;
 
-  constructor(name: string, file: DependencyFile, log: CallLog, faults: CallFaults) {
+  constructor(name: string, file: DependencyFile, log: CallLog, faults: CallFaults, preset?: Preset) {
     this.name = name;
     this.file = file;
-    this.#preset = file.preset === undefined ? NO_PRESET : PRESETS[file.preset]();
+    this.#preset = preset ?? (file.preset === undefined ? NO_PRESET : PRESETS[file.preset]());
     this.keyPlace = file.key ?? this.#preset.key;
     this.#log = log;
     this.#faults = faults;
   }
 
   /** `replica` is null for any other process of the target. `proxy` is the store proxy of the replica. */
-  async respond(request: Incoming, replica: number | null, proxy?: StoreProxy): Promise<Reaction> {
+  async serve(request: Incoming, replica: number | null, proxy?: StoreProxy): Promise<Served> {
     const { method, path, query, headers } = request;
     const text = unpacked(request.body, headers["content-encoding"]);
     const fields = bodyFields(text, headers["content-type"] ?? "");
@@ -56,18 +61,19 @@ export class StandIn {
       key: (this.keyPlace && valueIn(request, text, fields, this.keyPlace)) || null,
       digest: digestWithoutKey(request, fields, this.keyPlace),
       isGuarded: handler?.isGuarded ?? false,
+      marker: handler?.marker,
       replica,
       names: namesInCall(request, text),
     });
     try {
-      if (handler === null) return this.#refuse(call, "undeclared");
+      if (handler === null) return { call, reaction: this.#refuse(call, "undeclared") };
       const payload = digestOf([method, path, query, [...fields].sort()]);
       const execute = () => (handler.noun === null ? this.#read(call, handler) : this.#write(call, handler, payload));
       const isStep = proxy?.isScheduled && this.#log.isOfRequest(call);
       const reaction = await (isStep ? asStep(proxy, { call, left: request.left, execute }) : execute());
       if (call.result === "executed" && ["PUT", "DELETE"].includes(method))
         this.#noteWrite(call, path + query, payload);
-      return reaction;
+      return { call, reaction };
     } finally {
       this.#log.end(call);
     }
@@ -81,7 +87,7 @@ export class StandIn {
   async #write(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
     const error = this.#preset.errorReply("fatal", call.noun);
     if ((await this.#faults.pass(call, "before")) === "fail") return error;
-    const used = call.key === null ? undefined : this.#keys.get(call.key);
+    const used = call.key === null || this.#preset.ignoresKeys ? undefined : this.#keys.get(call.key);
     const reaction = await (used ? this.#again(call, handler, payload, used) : this.#first(call, handler, payload));
     return (await this.#faults.pass(call, "after")) === "fail" ? error : reaction;
   }
@@ -91,10 +97,7 @@ export class StandIn {
     if (behaviour?.do.endsWith("-before")) return this.#misbehave(call, behaviour, "close");
     const claim = call.key === null ? null : this.#keys.claim(call.key, payload);
     if (behaviour?.do === "late") await sleep(behaviour.ms);
-    const executed: Executed =
-      behaviour?.do === "decline"
-        ? { result: "declined", id: newId("declined"), reply: this.#preset.errorReply("declined", call.noun) }
-        : await this.#execute(handler);
+    const executed = behaviour?.do === "decline" ? this.#decline(call, handler) : await this.#execute(handler);
     if (executed.result === "executed" || executed.result === "declined") claim?.complete(executed);
     else claim?.release();
     call.result = executed.result;
@@ -123,7 +126,14 @@ export class StandIn {
     return handler.execute((key) => this.#keys.get(key)?.result);
   }
 
+  #decline({ noun }: SeenCall, handler: Handler): Executed {
+    const reply = this.#preset.errorReply("declined", noun);
+    return handler.decline?.() ?? { result: "declined", id: newId("declined"), reply };
+  }
+
   async #misbehave(call: SeenCall, behaviour: ProcessorBehaviour, reply: Reply | "close"): Promise<Reaction> {
+    const own = this.#preset.reactions?.[behaviour.do];
+    if (own !== undefined) return own;
     switch (behaviour.do) {
       case "fail-before":
       case "fail-after":

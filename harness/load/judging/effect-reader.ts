@@ -2,7 +2,7 @@
  * Reads the ground truth of a few windows. The query of the target file returns the effects of the whole load, which can
  * be millions. So the database selects the rows by the start of their marker, where the query allows that.
  */
-import { accountAt } from "../../environment/processor/processor.ts";
+import { accountAt } from "../../environment/dependencies/running-processor.ts";
 import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
 import { GroundTruthProbe } from "../../probes/ground-truth.ts";
 import { sqlAt } from "../../stores/list.ts";

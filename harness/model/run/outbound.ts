@@ -147,7 +147,7 @@ export function standingCalls(
   return calls.filter(({ id }) => id === undefined || !undone.has(id));
 }
 
-const RESULTS: Readonly<Record<OutboundResult, CallResult>> = {
+export const CALL_RESULTS: Readonly<Record<OutboundResult, CallResult>> = {
   executed: "charged",
   replayed: "replayed",
   declined: "declined",
@@ -162,5 +162,5 @@ const RESULTS: Readonly<Record<OutboundResult, CallResult>> = {
 /** As a call to the processor. */
 export function asCall({ key, tie, result, id }: OutboundCall): Call {
   const kind = result === "read" ? "query" : "charge";
-  return { kind, key, reference: tie?.reference ?? null, result: RESULTS[result], charge: id ?? null };
+  return { kind, key, reference: tie?.reference ?? null, result: CALL_RESULTS[result], charge: id ?? null };
 }

@@ -1,6 +1,7 @@
 /** Passes requests on to a real API. It sends those with a key twice, or loses their first response. */
 
 import { decoded } from "../../burst/content-encoding.ts";
+import { forwarded } from "../../environment/processor/forward.ts";
 import { digestOf, isOperation, type KeyedRequest } from "../../environment/processor/keyed-request.ts";
 import { BODY_BYTES_MAX, type Reply } from "../../environment/processor/processor-server.ts";
 import type { ApiResponse, PlacedFault } from "../../model/client/client-history.ts";
@@ -9,7 +10,6 @@ import type { ResponseKind } from "../../model/client/response-fault.ts";
 import { isToldToWait } from "../../model/run/retry-policy.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Counterpart, Handled } from "./counterpart.ts";
-import { forwarded } from "./forward.ts";
 import { fingerprintOf } from "./request-record.ts";
 
 interface Exchange {
@@ -22,8 +22,13 @@ export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | n
   /** Fingerprints whose last response was lost. The next equal request gets through, whatever its key. */
   const waiting = new Set<string>();
 
+  /** Null: there was no whole response. The client then sees a closed connection, as it would without the proxy. */
+  function passOn(incoming: KeyedRequest["incoming"]) {
+    return forwarded(api, incoming, incoming.left).catch(() => null);
+  }
+
   async function exchange({ incoming }: KeyedRequest): Promise<Exchange> {
-    const reply = await forwarded(api, incoming);
+    const reply = await passOn(incoming);
     return { reply, answer: responseOf(reply, contract) };
   }
 
@@ -42,7 +47,7 @@ export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | n
 
   return {
     isJudged: (request) => Boolean(request.key) && isOperation(request),
-    pass: async ({ incoming }) => (await forwarded(api, incoming)) ?? "close",
+    pass: async ({ incoming }) => (await passOn(incoming)) ?? "close",
     async handle(request): Promise<Handled> {
       const isRetry = waiting.delete(fingerprintOf(request)) || seenKeys.has(request.key);
       const disturbance = isRetry ? null : step;

@@ -3,25 +3,38 @@ import { parseJson } from "../../../core/json.ts";
 import { jsonReply } from "../../processor/processor-server.ts";
 import { type Executed, type KeyLookup, NO_PRESET, newId, type Preset } from "../preset.ts";
 
-export function processorPreset(): Preset {
+type Asked = Partial<Record<"reference" | "amount" | "currency", unknown>>;
+
+/** `needsMarker`: the `reference` of each charge must be the marker of its operation. */
+export function processorPreset({ needsMarker = false } = {}): Preset {
   return {
     ...NO_PRESET,
     key: { header: "idempotency-key" },
     handlerFor({ method, path, query, headers }, text) {
       const route = `${method} ${path}`;
-      if (route === "POST /charges")
-        return { route, noun: "charge", execute: () => charge(text, headers["idempotency-key"] ?? null) };
+      if (route === "POST /charges") {
+        const asked: Asked = Object(parseJson(text));
+        const key = headers["idempotency-key"] ?? null;
+        const [execute, decline] = [() => charge(asked, key, "executed"), () => charge(asked, key, "declined")];
+        return { route, noun: "charge", execute, decline, ...(needsMarker && { marker: markerOf(asked) }) };
+      }
       if (route === "GET /charges") return { route, noun: null, execute: (lookup) => statusOf(query, lookup) };
       return null;
     },
   };
 }
 
-function charge(text: string, key: unknown): Executed {
-  const { reference, amount, currency } = Object(parseJson(text));
+function markerOf({ reference }: Asked): string {
+  if (typeof reference !== "string" || reference === "") throw new Error("a charge has a reference");
+  return reference;
+}
+
+/** Amounts stay text. A processor that rounds would hide the rounding of a target. */
+function charge({ reference, amount, currency }: Asked, key: unknown, result: "executed" | "declined"): Executed {
+  const [code, status] = result === "executed" ? [201, "succeeded"] : [402, "declined"];
   const id = newId("ch");
-  const made = { id, key, reference, amount: String(amount), currency: String(currency), status: "succeeded" };
-  return { result: "executed", id, amount: `${amount} ${currency}`, reply: jsonReply(201, made) };
+  const made = { id, key, reference, amount: String(amount), currency: String(currency), status };
+  return { result, id, amount: `${amount} ${currency}`, reply: jsonReply(code, made) };
 }
 
 function statusOf(query: string, lookup: KeyLookup): Executed {
@@ -29,6 +42,5 @@ function statusOf(query: string, lookup: KeyLookup): Executed {
   const first = lookup(key);
   if (first === undefined) return { result: "refused", reply: jsonReply(404, { error: "no charge of this key" }) };
   if (first === null) return { result: "refused", reply: jsonReply(409, { error: "a call is in flight" }) };
-  const declined = jsonReply(200, { id: first.id, key, status: "declined" });
-  return { result: "executed", reply: first.result === "declined" ? declined : { ...first.reply, status: 200 } };
+  return { result: "executed", reply: { ...first.reply, status: 200 } };
 }

@@ -1,0 +1,73 @@
+/** Starts the stand-in behind `${processor}`, and reads its account. */
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { messageOf } from "../../core/fail.ts";
+import type { Account } from "../../model/run/account.ts";
+import { endInWords } from "../exit-in-words.ts";
+import { checkListening } from "../port.ts";
+import { ownEnvironment, type Reaper } from "../process/reaper.ts";
+import { processorServer } from "../processor/processor-server.ts";
+import type { ServerOptions } from "../server-options.ts";
+import { startOnFreePort } from "../start-on-free-port.ts";
+import type { CallFaults } from "./call-faults.ts";
+import { processorApi } from "./processor-api.ts";
+
+const HOST = "127.0.0.1";
+const READY_MS = 10_000;
+/** Limit for one request. The processor runs on this machine. */
+const ASK_MS = 5_000;
+
+const PROCESS = fileURLToPath(new URL("./processor-process.js", import.meta.url));
+
+export interface Processor extends Disposable {
+  readonly url: string;
+  /** Says how the processor ended, or null while it runs. */
+  readonly ended: () => string | null;
+  account(): Promise<Account>;
+}
+
+export async function openProcessor(honoursKeys: boolean, faults: CallFaults): Promise<Processor> {
+  const server = processorServer(processorApi(honoursKeys, faults));
+  // A start that fails later must not keep the process alive.
+  await once(server.listen(0, HOST).unref(), "listening");
+  const url = `http://${HOST}:${(server.address() as AddressInfo).port}`;
+  const close = (): void => server.close().closeAllConnections();
+  return { url, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
+}
+
+/** For `bench` and `load`, whose own process is busy with sending. The reaper stops it. */
+export async function spawnProcessor(
+  honoursKeys: boolean,
+  reaper: Reaper,
+  { logs, secrets, signal }: ServerOptions,
+): Promise<Processor> {
+  const log = join(logs, "processor.log");
+  const command = { file: process.execPath, args: [PROCESS], directory: "/", log, secrets };
+  const started = await startOnFreePort({
+    name: "the processor",
+    start: async (port) => {
+      const env = { ...ownEnvironment(), HONOURS_KEYS: honoursKeys ? "yes" : "no", PORT: String(port) };
+      return { port, process: await reaper.start({ ...command, env, stopSignal: "SIGTERM" }) };
+    },
+    check: ({ port }) => checkListening(port),
+    readyMs: READY_MS,
+    signal,
+  });
+  const url = `http://${HOST}:${started.port}`;
+  const ended = () => endInWords("the processor", started.process);
+  return { url, ended, account: () => accountAt(url), [Symbol.dispose]: () => undefined };
+}
+
+/** What the processor at this URL has done so far. */
+export async function accountAt(url: string): Promise<Account> {
+  const asked = fetch(new URL("/lab/account", url), { signal: AbortSignal.timeout(ASK_MS) });
+  const response = await asked.catch((error: unknown) => {
+    // `fetch` only says that it failed. Its cause has the reason.
+    const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
+    throw new Error(`the processor does not respond to /lab/account (${messageOf(reason)})`, { cause: error });
+  });
+  if (!response.ok) throw new Error(`the processor responded ${response.status} to /lab/account`);
+  return (await response.json()) as Account;
+}
