@@ -31,10 +31,18 @@ async function jsonIn(...path: readonly string[]): Promise<object> {
   return JSON.parse(await readFile(join(directory, ...path), "utf8"));
 }
 
-function expectSameVerdicts(before: Report, after: Report): void {
+const VERSION_QUESTION = "open questions: (none) -> tables.count: [accounts.version]";
+/** What differs on purpose. A key with an open question is not called exactly once, and a column's name settles nothing. */
+const CHANGED: Readonly<Record<string, readonly string[]>> = {
+  "tables-warning": ["keys: 6 exactly-once -> 2 exactly-once, 4 undecided"],
+  "tables-failure": [VERSION_QUESTION],
+  fuzz: [VERSION_QUESTION],
+};
+
+function expectSameVerdicts(before: Report, after: Report, changed: readonly string[] = []): void {
   const ids = new Set(before.invariants.map(({ id }) => id));
-  expect(verdictsIn(after, ids)).toEqual(verdictsIn(before, ids));
-  expect(differencesBetween(before, after)).toEqual([]);
+  expect({ ...verdictsIn(after, ids), counts: null }).toEqual({ ...verdictsIn(before, ids), counts: null });
+  expect(differencesBetween(before, after)).toEqual(changed);
 }
 
 test.each([...RUNS, LOAD_WINDOW, "shards/1", "merged"])("the report in %s is read whole", async (folder) => {
@@ -44,7 +52,7 @@ test.each([...RUNS, LOAD_WINDOW, "shards/1", "merged"])("the report in %s is rea
 test.each([...RUNS, LOAD_WINDOW])("the history in %s gets the verdicts of 2ce031bd", async (folder) => {
   const before = await readReport(join(directory, folder, "report.json"));
   const { report } = await storedRun(join(directory, folder, "history.ndjson"));
-  expectSameVerdicts(before, report);
+  expectSameVerdicts(before, report, CHANGED[folder]);
   // A line that cannot be used would add a note.
   expect(report.notes).toHaveLength(before.notes.length);
   expect(report.books).toMatchObject(before.books);

@@ -7,9 +7,9 @@ import type { History, Recorded } from "../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 import { excerpt, withoutIds } from "../model/target/operation.ts";
 import { namesTheKey, saysInProgress } from "../model/target/retry-signal.ts";
-import { falseRefusals } from "./evidence/false-refusals.ts";
 import { refusalOf, validOperations } from "./evidence/final-refusal.ts";
 import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "./evidence/responses.ts";
+import { falseRefusals } from "./ledger/false-refusals.ts";
 
 /** The refusals that new operations got in a run, each without what differs from request to request. */
 export type Exhaustion = ReadonlySet<string>;
@@ -39,7 +39,7 @@ function signatureOf({ attempt, outcome }: RecordedResponse): string {
   return `${outcome.status} ${excerpt(withoutIds(outcome.body.text.replaceAll(attempt.reference, "#")))}`;
 }
 
-export function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is RecordedResponse {
+function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is RecordedResponse {
   return exhaustion.size > 0 && hasResponse(recorded) && exhaustion.has(signatureOf(recorded));
 }
 
@@ -49,7 +49,7 @@ export function withoutExhaustion(history: History, exhaustion: Exhaustion, verd
   const contradicted = falseRefusals(history).filter(({ extent }) => extent !== "nothing" && extent !== "unknown");
   const refusals = history.attempts
     .filter((one) => isExhausted(exhaustion, one))
-    .filter(({ attempt }) => contradicted.every(({ reference }) => reference !== attempt.reference));
+    .filter(({ attempt }) => contradicted.every(({ entry }) => entry.use.reference !== attempt.reference));
   const ids = new Set(refusals.map(({ attempt }) => attempt.id));
   const holds = ({ harm, attempts }: Violation): boolean =>
     harm === "twice" || harm === "lost" || !attempts.some((id) => ids.has(id));

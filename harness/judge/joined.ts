@@ -3,6 +3,7 @@ import type { WatchedTables } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import { combine, type Invariant } from "../model/run/invariant.ts";
 import { type Judgement, overall, type ScenarioVerdict } from "./judge.ts";
+import { joinedQuestions } from "./ledger/questions.ts";
 import { runReasons } from "./run-reasons.ts";
 import { concludeSearch } from "./search.ts";
 
@@ -75,7 +76,8 @@ function joinedTables(all: readonly WatchedTables[]): WatchedTables {
     tables: [...new Set(all.flatMap(({ tables }) => tables))].sort(),
     omitted: [...new Set(all.flatMap(({ omitted }) => omitted))],
     footprints: distinct(footprints, ({ operation, name }) => [operation, name]),
-    warnings: distinct(warnings, ({ choices }) => choices),
+    warnings: joinedQuestions(warnings),
+    blindSpots: [...new Set(all.flatMap(({ blindSpots }) => blindSpots))],
   };
 }
 

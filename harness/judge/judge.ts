@@ -24,7 +24,8 @@ import { refusalNotes } from "./evidence/refusals.ts";
 import { tellsReplays } from "./evidence/relevance.ts";
 import { situationsOf } from "./evidence/situation.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
-import { withFootprints } from "./footprints/with-footprints.ts";
+import { withFootprints } from "./footprints/footprints.ts";
+import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { invariantsFor, withoutLateExecutions } from "./overload.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
@@ -62,6 +63,8 @@ export interface ScenarioVerdict {
   /** How many server errors and timeouts each explanation excused. */
   readonly excused: ReadonlyMap<Excuse, number>;
   readonly findings: readonly Finding[];
+  /** Harm that only writes without proof show. */
+  readonly doubts: readonly Doubt[];
   /** Null: it was skipped. */
   readonly reconciliation: Reconciliation | null;
   /** Do its responses distinguish a replay from a second execution? Null: unknown, or the ground truth shows it. */
@@ -87,8 +90,12 @@ export interface Judgement {
 }
 
 export function judge(recorded: RunHistory, invariants: readonly Invariant[]): Judgement {
-  const history = withFootprints(recorded);
-  const { scenarios, reasons: ofSearch } = concludeSearch(judgeScenarios(history, invariants));
+  const tallied = withFootprints(recorded);
+  const { scenarios, reasons: ofSearch } = concludeSearch(judgeScenarios(tallied, invariants));
+  const history = withQuestions(
+    tallied,
+    scenarios.flatMap(({ doubts }) => doubts),
+  );
   const reasons = [...runReasons(history, scenarios), ...ofSearch];
   const results = scenarios.map(({ result }) => result);
   const result = combine(reasons.length > 0 ? [...results, "inconclusive"] : results);
@@ -156,7 +163,7 @@ function judgeScenario(
   if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail"))
     return skipped(history, scenario.skipped ?? "");
   const abandoned = abandonedNotes(history);
-  const reconciled = reconcileSafely(history, exhaustion);
+  const reconciled = reconcileSafely(history, findings);
   const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
   const reasons = [
     ...exhaustionReasons(history, exhaustion),
@@ -182,6 +189,7 @@ function judgeScenario(
     abandoned,
     excused: excusedCounts(history),
     findings,
+    doubts: reconciled instanceof Error ? [] : doubtsIn(history),
     reconciliation,
     tellsReplays: tellsReplays(history),
   };
@@ -197,6 +205,7 @@ function skipped(history: History, reason: string): ScenarioVerdict {
     abandoned: [],
     excused: new Map(),
     findings: [],
+    doubts: [],
     reconciliation: null,
     tellsReplays: null,
   };
@@ -246,9 +255,13 @@ function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdi
 }
 
 /** An error in the reconciliation proves nothing about the target. */
-function reconcileSafely(history: History, exhaustion: Exhaustion): Reconciliation | Error {
+function reconcileSafely(history: History, findings: readonly Finding[]): Reconciliation | Error {
+  const violations = findings.flatMap(({ verdict, limited }) => [
+    ...(verdict.result === "fail" ? verdict.violations : []),
+    ...limited.map(({ violation }) => violation),
+  ]);
   try {
-    return reconcile(history, exhaustion);
+    return reconcile(history, violations);
   } catch (error) {
     return error instanceof Error ? error : new Error(String(error));
   }

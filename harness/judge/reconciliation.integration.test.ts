@@ -9,10 +9,11 @@ import {
   HistorySketch,
   lost,
 } from "../dev/testing/history-builder.ts";
+import { reconciled } from "../dev/testing/reconciled.ts";
 import type { History } from "../model/run/history.ts";
 import type { InvariantId } from "../model/run/invariant.ts";
 import { invariants } from "./invariants/list.ts";
-import { type KeyClass, reconcile, together } from "./reconciliation.ts";
+import { type KeyClass, together } from "./reconciliation.ts";
 
 const completed = [{ key: "key", state: "completed" }];
 const inProgress = [{ key: "key", state: "in_progress" }];
@@ -21,7 +22,7 @@ const one = [effect("op")];
 const charged: CallSketch[] = [{ result: "charged" }];
 
 function classes(sketch: HistorySketch): readonly KeyClass[] {
-  const { counts } = reconcile(sketch.build());
+  const { counts } = reconciled(sketch.build());
   return (Object.entries(counts) as [KeyClass, number][]).flatMap(([name, count]) => Array(count).fill(name));
 }
 
@@ -108,7 +109,7 @@ describe("a key is", () => {
 
 test("a key that outlived its retention is counted and not classed", () => {
   const late = new HistorySketch().contract({ retentionMs: 100 }).attempt({}, 0, 20).attempt({}, 150, 170);
-  expect(reconcile(late.books([...one, ...one]).build())).toMatchObject({ notCompared: 1, unresolved: [] });
+  expect(reconciled(late.books([...one, ...one]).build())).toMatchObject({ notCompared: 1, unresolved: [] });
   expect(classes(late)).toEqual([]);
 });
 
@@ -118,7 +119,7 @@ test("an unresolved key is listed with all that is known", () => {
     .attempt(charge, 30, 40, answer(409))
     .books([], { records: inProgress })
     .account(charged);
-  expect(reconcile(torn.build()).unresolved).toEqual([
+  expect(reconciled(torn.build()).unresolved).toEqual([
     {
       scenario: "tested",
       reference: "op",
@@ -132,17 +133,18 @@ test("an unresolved key is listed with all that is known", () => {
 });
 
 test("without ground truth nothing is compared, and the reason is given", () => {
-  const blind = reconcile(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20).build());
+  const blind = reconciled(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20).build());
   expect(blind.reason).toBe("the target file names no ground truth (effects)");
   expect(together([blind]).reason).toBe(blind.reason);
-  const seeing = reconcile(new HistorySketch().attempt({}, 0, 20).books(one).build());
+  const seeing = reconciled(new HistorySketch().attempt({}, 0, 20).books(one).build());
   expect(together([blind, seeing])).toMatchObject({ reason: null, counts: { "exactly-once": 1 } });
 });
 
 /** Every class that says that a promise was broken, and an invariant that then must have failed. */
 const broken: Partial<Record<KeyClass, readonly InvariantId[]>> = {
-  duplicated: ["at-most-one-effect", "one-downstream-operation"],
-  lost: ["refusal-is-true", "acknowledged-effect-exists", "atomic-record-and-effect"],
+  duplicated: ["at-most-one-effect", "one-downstream-operation", "single-takeover", "zombie-is-fenced"],
+  lost: ["acknowledged-effect-exists"],
+  "failed-for-good": ["refusal-is-true", "no-effect-without-acceptance", "every-key-resolves"],
   ghost: ["refusal-is-true", "no-effect-without-acceptance"],
 };
 
@@ -162,13 +164,13 @@ const onlyCharges: fc.Arbitrary<AttemptSketch> = fc.record({
 test("what is duplicated, lost or a ghost is always a violation too, and the other way round", () => {
   const seen = new Set<string>();
   const check = (history: History): void => {
-    const { counts, notCompared, reason } = reconcile(history);
-    const isBroken = notCompared > 0 || Object.keys(broken).some((name) => counts[name as KeyClass] > 0);
+    const { counts, notCompared, reason } = reconciled(history);
+    const isBroken = notCompared > 0 || Object.keys(broken).some((name) => (counts[name as KeyClass] ?? 0) > 0);
     const accused = invariants.find(({ id, check }) => ABOUT_EFFECTS.includes(id) && check(history).result === "fail");
     if (reason === null && !isBroken && accused) throw new Error(`${accused.id} fails, and no key is to blame`);
-    for (const [name, count] of Object.entries(counts)) if (count > 0) seen.add(name);
+    for (const [name, count] of Object.entries(counts)) if (count) seen.add(name);
     for (const [name, ids] of Object.entries(broken)) {
-      if (counts[name as KeyClass] === 0) continue;
+      if (!counts[name as KeyClass]) continue;
       const failed = invariants.filter(({ id }) => (ids as readonly string[]).includes(id));
       if (!failed.some((invariant) => invariant.check(history).result === "fail")) {
         throw new Error(`a key is ${name}, and neither of ${ids.join(", ")} fails`);

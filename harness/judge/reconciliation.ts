@@ -1,36 +1,28 @@
 /**
- * Three-way reconciliation at the end of a run. For every marker it compares what the client was told, what the
- * database and the processor hold, and what the key record says. The invariants say which promise was broken. This
- * classifies every key, so that none is overlooked.
+ * Gives every key of a scenario one class, so that none is overlooked. A key has a harm exactly if a violation says so. For
+ * the others it compares the ledger with the key records.
  */
 
 import type { History } from "../model/run/history.ts";
+import type { Violation } from "../model/run/invariant.ts";
+import { HARM_IDS, type Harm } from "../model/target/harm.ts";
 import { describe } from "../model/target/operation.ts";
-import { acceptanceByReference } from "./evidence/acceptance.ts";
-import { acknowledgementsByReference } from "./evidence/acknowledgement.ts";
-import { callFindings } from "./evidence/call-findings.ts";
-import { falseRefusals } from "./evidence/false-refusals.ts";
+import { effectCounter } from "./evidence/effect-counts.ts";
 import { keyAsTaken } from "./evidence/key-group.ts";
-import { lastReading, sightOf, subjectsOf } from "./evidence/record-and-effect.ts";
-import { type ReferenceUse, referenceUses, rememberedReferences } from "./evidence/reference-use.ts";
+import type { ReferenceUse } from "./evidence/reference-use.ts";
 import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/responses.ts";
-import { severalPayloads } from "./evidence/several-payloads.ts";
 import { isVariation } from "./evidence/told-apart.ts";
-import { areChargesCertain, chargesOf, heldOf } from "./evidence/took-effect.ts";
-import { totalsOf, wrongTotalOf } from "./evidence/totals.ts";
-import { type Exhaustion, isExhausted } from "./exhaustion.ts";
+import { type Entry, ledgerOf } from "./ledger/ledger.ts";
+import { doubtsOf } from "./ledger/questions.ts";
 
 const CLASSES = [
   /** Acknowledged, and in the database once. */
   "exactly-once",
-  /** More effects, charges, or additions to a total than requests; or another payload of its key took effect too. */
+  /** It has the harm `twice`. */
   "duplicated",
-  /**
-   * Acknowledged and not in the database, or not charged; charged and completed without an effect; or valid and refused
-   * after a fault.
-   */
+  /** It has the harm `lost`. */
   "lost",
-  /** Rejected in all attempts, but in the database or charged. */
+  /** Refused, although it took effect. */
   "ghost",
   /** Certainly rejected, and not in the database. */
   "refused",
@@ -43,8 +35,23 @@ const CLASSES = [
   "unresolved-unknown",
 ] as const;
 
-export type KeyClass = (typeof CLASSES)[number];
-type Counts = Readonly<Record<KeyClass, number>>;
+/** These are left out of the counts while they are 0. */
+type RareClass =
+  /** It has the harm `fails-for-good`. */
+  | "failed-for-good"
+  /** It has a harm if an open question turns out so. */
+  | "undecided";
+
+export type UsualClass = (typeof CLASSES)[number];
+export type KeyClass = UsualClass | RareClass;
+type Counts = Record<UsualClass, number> & { [Name in RareClass]?: number | undefined };
+
+const OF_HARMS: Readonly<Partial<Record<Harm, KeyClass>>> = {
+  twice: "duplicated",
+  lost: "lost",
+  "wrong-answer": "ghost",
+  "fails-for-good": "failed-for-good",
+};
 
 /** A key whose outcome the history does not show, with all that is known about it. */
 export interface UnresolvedKey {
@@ -60,7 +67,7 @@ export interface UnresolvedKey {
 }
 
 export interface Reconciliation {
-  readonly counts: Counts;
+  readonly counts: Readonly<Counts>;
   /** Keys that outlived their retention, so that a second execution was allowed. */
   readonly notCompared: number;
   readonly unresolved: readonly UnresolvedKey[];
@@ -73,38 +80,59 @@ export function notReconciled(reason: string): Reconciliation {
   return { counts: noCounts(), notCompared: 0, unresolved: [], reason };
 }
 
-export function reconcile(history: History, exhaustion: Exhaustion = new Set()): Reconciliation {
+/** `violations`: those of all invariants, also under a documented limit. */
+export function reconcile(history: History, violations: readonly Violation[]): Reconciliation {
   const { effects } = history;
-  if (!effects.known && !history.totals.known) return notReconciled(effects.reason);
   const counts = noCounts();
   const unresolved: UnresolvedKey[] = [];
-  const uses = rememberedReferences(history);
-  const evidence = evidenceOf(history, exhaustion);
-  for (const use of uses) {
-    const count = effectCountOf(history, use);
-    if (count === null) continue;
-    const holdings = holdingsOf(history, use, count);
-    const found = classOf(use, holdings, evidence);
-    counts[found] += 1;
+  const harms = harmsByMarker(history, violations);
+  let notCompared = 0;
+  let isCounted = effects.known || history.totals.known;
+  for (const entry of ledgerOf(history)) {
+    const { use, tallies } = entry;
+    const harmed = harmClassOf(entry, harms.get(use.reference));
+    const isSeen = tallies.some(({ isProof }) => isProof);
+    if (harmed === undefined && !isSeen) continue;
+    isCounted ||= isSeen;
+    if (harmed === undefined && !Number.isFinite(entry.may)) {
+      notCompared += 1;
+      continue;
+    }
+    const holdings = holdingsOf(history, entry);
+    const found = harmed ?? classOf(entry, holdings);
+    counts[found] = (counts[found] ?? 0) + 1;
     // How a target treats a value that it may refuse does not make the run inconclusive.
     const isOdd = use.attempts.every(({ attempt }) => isVariation(attempt));
     if (found === "unresolved-unknown" && !isOdd) unresolved.push(listed(history, use, holdings));
   }
-  const all = referenceUses(history).length;
-  return { counts, notCompared: all - uses.length, unresolved, reason: null };
+  return isCounted || effects.known ? { counts, notCompared, unresolved, reason: null } : notReconciled(effects.reason);
 }
 
-/** Without `effects`, the totals show whether a plain request took effect. Null: nothing shows it. */
-function effectCountOf(history: History, use: ReferenceUse): number | null {
-  if (history.effects.known) return history.effects.value.get(use.reference)?.length ?? 0;
-  const totals = totalsOf(history, use) ?? [];
-  return totals.length === 0 ? null : Number(totals.some(({ state }) => state !== "missing"));
+function harmsByMarker({ attempts }: History, violations: readonly Violation[]): ReadonlyMap<string, readonly Harm[]> {
+  const harms = new Map<string, readonly Harm[]>();
+  if (violations.length === 0) return harms;
+  const markerOf = new Map(attempts.map(({ attempt }) => [attempt.id, attempt.reference]));
+  for (const { harm, attempts: ids, markers = [markerOf.get(ids.at(-1) ?? "") ?? ""] } of violations) {
+    if (harm !== undefined) for (const marker of markers) harms.set(marker, [...(harms.get(marker) ?? []), harm]);
+  }
+  return harms;
+}
+
+/** Other wrong responses and stuck keys say nothing about the effect of their operation. */
+function harmClassOf({ told, harms: own }: Entry, harms: readonly Harm[] | undefined): KeyClass | undefined {
+  if (harms === undefined) return undefined;
+  const isGhost = told !== "success-and-refusal" && own.includes("wrong-answer");
+  return HARM_IDS.filter((harm) => harms.includes(harm) && (harm !== "wrong-answer" || isGhost))
+    .map((harm) => OF_HARMS[harm])
+    .find((found) => found !== undefined);
 }
 
 /** Combines the reconciliations of a whole run. */
 export function together(parts: readonly Reconciliation[]): Reconciliation {
   const counts = noCounts();
-  for (const part of parts) for (const name of CLASSES) counts[name] += part.counts[name];
+  for (const [name, count] of parts.flatMap((part) => Object.entries(part.counts) as [KeyClass, number][])) {
+    counts[name] = (counts[name] ?? 0) + count;
+  }
   const compared = parts.filter(({ reason }) => reason === null);
   return {
     counts,
@@ -114,66 +142,14 @@ export function together(parts: readonly Reconciliation[]): Reconciliation {
   };
 }
 
-function noCounts(): Record<KeyClass, number> {
-  const counts: Partial<Record<KeyClass, number>> = {};
-  for (const name of CLASSES) counts[name] = 0;
-  return counts as Record<KeyClass, number>;
-}
-
-/** What the invariants conclude from all attempts together, by marker. */
-interface Evidence {
-  /** One of several payloads that took effect under one key, or added to a total more than once. */
-  readonly doubled: ReadonlySet<string>;
-  readonly acknowledged: ReadonlySet<string>;
-  readonly lost: ReadonlySet<string>;
-  readonly ghosts: ReadonlySet<string>;
-  /** Rejected in all attempts. */
-  readonly rejected: ReadonlySet<string>;
-  /** The last snapshot has a completed record that certainly belongs to their key, but no effect. */
-  readonly withoutEffect: ReadonlySet<string>;
-}
-
-function evidenceOf(history: History, exhaustion: Exhaustion): Evidence {
-  const doubled = new Set(severalPayloads(history).flatMap(({ executed }) => (executed.length > 1 ? executed : [])));
-  for (const { kind, use } of callFindings(history).findings) if (kind === "twice") doubled.add(use.reference);
-  const [acknowledged, lost] = [new Set<string>(), new Set(callFindings(history).sharingKeys)];
-  for (const [reference, { witnesses, references }] of acknowledgementsByReference(history)) {
-    for (const one of references) acknowledged.add(one);
-    if (heldOf(history, witnesses, references).some(({ count }) => count < witnesses.length)) lost.add(reference);
-  }
-  const [ghosts, rejected] = [new Set<string>(), new Set<string>()];
-  for (const [reference, { allowed, rejections }] of acceptanceByReference(history)) {
-    if (allowed === 0) rejected.add(reference);
-    if (rejections.length === 0) continue;
-    if (heldOf(history, rejections, [reference]).some(({ count }) => count > allowed)) ghosts.add(reference);
-  }
-  for (const use of rememberedReferences(history)) {
-    const harm = wrongTotalOf(history, use)?.harm;
-    if (harm) (harm === "twice" ? doubled : lost).add(use.reference);
-  }
-  for (const { reference, extent, refusal, earlier } of falseRefusals(history)) {
-    if (extent === "whole" || (extent === "part" && earlier === null)) ghosts.add(reference);
-    else if (extent === "part" || (extent === "nothing" && !isExhausted(exhaustion, refusal))) lost.add(reference);
-  }
-  return { doubled, acknowledged, lost, ghosts, rejected, withoutEffect: completedWithoutEffect(history) };
-}
-
-function completedWithoutEffect(history: History): ReadonlySet<string> {
-  const last = lastReading(history);
-  const found = new Set<string>();
-  if (last === null) return found;
-  for (const subject of subjectsOf(history)) {
-    const sight = sightOf(history, subject, last);
-    if (sight === null || sight.effects > 0) continue;
-    if (!sight.states?.every((state) => history.run.completedStates.includes(state))) continue;
-    for (const reference of subject.references) found.add(reference);
-  }
-  return found;
+function noCounts(): Counts {
+  return Object.fromEntries(CLASSES.map((name) => [name, 0])) as Counts;
 }
 
 /** What the ground truth holds for one marker. */
 interface Holdings {
-  readonly effects: number;
+  /** Null: nothing ties effects to this marker. */
+  readonly effects: number | null;
   readonly charged: number | null;
   /** Some of its requests call no processor: equal ones on two routes may have one marker. */
   readonly isPartlyCharged: boolean;
@@ -183,12 +159,16 @@ interface Holdings {
   readonly isInProgress: boolean;
 }
 
-function holdingsOf(history: History, use: ReferenceUse, effects: number): Holdings {
+function holdingsOf(history: History, { use, tallies }: Entry): Holdings {
+  const totals = tallies.filter(({ source }) => source === "total");
+  const charges = tallies.find(({ source, isMain }) => source === "call" && isMain);
   const states = statesOf(history, use);
   const isDone = (state: string): boolean => history.run.completedStates.includes(state);
   return {
-    effects,
-    charged: chargedOf(history, use),
+    effects:
+      effectCounter(history)?.(use.reference) ??
+      (totals.length > 0 ? Number(totals.some(({ least }) => least > 0)) : null),
+    charged: charges?.least ?? null,
     isPartlyCharged: use.attempts.some((one) => !endpointOf(history, one).isDownstream),
     states,
     isCompleted: states?.some(isDone) ?? false,
@@ -198,12 +178,6 @@ function holdingsOf(history: History, use: ReferenceUse, effects: number): Holdi
 
 /** A target file names only the completed states. These usual words tell running states from failed ones. */
 const IN_PROGRESS = /progress|process|pending|start|running|lock|claim|held|unknown/i;
-
-function chargedOf(history: History, { reference, attempts }: ReferenceUse): number | null {
-  const { downstream } = history;
-  if (!downstream.known || !attempts.some((one) => endpointOf(history, one).isDownstream)) return null;
-  return areChargesCertain(history, attempts, reference) ? chargesOf(downstream.value.get(reference)) : null;
-}
 
 function statesOf({ records, contract }: History, { operations }: ReferenceUse): readonly string[] | undefined {
   if (!records.known) return undefined;
@@ -218,21 +192,19 @@ function statesOf({ records, contract }: History, { operations }: ReferenceUse):
   return found.length > 0 ? found : undefined;
 }
 
-function classOf({ reference, requests }: ReferenceUse, holdings: Holdings, evidence: Evidence): KeyClass {
-  const { effects, charged } = holdings;
-  if (effects > requests || (charged ?? 0) > requests) return "duplicated";
-  if (evidence.doubled.has(reference)) return "duplicated";
-  if (evidence.lost.has(reference)) return "lost";
-  if ((charged ?? 0) > 0 && evidence.withoutEffect.has(reference)) return "lost";
-  if (evidence.ghosts.has(reference)) return "ghost";
+function classOf(entry: Entry, holdings: Holdings): KeyClass {
+  const { harms, allowed } = entry;
+  // The judge has set such a harm aside, for example because the request may have waited beyond the retention.
+  if (harms.includes("twice") || harms.includes("lost") || doubtsOf(entry).length > 0) return "undecided";
   if (isContradictory(holdings)) return "unresolved-unknown";
-  if (evidence.acknowledged.has(reference)) return "exactly-once";
-  return evidence.rejected.has(reference) && effects === 0 ? "refused" : "resolved-unknown";
+  if (entry.isAcknowledged) return "exactly-once";
+  return allowed === 0 && !holdings.effects ? "refused" : "resolved-unknown";
 }
 
 /** The processor and the database differ, an effect's record is not completed, or the key is still in progress. */
 function isContradictory(holdings: Holdings): boolean {
   const { effects, charged, isPartlyCharged, states, isCompleted, isInProgress } = holdings;
+  if (effects === null) return false;
   if (charged !== null && (isPartlyCharged ? charged > effects : charged !== effects)) return true;
   if (effects > 0 && states !== undefined && !isCompleted) return true;
   return effects === 0 && isInProgress;
@@ -244,7 +216,7 @@ function listed(history: History, { reference, attempts }: ReferenceUse, holding
     reference,
     key: attempts.find(({ attempt }) => attempt.key !== null)?.attempt.key ?? null,
     lastAnswer: lastResponse(history, attempts),
-    effects: holdings.effects,
+    effects: holdings.effects ?? 0,
     charges: holdings.charged,
     record: holdings.states?.join(", ") ?? null,
   };

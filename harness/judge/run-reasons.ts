@@ -2,6 +2,7 @@
 
 import type { RunHistory } from "../model/run/history.ts";
 import type { Result } from "../model/run/invariant.ts";
+import { undecidedReasons } from "./ledger/questions.ts";
 import { undeclaredCallReasons } from "./undeclared-calls.ts";
 
 interface Judged {
@@ -18,7 +19,7 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   if (scenarios.length > 0 && scenarios.every(({ result }) => result === "skip")) {
     reasons.push("every scenario was skipped");
   }
-  reasons.push(...undeclaredCallReasons(history));
+  reasons.push(...undeclaredCallReasons(history), ...undecidedReasons(history));
   const distinguishable = scenarios.map((scenario) => scenario.tellsReplays);
   if (distinguishable.includes(false) && !distinguishable.includes(true)) {
     reasons.push(

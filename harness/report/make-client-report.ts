@@ -4,7 +4,7 @@ import { grouped } from "../core/grouped.ts";
 import { responseText } from "../judge/client/client-invariant.ts";
 import type { ClientFinding, ClientJudgement } from "../judge/client/judge-client.ts";
 import { type ClientOperation, type Conduct, effectsOf, lastOf } from "../judge/client/operations.ts";
-import { type KeyClass, notReconciled } from "../judge/reconciliation.ts";
+import { notReconciled, type UsualClass } from "../judge/reconciliation.ts";
 import type { ClientRequest } from "../model/client/client-history.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 
@@ -121,7 +121,7 @@ function reconciled({ run, operations }: Conduct): Report["reconciliation"] {
   return { ...none, counts, reason: null };
 }
 
-function classOf(operation: ClientOperation): KeyClass {
+function classOf(operation: ClientOperation): UsualClass {
   const effects = effectsOf(operation);
   const { answer } = lastOf(operation.requests);
   if (effects > 1) return "duplicated";

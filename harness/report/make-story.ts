@@ -11,6 +11,7 @@ import { keysAlike } from "./keys-alike.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import { orderOf } from "./reported-interleaving.ts";
 import { resourceNameOf } from "./resource-name.ts";
+import { shownEffects } from "./shown-effects.ts";
 import type { Story, StoryFault, StoryRequest } from "./story.ts";
 import { callStoryOf } from "./story-calls.ts";
 import { callsOf, chargesOf, effectsOf } from "./story-effects.ts";
@@ -55,11 +56,8 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
     hasOtherCredential: first !== undefined && second !== undefined && hasOtherCredential(first, second),
     likeness: keysAlike(shown[0]?.attempt.key ?? null, shown[1]?.attempt.key ?? null),
     more: history.attempts.filter((one) => subjectOf(one) === subjectOf(last) && !shown.includes(one)).length,
-    effects: effectsOf(history.effects, references, thing, requests),
-    effectCount: [...new Set(references)].reduce(
-      (sum, one) => sum + (known(history.effects)?.get(one)?.length ?? 0),
-      0,
-    ),
+    effects: effectsOf(shownEffects(history, references), thing, requests),
+    effectCount: shownEffects(history, references)?.length ?? 0,
     charges: chargesOf(history.downstream, reference, requests),
     calls: callsOf(history.downstream, reference),
     ...callStoryOf(history, violation, requests),

@@ -134,6 +134,9 @@ const counts = z.strictObject({
   refused: z.int(),
   "resolved-unknown": z.int(),
   "unresolved-unknown": z.int(),
+  /** These two are left out while they are 0. Earlier releases counted a key that failed for good as lost. */
+  "failed-for-good": z.int().optional(),
+  undecided: z.int().optional(),
 } satisfies Record<KeyClass, z.ZodType>);
 
 /** What became of every key. It compares the clients' history, the database, the processor, and the key records. */

@@ -7,15 +7,12 @@ import type { StoryCall, StoryEffect, StoryRequest } from "./story.ts";
 export const EFFECTS_MAX = 60;
 
 export function effectsOf(
-  truth: GroundTruth<ReadonlyMap<string, readonly Effect[]>>,
-  references: readonly string[],
+  effects: readonly Effect[] | null,
   thing: string,
   requests: readonly StoryRequest[],
 ): readonly StoryEffect[] | null {
-  if (!truth.known) return null;
-  const rows = [...new Set(references)]
-    .flatMap((reference) => truth.value.get(reference) ?? [])
-    .map(({ columns }) => columns);
+  if (effects === null) return null;
+  const rows = effects.map(({ columns }) => columns);
   const telling = columnThatDiffers(rows);
   return rows.slice(0, EFFECTS_MAX).map((columns, index) => {
     const value = telling === null ? null : (columns[telling] ?? null);

@@ -31,7 +31,7 @@ function guideOf(report: Report): string {
 
 function withTables(tables: Partial<WatchedTables>): Judgement {
   const judgement = judged(retried().books([effect("op")]));
-  const watchedTables = { tables: ["orders"], omitted: [], footprints: [], warnings: [], ...tables };
+  const watchedTables = { tables: ["orders"], omitted: [], footprints: [], warnings: [], blindSpots: [], ...tables };
   return { ...judgement, history: { ...judgement.history, watchedTables } };
 }
 

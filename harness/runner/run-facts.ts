@@ -66,6 +66,7 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
     ...(file.deliveries && { isReceiver: true as const }),
     ...(file.limits && { limits: file.limits }),
     ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),
+    ...(file.tables?.undecided === "inconclusive" && { undecided: file.tables.undecided }),
     completedStates: file.records?.completed ?? [],
   };
 }

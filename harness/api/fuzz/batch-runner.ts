@@ -1,6 +1,6 @@
 /** Runs one batch after another in an environment that stays up, and judges each one at once. */
 import { devNull } from "node:os";
-import { withFootprints } from "../../judge/footprints/with-footprints.ts";
+import { withFootprints } from "../../judge/footprints/footprints.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
 import { sequencesBehind } from "../../judge/search.ts";

@@ -3,6 +3,7 @@
 import { counted } from "../../core/counted.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import { hasEnded, type Job } from "../../model/target/job.ts";
+import { effectCounter } from "./effect-counts.ts";
 import { mayHaveNoEffect } from "./messages.ts";
 import { oncePerHistory } from "./once.ts";
 
@@ -50,7 +51,7 @@ export function unfollowedReasons(history: History): readonly string[] {
 }
 
 function unfollowedJob(history: History, { reference, attempts }: OperationRecord): Job | undefined {
-  if (history.effects.known && history.effects.value.has(reference)) return undefined;
+  if (effectCounter(history)?.(reference)) return undefined;
   // A changed payload may have changed the marker that identifies the effect.
   const jobs = attempts.flatMap((one) => (one.attempt.payload.kind === "changed" ? [] : (jobOf(history, one) ?? [])));
   return jobs.some((job) => hasEnded(job) || job.ending === "open") ? undefined : jobs[0];

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { webhook } from "../../contracts/webhook.ts";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
+import { reconciled } from "../../dev/testing/reconciled.ts";
 import { invariants } from "../invariants/list.ts";
-import { reconcile } from "../reconciliation.ts";
 
 const receiver = () => new HistorySketch().receiver().contract(webhook);
 const ELSEWHERE = { operation: "first", reference: "op", endpoint: "refund" };
@@ -12,7 +12,7 @@ function expectLost(sketch: HistorySketch, effects: number, lost: number): void 
   const verdicts = invariants.filter(({ id }) => id !== "atomic-record-and-effect").map((one) => one.check(history));
   const harms = verdicts.flatMap((one) => (one.result === "fail" ? one.violations.map(({ harm }) => harm) : []));
   expect([...new Set(harms)]).toEqual(lost > 0 ? ["lost"] : []);
-  expect(reconcile(history).counts.lost).toBe(lost);
+  expect(reconciled(history).counts.lost).toBe(lost);
 }
 
 test("an acknowledged message without an effect is lost, unless it is unreadable", () => {

@@ -1,16 +1,18 @@
 /** Ground truth outweighs similar bodies: a request that has its own effect was not treated as another one. */
 import type { History, Recorded } from "../../model/run/history.ts";
+import { effectCounter } from "./effect-counts.ts";
 import { carries } from "./key-group.ts";
 import { saySame } from "./response-difference.ts";
 import { isSuccess, type RecordedResponse } from "./responses.ts";
 
 /** Operations that share a marker need one effect each. False without ground truth. */
 export function hasOwnEffect(history: History, { attempt: { reference } }: Recorded): boolean {
-  if (!history.effects.known) return false;
+  const countOf = effectCounter(history);
+  if (countOf === null) return false;
   const acknowledged = history.operations.filter(
     (one) => one.reference === reference && one.attempts.some((attempt) => isSuccess(history, attempt)),
   );
-  return (history.effects.value.get(reference)?.length ?? 0) >= Math.max(1, acknowledged.length);
+  return countOf(reference) >= Math.max(1, acknowledged.length);
 }
 
 /**

@@ -12,7 +12,8 @@ import { endpointOf, isMarkedReplay, isSuccess } from "./responses.ts";
 export function tellsReplays(history: History): boolean | null {
   const { effects } = history.run.books;
   const downstream = history.run.books.downstream || history.run.dependencies !== undefined;
-  if (effects || history.footprints?.areEffects || history.footprints?.compared.size) return null;
+  if (effects || [...(history.footprints?.tallies.values() ?? [])].some((own) => own.some(({ isProof }) => isProof)))
+    return null;
   const firstBodies = new Map<string, string>();
   let isCompared = false;
   for (const { attempts } of history.operations) {

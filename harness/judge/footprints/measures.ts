@@ -1,113 +1,141 @@
-/** The writes on which all samples of an operation agree, and how often another operation has made each of them. */
-import { nameOfWrite, type Sample, type SampleWrite, type Trait, type Write } from "../../model/run/writes.ts";
+/** What one clean operation writes to each table and column. The samples show it, and the controls of the run correct it. */
+import {
+  isRepeatedByRetries,
+  nameOfWrite,
+  type Sample,
+  type SampleWrite,
+  type Site,
+  type Trait,
+  type Write,
+  writeOf,
+} from "../../model/run/writes.ts";
+import { type RowStates, rowStatesOf } from "./row-states.ts";
+import { isControl, type WrittenUse } from "./written-uses.ts";
 
-export interface Measure extends Pick<Write, "table" | "column" | "kind"> {
+export interface Measure extends Site, RowStates {
   readonly name: string;
-  /** What one operation writes. */
-  readonly unit: number;
+  /** What one operation writes. Null: the amount varies, so only its transactions count. */
+  readonly unit: number | null;
+  /** The transactions of one operation. If it is optional, the most that a clean one had. */
   readonly commits: number;
-  /** Its rows are deleted later, as those of an outbox are. Then inserts count, and a missing row proves nothing. */
+  /** Clean operations do not all write it equally often. */
+  readonly isOptional: boolean;
+  /** Its rows are deleted later, as those of an outbox are. Then inserts count. */
   readonly isTransient: boolean;
-  /** The states in which the rows of the samples ended. */
-  readonly states: ReadonlySet<string>;
   readonly traits: ReadonlySet<Trait>;
   /** In the first sample. */
   readonly transactions: readonly number[];
   /** A retry after a success wrote it again. */
   readonly isPerAttempt: boolean;
+  /** That retry only replaced a value by another. */
+  readonly isOverwritten: boolean;
+  /** A request that is no operation wrote it too. */
+  readonly isByOthers: boolean;
+  /** Samples of one kind wrote it equally often, which a background job hardly does. */
+  readonly isRegular: boolean;
   /** A second operation with the same marker wrote it again. It need not: the marker may be a unique order number. */
   readonly repeatsReference: boolean;
 }
 
 /** One sample could be the exception. */
 const SAMPLES_MIN = 2;
-/** These traits prevent a verdict, so one sample is enough. All samples must have any other trait. */
-const CAUTIONS: readonly Trait[] = ["late", "request", "key"];
+/** One sample is enough for these traits. All samples must have any other. */
+const OF_ANY_SAMPLE: readonly Trait[] = ["late", "request", "key"];
+/** Sums of floating-point numbers depend on their order. */
+export const TOLERANCE = 1e-6;
 
-/** `samples`: those of one operation. Null: there are too few. */
-export function measuresOf(samples: readonly Sample[]): readonly Measure[] | null {
-  const once = samples.filter(({ kind }) => kind === "once");
-  if (once.length < SAMPLES_MIN) return null;
-  return (once[0]?.writes ?? []).flatMap((first) => {
-    const same = once.flatMap(({ writes }) => writeOf(first, writes) ?? []);
-    return same.length === once.length ? (measureOf(first, same, samples) ?? []) : [];
-  });
+export function hasEnoughSamples(samples: readonly Sample[]): boolean {
+  return samples.filter(({ kind }) => kind === "once").length >= SAMPLES_MIN;
 }
 
-function measureOf(first: SampleWrite, same: readonly SampleWrite[], samples: readonly Sample[]): Measure | null {
-  const { table, column, kind, transactions } = first;
-  const isTransient = first.net === 0 || same.some(({ net }) => !isNear(net, first.net));
-  const unit = amountOf({ isTransient }, first);
-  if (unit === 0 || same.some((one) => !isNear(amountOf({ isTransient }, one), unit))) return null;
-  const grewIn = (wanted: Sample["kind"]): boolean | undefined => {
-    const sample = samples.find((one) => one.kind === wanted);
-    return sample && amountOf({ isTransient }, writeOf(first, sample.writes)) / unit > 1 + TOLERANCE;
-  };
-  const holds = (trait: Trait): boolean =>
-    CAUTIONS.includes(trait) || same.every(({ traits }) => traits.includes(trait));
+export function idOf({ kind, table, column }: Site): string {
+  return `${kind} ${table}\0${column}`;
+}
+
+/** `samples` and `uses`: those of one operation. `others`: places that changed without any operation. */
+export function measuresOf(
+  samples: readonly Sample[],
+  uses: readonly WrittenUse[],
+  others: readonly Site[],
+): Measure[] {
+  const written = [...samples.filter(({ kind }) => kind !== "other"), ...uses.filter((use) => use.isComparable)];
+  const sites = new Map([...written.flatMap(({ writes }) => writes), ...others].map((one) => [idOf(one), one]));
+  const measures = [...sites.values()].map((site) => measureOf(site, samples, uses));
+  // The rows that an operation inserts stand for what else happens to rows of that table.
+  return measures.filter((one) => one.kind === "sum" || !isOfOwnRows(one, measures));
+}
+
+function measureOf({ table, column, kind }: Site, samples: readonly Sample[], uses: readonly WrittenUse[]): Measure {
+  const site = { table, kind, ...(column !== undefined && { column }) };
+  const writesIn = (wanted: Sample["kind"]) =>
+    samples.flatMap((one) => (one.kind === wanted ? [writeOf(site, one.writes)] : []));
+  const [once, retried, others] = [writesIn("once"), writesIn("retried"), writesIn("other")];
+  const seen = once.filter((one) => one !== undefined);
+  const isPerAttempt = isRepeatedByRetries(site, samples);
+  const shown = seen.length < once.length && isPerAttempt ? retried.filter((one) => one !== undefined) : seen;
+  const traits = traitsOf(shown);
+  const isTransient = shown.some(({ deleted }) => deleted !== undefined);
+  const controls = uses.filter(isControl).flatMap(({ writes }) => writeOf(site, writes) ?? []);
+  const [again] = writesIn("again");
+  const usual = usualOf(seen, controls, isTransient, traits);
+  const isOptional = usual === null || seen.length < once.length;
+  const { unit, commits } = isOptional
+    ? { unit: null, commits: Math.max(0, ...[...seen, ...controls].map((one) => one.commits)) }
+    : usual;
+  const stateOf = (one: Write | undefined): string => JSON.stringify([one?.net, one?.states]);
   return {
-    name: nameOfWrite(first),
-    table,
-    ...(column !== undefined && { column }),
-    kind,
-    unit,
-    commits: Math.max(...same.map(({ commits }) => commits)),
-    isTransient,
-    states: new Set(same.flatMap(({ states = {} }) => Object.keys(states))),
-    traits: new Set(same.flatMap(({ traits }) => traits).filter(holds)),
-    transactions,
-    isPerAttempt: grewIn("retried") ?? true,
-    repeatsReference: grewIn("again") ?? false,
+    ...site,
+    ...rowStatesOf({ ...site, unit, commits }, shown, uses),
+    ...{ name: nameOfWrite(site), unit, commits, isOptional, isTransient, traits, isPerAttempt },
+    transactions: once[0]?.transactions ?? [],
+    isOverwritten: isPerAttempt && kind === "state" && retried.every((one) => stateOf(one) === stateOf(once[0])),
+    isByOthers: others.length > 0 && others.every((one) => one !== undefined),
+    isRegular: [once, retried].every((some) => new Set(some.map((one) => one?.commits)).size <= 1),
+    repeatsReference: unit !== null && amountOf({ isTransient }, again) / unit > 1 + TOLERANCE,
   };
 }
 
-export function writeOf<One extends Write>(wanted: Pick<Write, "table" | "column" | "kind">, writes: readonly One[]) {
-  return writes.find(
-    ({ table, column, kind }) => table === wanted.table && column === wanted.column && kind === wanted.kind,
-  );
+/** Null: clean operations disagree on how often they write it. */
+function usualOf(
+  samples: readonly SampleWrite[],
+  controls: readonly Write[],
+  isTransient: boolean,
+  traits: ReadonlySet<Trait>,
+): Pick<Measure, "unit" | "commits"> | null {
+  const commits = Math.min(...samples.map((one) => one.commits));
+  // A background job may have written into the window of a sample.
+  const clean = [...samples.filter((one) => one.commits === commits || traits.has("named")), ...controls];
+  const amounts = clean.map((one) => amountOf({ isTransient }, one));
+  const [unit = 0] = amounts;
+  if (samples.length === 0 || unit === 0) return null;
+  if (amounts.every((amount) => isNear(amount, unit))) {
+    return { unit, commits: Math.max(...clean.map((one) => one.commits)) };
+  }
+  return traits.has("late") || clean.some((one) => one.commits !== commits) ? null : { unit: null, commits };
+}
+
+function traitsOf(writes: readonly SampleWrite[]): ReadonlySet<Trait> {
+  const holds = (trait: Trait): boolean => {
+    const count = writes.filter(({ traits }) => traits.includes(trait)).length;
+    // A background job can spoil the amount of one sample.
+    return OF_ANY_SAMPLE.includes(trait) || count === writes.length || (trait === "amount" && count > 1);
+  };
+  return new Set(writes.flatMap(({ traits }) => traits).filter(holds));
 }
 
 export function amountOf({ isTransient }: Pick<Measure, "isTransient">, write: Write | undefined): number {
   return (write?.net ?? 0) + (isTransient ? (write?.deleted ?? 0) : 0);
 }
 
-/** Rows that ended in another state than those of the samples, such as a failed payment or a reversal. */
-export function unusualRowsOf(measure: Measure, write: Write | undefined): number {
-  if (measure.isTransient) return 0;
-  return Object.entries(write?.states ?? {}).reduce(
-    (sum, [state, rows]) => sum + (measure.states.has(state) ? 0 : rows),
-    0,
-  );
+/** It changes a table to which every operation adds rows. */
+export function isOfOwnRows({ kind, table }: Measure, all: readonly Measure[]): boolean {
+  return kind !== "rows" && all.some((one) => one.kind === "rows" && one.table === table && !one.isOptional);
 }
 
-/** An unusual row is not an effect, and it may reverse a usual row. */
-export function settledAmountOf(measure: Measure, write: Write | undefined): number {
-  const unusual = unusualRowsOf(measure, write);
-  return unusual === 0 ? amountOf(measure, write) : Math.max(0, amountOf(measure, write) - 2 * unusual);
-}
-
-/** The operation left a failed or reversed order, to which any of its other writes may belong. */
-export function hasUnusualResult(measures: readonly Measure[], writes: readonly Write[]): boolean {
-  return measures.some((one) => unusualRowsOf(one, writeOf(one, writes)) > 0);
-}
-
-/**
- * How many executions of a plain request the write shows. A second execution needs a further transaction: more rows in one
- * are the service's own choice, such as a bonus for every tenth order. A worker may commit several executions together.
- */
-export function executionsOf(measure: Measure, write: Write | undefined): number {
-  const share = settledAmountOf(measure, write) / measure.unit;
-  if (write === undefined || share <= 0) return 0;
-  if (measure.kind === "state" || (write.commits <= measure.commits && !measure.traits.has("late"))) return 1;
-  return measure.kind === "rows" ? Math.ceil(share) : Math.max(1, Math.floor(share + TOLERANCE));
-}
-
+/** The samples committed `one` only in transactions that wrote `other` too. */
 export function areTogether(one: Measure, other: Measure): boolean {
-  return one.transactions.every((transaction) => other.transactions.includes(transaction));
+  return one.transactions.length > 0 && one.transactions.every((number) => other.transactions.includes(number));
 }
-
-/** Sums of floating-point numbers depend on their order. */
-const TOLERANCE = 1e-6;
 
 export function isNear(one: number, other: number): boolean {
   return Math.abs(one - other) <= Math.abs(other) * TOLERANCE;

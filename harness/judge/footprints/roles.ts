@@ -1,17 +1,31 @@
 /**
  * Decides what each write of a footprint is. A request log and a usage row that is billed with every retry look alike, so
- * a write is an effect only on evidence. Without it the write is `unclear`, which can give a warning and never a failure.
+ * only evidence or the target file decides. Without either, the write is `unclear`, and a deviation raises a question.
  */
 import { baseNameOf, isListed, type TableRules } from "../../model/run/writes.ts";
-import { amountOf, areTogether, hasUnusualResult, isNear, type Measure, writeOf } from "./measures.ts";
-import { senseOfColumn, senseOfTable } from "./usual-names.ts";
-import { isControl, type WrittenUse } from "./written-uses.ts";
+import { isLikelyEffect, isLikelyMain } from "./guesses.ts";
+import { areTogether, isOfOwnRows, type Measure } from "./measures.ts";
+import { senseOfColumn } from "./usual-names.ts";
+import type { Bookings } from "./windows.ts";
 
 /** `query`: `effects` or `totals` reads the table, and decides which of its rows count. */
-export type Role = "effect" | "unclear" | "query" | "key record" | "log" | "varies" | "ignored";
+export type Role = "effect" | "unclear" | "query" | "key record" | "log" | "varies" | "background" | "ignored";
 
-export interface Part extends Measure {
+export interface Facts extends Measure {
+  /** Null: only the changes that name an operation count. */
+  readonly bookings: Bookings | null;
+  /** It moves without requests, or after them without end. */
+  readonly isBackground: boolean;
+  /** An operation that was refused, without any fault, wrote it too. */
+  readonly isWrittenByRefused: boolean;
+  /** Of an optional write: several operations with a retry or a fault wrote it more often than any clean one. */
+  readonly isExceeded: boolean;
+}
+
+export interface Part extends Facts {
   readonly role: Role;
+  /** The target file says that it is an effect. */
+  readonly isCounted: boolean;
 }
 
 export interface Footprint {
@@ -20,156 +34,127 @@ export interface Footprint {
   readonly main: Part | undefined;
 }
 
-export interface Evidence {
-  readonly rules: TableRules;
-  /** Of this operation, in all scenarios. */
-  readonly uses: readonly WrittenUse[];
-  /** Writes that come after the response had stopped at the last reading. */
-  readonly isQuiet: boolean;
-}
-
-export function footprintOf(measures: readonly Measure[], evidence: Evidence): Footprint {
-  const results = measures.filter(({ traits }) => traits.has("in-response") || traits.has("marker"));
-  const refused = evidence.uses.filter(
-    ({ isRefused, isDisturbed, writes }) => isRefused && !isDisturbed && !hasUnusualResult(results, writes),
+/** `mayGuess`: an open question cannot turn this run red, so weaker evidence decides too. */
+export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: boolean): Footprint {
+  const isCounted = (one: Facts): boolean => countsAsEffect(one, rules);
+  const isQueried = ({ kind, table }: Measure): boolean => kind !== "sum" && rules.queried.includes(baseNameOf(table));
+  const excluded = new Map(all.map((one) => [one, exclusionOf(one, all, rules)]));
+  const left = all.filter((one) => excluded.get(one) === null);
+  const candidates = left.filter((one) => !one.isOptional && !isOfOwnRows(one, all));
+  const hasKeyRecord = [...excluded.values()].includes("key record");
+  const proved = candidates.filter(
+    (one) => isCounted(one) || isQueried(one) || canBeMain(one, candidates, hasKeyRecord),
   );
-  const facts = measures.map((measure) => ({
-    ...measure,
-    isWrittenByRefused: refused.some(({ writes }) => amountOf(measure, writeOf(measure, writes)) !== 0),
-  }));
-  const excluded = new Map(facts.map((one) => [one, exclusionOf(one, facts, evidence.rules)]));
-  const left = facts.filter((one) => excluded.get(one) === null);
-  const controls = evidence.uses.filter(isControl);
-  const steady = left.filter((one) => (evidence.isQuiet || !one.traits.has("late")) && !varies(one, left, controls));
-  const isQueried = ({ kind, table }: Measure): boolean =>
-    kind !== "sum" && evidence.rules.queried.includes(baseNameOf(table));
-  const isCounted = (one: Measure): boolean => isListed(evidence.rules.count, one);
-  const [main] = steady
-    .filter((one) => !one.isTransient && !isOfOwnRows(one, measures))
-    .filter((one) => isCounted(one) || isQueried(one) || canBeMain(one, steady))
-    .toSorted((one, other) => rankOf(other, isQueried(other)) - rankOf(one, isQueried(one)));
+  const main = mainOf(
+    proved.length > 0 || !mayGuess ? proved : candidates.filter((one) => isLikelyMain(one, left)),
+    isQueried,
+  );
   const roleOf = (one: Facts): Role => {
-    if (excluded.get(one) === "log" && mayBeAggregate(one, main)) return "unclear";
-    if (!steady.includes(one)) return excluded.get(one) ?? "varies";
+    if (!left.includes(one)) return excluded.get(one) ?? "varies";
     if (isCounted(one)) return "effect";
     if (isQueried(one)) return "query";
-    return one === main || isEffectBeside(one, main) ? "effect" : "unclear";
+    return one === main || isEffect(one, main) || (mayGuess && isLikelyEffect(one, main)) ? "effect" : "unclear";
   };
-  const parts = facts.map((one) => ({ ...one, role: roleOf(one) }));
-  return { parts, main: main && parts[facts.indexOf(main)] };
+  const parts = all.map((one) => ({ ...one, role: roleOf(one), isCounted: isCounted(one) }));
+  return { parts, main: main && parts[all.indexOf(main)] };
 }
 
-/** Only its name says that it is a log. A log counts requests, and this sum adds an amount together with the main write. */
-function mayBeAggregate(measure: Measure, main: Measure | undefined): boolean {
-  return measure.kind === "sum" && Math.abs(measure.unit) !== 1 && main !== undefined && areTogether(measure, main);
-}
-
-/** A sum or a state in a table to which the operation adds rows. It says nothing about how many of them there are. */
-export function isOfOwnRows({ kind, table }: Measure, all: readonly Measure[]): boolean {
-  return kind !== "rows" && all.some((one) => one.kind === "rows" && one.table === table);
-}
-
-interface Facts extends Measure {
-  /** An operation that was refused, without any fault, wrote it too. */
-  readonly isWrittenByRefused: boolean;
+/** The name of a table stands for its columns too, but not for their bookkeeping. That may still raise a question. */
+function countsAsEffect(measure: Facts, { count }: TableRules): boolean {
+  const { table, column } = measure;
+  if (!isListed(count, measure)) return false;
+  const ofColumns = count.filter((name) => !isListed([name], { table }));
+  if (column === undefined || isListed(ofColumns, measure)) return true;
+  return !measure.isOptional && !measure.isByOthers && senseOfColumn(column) !== "bookkeeping";
 }
 
 /** Null: it may be an effect. */
 function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules): Role | null {
-  const isColumnCounted =
-    measure.column !== undefined && isListed(rules.count, measure) && !isListed(rules.count, { table: measure.table });
-  if (isColumnCounted) return null;
-  if (isListed(rules.ignore, measure)) return "ignored";
-  if (measure.kind === "sum" && senseOfColumn(measure.column ?? "") === "bookkeeping") return "log";
-  if (isListed(rules.count, measure)) return null;
+  const isCounted = countsAsEffect(measure, rules);
+  const isColumnCounted = isCounted && measure.column !== undefined && !isListed(rules.count, { table: measure.table });
+  if (!isColumnCounted && isListed(rules.ignore, measure)) return "ignored";
   // The rows say what the table is, also for its columns.
-  const rows = all.find(({ kind, table }) => kind === "rows" && table === measure.table) ?? measure;
-  if (rules.queried.includes(baseNameOf(rows.table)) || isResult(rows)) return null;
-  if (rules.records.includes(baseNameOf(rows.table)) || isKeyRecord(rows, all)) return "key record";
-  return isLog(rows) ? "log" : null;
+  const rows = all.find((one) => one.kind === "rows" && one.table === measure.table && !one.isOptional) ?? measure;
+  if (!isCounted && !rules.queried.includes(baseNameOf(rows.table))) {
+    if (rules.records.includes(baseNameOf(rows.table)) && !isResult(rows)) return "key record";
+    if (isLog(rows)) return "log";
+    if (isKeyRecord(rows)) return "key record";
+  }
+  if (!isCounted && (measure.isOverwritten || isLog(measure))) return "log";
+  if (measure.isBackground) return "background";
+  return measure.isOptional && !measure.isPerAttempt && !measure.isExceeded ? "varies" : null;
 }
 
-/** The response names the row. A log may give its id to a response too, but it describes the request. */
-function isResult({ traits, table, isPerAttempt }: Measure): boolean {
-  const sense = senseOfTable(table);
-  const hasContent = traits.has("marker") || (sense !== "maybe-log" && (traits.has("quantity") || traits.has("link")));
-  const isLikeLog = traits.has("request") || sense === "log" || !hasContent;
-  return traits.has("in-response") && sense !== "keys" && !(isPerAttempt && isLikeLog);
+/** The response names the row. A log may give its id to a response too, but it holds no values of the operation. */
+function isResult({ traits, isPerAttempt }: Measure): boolean {
+  const hasContent = traits.has("marker") || traits.has("amount");
+  return traits.has("in-response") && (!isPerAttempt || (hasContent && !traits.has("request")));
 }
 
-function isKeyRecord(measure: Measure, all: readonly Measure[]): boolean {
-  const { traits, table, isTransient, isPerAttempt } = measure;
-  const sense = senseOfTable(table);
-  if (sense === "keys" || sense === "effect") return sense === "keys";
-  if (traits.has("key") && isTransient) return true;
-  if (traits.has("quantity") && (traits.has("marker") || traits.has("link"))) return false;
-  if (traits.has("key-columns") && !isPerAttempt) return true;
-  // In a service with one table, the row that has key and marker is the effect too.
-  return traits.has("key") && !isPerAttempt && !(traits.has("marker") && all.every((one) => one.table === table));
+/** Other requests write it too, or it describes the request and is not committed with the key. */
+function isLog(measure: Facts): boolean {
+  const { traits, kind, isPerAttempt, isByOthers } = measure;
+  if (isResult(measure) || (kind === "sum" && traits.has("amount"))) return false;
+  if (isByOthers && (isPerAttempt || measure.isOptional)) return true;
+  return traits.has("request") && (isPerAttempt || !(traits.has("with-key") || traits.has("marker")));
 }
 
-function isLog({ traits, table, isPerAttempt, isWrittenByRefused }: Facts): boolean {
-  const sense = senseOfTable(table);
-  if (sense === "housekeeping") return true;
-  if (traits.has("request")) return isPerAttempt || isWrittenByRefused;
-  if (sense === "maybe-log") return isPerAttempt && isWrittenByRefused;
-  return sense === "log" && (isWrittenByRefused || (isPerAttempt && traits.has("key")));
+/** It holds the key or the response, and no value of the operation in a column of its own. A lock comes with each attempt. */
+function isKeyRecord(measure: Measure): boolean {
+  const { traits, kind, isPerAttempt, isTransient } = measure;
+  if (kind !== "rows" || !traits.has("key") || isResult(measure) || traits.has("amount")) return false;
+  return isPerAttempt ? isTransient && !traits.has("named") : !(traits.has("marker") && traits.has("quantity"));
 }
 
-/** An operation that left nothing at all may be lost, so it does not show that a write varies. */
-function varies(measure: Measure, all: readonly Measure[], controls: readonly WrittenUse[]): boolean {
-  const others = all.filter((one) => one !== measure && !one.isPerAttempt);
-  return controls.some(({ writes }) => {
-    const amount = amountOf(measure, writeOf(measure, writes));
-    if (amount !== 0) return !isNear(amount, measure.unit);
-    return others.some((one) => amountOf(one, writeOf(one, writes)) !== 0);
-  });
+function canBeMain(measure: Facts, all: readonly Facts[], hasKeyRecord: boolean): boolean {
+  const { traits, kind, isPerAttempt } = measure;
+  // Either the service has no idempotency at all, or this is its log. A write that retries do not repeat shows idempotency.
+  if (isPerAttempt)
+    return isEffect(
+      measure,
+      all.find((one) => !one.isPerAttempt),
+    );
+  if (kind !== "rows") return traits.has("amount") || traits.has("with-key") || traits.has("marker");
+  // A row that names the operation only within a text may be a key record with an unknown hash.
+  if (hasKeyRecord && traits.has("named")) return true;
+  return (["in-response", "marker", "amount", "with-key"] as const).some((trait) => traits.has(trait));
 }
 
-function canBeMain(measure: Facts, all: readonly Measure[]): boolean {
-  const { traits, table, kind, isPerAttempt, isWrittenByRefused } = measure;
-  if (isResult(measure)) return true;
-  const sense = senseOfTable(table);
-  if (sense === "log" || traits.has("request")) return false;
-  if (kind === "sum") return sense !== "maybe-log" && isQuantity(measure) && !(isPerAttempt && isWrittenByRefused);
-  if (!isPerAttempt) return sense !== "maybe-log" || all.every((one) => one.table === table);
-  // Either the service has no idempotency at all, or this is its log. A write that retries do not repeat shows
-  // idempotency.
-  const isUnprotected = all.every((one) => one.isPerAttempt || one.table === table);
-  return isUnprotected && sense !== "maybe-log" && !isWrittenByRefused && (traits.has("marker") || traits.has("link"));
+/** The best evidence chooses the transaction, and the best tie its write. Each criterion outweighs all later ones. */
+function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean): Facts | undefined {
+  const best = (all: readonly Facts[], criteriaOf: (one: Facts) => readonly boolean[]): Facts | undefined => {
+    // An intent is written before its effect, so the later write is safer.
+    const rankOf = (one: Facts): number =>
+      criteriaOf(one).reduce((rank, holds) => 2 * rank + Number(holds), 0) - 1 / (2 + Math.max(0, ...one.transactions));
+    return all.toSorted((one, other) => rankOf(other) - rankOf(one))[0];
+  };
+  const first = (one: Facts) => [isQueried(one), isResult(one), !one.traits.has("late"), !one.isPerAttempt];
+  const anchor = best(candidates, (one) => [
+    ...first(one),
+    one.traits.has("with-key") || (one.kind === "sum" && one.traits.has("amount")),
+  ]);
+  return best(
+    candidates.filter((one) => one === anchor || (anchor !== undefined && areTogether(one, anchor))),
+    (one) => [
+      ...first(one),
+      one.traits.has("named"),
+      one.traits.has("amount"),
+      !one.isTransient,
+      one.traits.has("marker"),
+      one.kind === "rows",
+      one.unit === 1,
+    ],
+  );
 }
 
-/** Each criterion outweighs all later ones. An intent is written before its effect, so the later write is safer. */
-function rankOf({ traits, kind, unit, isPerAttempt, transactions }: Measure, isQueried: boolean): number {
-  const criteria = [
-    isQueried,
-    traits.has("named"),
-    traits.has("in-response"),
-    !traits.has("late"),
-    !isPerAttempt,
-    kind === "rows",
-    traits.has("marker"),
-    unit === 1,
-  ];
-  return criteria.reduce((rank, holds) => 2 * rank + Number(holds), 0) - 1 / (2 + Math.max(...transactions));
-}
-
-function isEffectBeside(measure: Facts, main: Measure | undefined): boolean {
-  const { traits, table, kind, isPerAttempt, isTransient, isWrittenByRefused } = measure;
-  if (traits.has("late") || traits.has("request")) return false;
-  if (isResult(measure) && !(isPerAttempt && traits.has("key"))) return true;
-  const sense = senseOfTable(table);
-  if (sense === "log" || sense === "maybe-log" || isWrittenByRefused) return false;
-  if (kind === "sum") return isQuantity(measure);
-  const hasSubstance = traits.has("quantity") || traits.has("link") || sense === "effect";
-  const isWithMain = main !== undefined && areTogether(measure, main);
-  // A queue of jobs may get a row for each try.
-  if (isTransient) return sense === "effect" && (isWithMain || !isPerAttempt);
-  if (!isPerAttempt) return hasSubstance || isWithMain;
-  return hasSubstance && isWithMain && (!traits.has("key") || sense === "effect");
-}
-
-/** A counter of requests grows by one. */
-function isQuantity({ column = "", unit }: Measure): boolean {
-  return senseOfColumn(column) === "quantity" || Math.abs(unit) !== 1;
+/** The response names it, or it follows the amount. A row may be a copy of the request, unless it is committed with the main write. */
+function isEffect(measure: Facts, main: Measure | undefined): boolean {
+  const { traits, kind, isPerAttempt } = measure;
+  if (traits.has("late") || measure.isOptional) return false;
+  if (isResult(measure)) return !(isPerAttempt && traits.has("key") && main !== undefined && !main.isPerAttempt);
+  if (!traits.has("amount")) return false;
+  return (
+    kind === "sum" ||
+    (main !== undefined && areTogether(measure, main) && !traits.has("key") && !measure.isWrittenByRefused)
+  );
 }

@@ -1,57 +1,100 @@
-/** Says for the report which tables a run judged, and where its evidence was too weak for a verdict. */
+/** Says for the report which tables a run judged, which it could not judge, and what the samples alone leave open. */
 import { counted } from "../../core/counted.ts";
-import { grouped } from "../../core/grouped.ts";
-import type { WatchedTables } from "../../model/run/footprint.ts";
-import { isListed, type TableRules } from "../../model/run/writes.ts";
-import { amountInWords, type Deviation, lineFor } from "./deviations.ts";
-import { amountOf, writeOf } from "./measures.ts";
-import type { Footprint } from "./roles.ts";
+import type { RunFacts } from "../../model/run/event.ts";
+import type { Question, WatchedTables } from "../../model/run/footprint.ts";
+import { isListed, lineFor, type TableReading, type TableRules } from "../../model/run/writes.ts";
+import type { Footprint, Part } from "./roles.ts";
 
 const JUDGED = ["effect", "unclear", "query"];
 
 export function summaryOf(
+  run: RunFacts,
   footprints: ReadonlyMap<string, Footprint>,
-  deviations: readonly Deviation[],
+  readings: readonly TableReading[],
   rules: TableRules,
 ): WatchedTables {
   const all = [...footprints].flatMap(([operation, { parts }]) => parts.map((part) => ({ operation, part })));
   const judged = all.filter(({ part }) => JUDGED.includes(part.role)).map(({ part }) => part);
-  const unjudged = rules.count.filter((name) => !judged.some((part) => isListed([name], part)));
-  const failed = new Set(deviations.filter(({ isProved }) => isProved).map(({ part }) => part.name));
-  const warnings = deviations.filter(({ part }) => !failed.has(part.name));
-  return {
-    // A run that can only warn has watched nothing that could fail it.
-    tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
-    omitted: unjudged.map(
+  const hasStream = readings.some(({ samples }) => samples.length > 0);
+  const unseen = Object.entries(run.endpoints).flatMap(([name, { isDownstream, mainCall }]) =>
+    hasStream && !footprints.get(name)?.main && !run.books.effects
+      ? { name, isBlind: !isDownstream && !mainCall && !run.books.totals }
+      : [],
+  );
+  const isSeen = (name: string): boolean =>
+    all.some(({ part }) => isListed([name], part) && (JUDGED.includes(part.role) || part.commits === 0));
+  const unjudged = rules.count
+    .filter((name) => hasStream && !isSeen(name) && all.some(({ part }) => isListed([name], part)))
+    .map(
       (name) => `tables.count: ${name} was not checked, because fault-free operations do not all write the same to it`,
-    ),
-    footprints: all.map(({ operation, part }) => ({
-      operation,
-      name: part.name,
-      role: part.role,
-      seen: `${amountInWords(part, part.unit)} for each ${part.isPerAttempt ? "attempt" : "operation"}`,
-    })),
-    warnings: [...grouped(warnings, ({ part }) => part.name)].map(([name, same]) => ({
-      name,
-      harms: [...new Set(same.map(({ kind }) => (kind === "refused" ? "wrong-answer" : kind)))],
-      message: messageOf(same),
-      choices: [
-        { when: "if it is an effect", line: lineFor("count", rules, name) },
-        { when: "if it is a log", line: lineFor("ignore", rules, name) },
-      ],
-    })),
+    );
+  const noEffect = (some: typeof unseen) => (some.length === 0 ? [] : [noEffectOf(some.map(({ name }) => name))]);
+  const isLost = hasStream && readings.some(({ written }) => written === null);
+  return {
+    // A run that can only ask has watched nothing that could fail it.
+    tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
+    omitted: [...new Set(readings.flatMap(({ omitted }) => omitted)), ...unjudged, ...noEffect(unseen)],
+    blindSpots: [
+      ...unjudged,
+      ...noEffect(unseen.filter(({ isBlind }) => isBlind)),
+      ...(isLost ? ["the tables of an environment could not be watched to the end"] : []),
+    ],
+    footprints: all.map(({ operation, part }) => ({ operation, name: part.name, role: part.role, seen: seenOf(part) })),
+    warnings: [...footprints].flatMap(([operation, footprint]) => {
+      const isBlind = unseen.some((one) => one.name === operation && one.isBlind);
+      return footprint.parts.flatMap((part) => questionOf(part, footprint, isBlind, rules) ?? []);
+    }),
   };
 }
 
-function messageOf(deviations: readonly [Deviation, ...Deviation[]]): string {
-  const { part, use, kind } = deviations.find((one) => one.kind === "twice") ?? deviations[0];
-  const operations = counted(deviations.filter((one) => one.kind === kind).length, "operation");
-  const what = {
-    twice: "was written again in",
-    lost: "lacks the write of",
-    refused: "was written despite the refusal of",
-  };
-  const found = amountInWords(part, amountOf(part, writeOf(part, use.writes)));
-  const example = `${found} after ${counted(use.attempts.length, "attempt")} in ${use.scenario}`;
-  return `${part.name} ${what[kind]} ${operations}: ${example}, and ${amountInWords(part, part.unit)} after one success`;
+function noEffectOf(endpoints: readonly string[]): string {
+  return `no table shows an effect of ${endpoints.join(", ")}: send \${operation} in a field that is stored, or name the table in tables.count`;
+}
+
+function seenOf(part: Part): string {
+  if (part.role === "background") return "it changes without a request";
+  if (part.isOptional) return part.isPerAttempt ? "a change for each retry" : "a change for some operations";
+  return `${amountInWords(part)} for each ${part.isPerAttempt ? "attempt" : "operation"}`;
+}
+
+function amountInWords({ kind, unit, commits }: Part): string {
+  if (unit === null) return counted(commits, "change");
+  if (kind === "sum") return unit > 0 ? `+${unit}` : String(unit);
+  return counted(unit, { rows: "row", deleted: "deleted row", state: "changed row" }[kind]);
+}
+
+/** `isBlind`: nothing shows an effect of the operation. */
+function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: TableRules): Question | null {
+  const { name, role, isPerAttempt, isOptional } = part;
+  const ask = (harms: Question["harms"], message: string): Question => ({
+    name,
+    harms,
+    message,
+    choices: choicesFor(name, rules),
+  });
+  if (role === "unclear" && isPerAttempt && !main?.isPerAttempt)
+    return ask(["twice"], `a retry after a success writes ${name} again`);
+  if (
+    role === "background" &&
+    part.isRegular &&
+    (isPerAttempt || !isOptional) &&
+    part.traits.has("untied") &&
+    !part.isCounted
+  ) {
+    return ask(
+      ["twice", "lost"],
+      `each request changes ${name}, and so does something else, so its changes could not be counted`,
+    );
+  }
+  const mayBeEffect = role === "unclear" || (role === "key record" && part.kind === "rows" && part.traits.has("named"));
+  return isBlind && mayBeEffect && !isOptional
+    ? ask(["twice", "lost"], `each operation writes ${name}, and nothing shows that this is its effect`)
+    : null;
+}
+
+export function choicesFor(name: string, rules: TableRules): Question["choices"] {
+  return [
+    { when: "if it is an effect", line: lineFor("count", rules, name) },
+    { when: "if it is a log", line: lineFor("ignore", rules, name) },
+  ];
 }

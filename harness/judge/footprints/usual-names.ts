@@ -1,4 +1,4 @@
-/** Classifies tables and columns by their usual names. A name alone never makes a write an effect. */
+/** Classifies tables and columns by their usual names. A name can turn a question into a failure or back, and never into a pass. */
 import { baseNameOf } from "../../model/run/writes.ts";
 
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
@@ -32,6 +32,7 @@ function spelled(name: string): string {
 export type TableSense = "keys" | "housekeeping" | "log" | "maybe-log" | "effect" | "none";
 
 export function senseOfTable(table: string): TableSense {
+  if (table.startsWith("message:")) return "effect";
   const name = spelled(table);
   if (KEY_TABLE.test(name)) return "keys";
   if (LOG.test(name)) return "log";

@@ -1,15 +1,15 @@
 /** The operations of a scenario, each with its writes and with whether it can be compared with the samples. */
 import { requestShape } from "../../model/run/footprint.ts";
-import type { History } from "../../model/run/history.ts";
-import type { Sample, Write } from "../../model/run/writes.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { Sample, Span, Write } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
+import { acceptanceByReference } from "../evidence/acceptance.ts";
+import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
 import { validOperations } from "../evidence/final-refusal.ts";
-import { promisesEffect } from "../evidence/jobs.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
 import { hasResponse, isRejected, isServerError, isSuccess } from "../evidence/responses.ts";
 
 export interface WrittenUse extends ReferenceUse {
-  readonly scenario: string;
   readonly writes: readonly Write[];
   readonly endpoints: readonly string[];
   /** Every attempt that was not refused asked for what the samples asked for. */
@@ -18,13 +18,19 @@ export interface WrittenUse extends ReferenceUse {
   readonly isComparable: boolean;
   /** No other operation has its key, and a search of rows finds that key. */
   readonly hasOwnKey: boolean;
-  readonly isAcknowledged: boolean;
   /** A fault or a failure may have interrupted it. */
   readonly isDisturbed: boolean;
-  readonly isRefused: boolean;
+  /** For each execution that was acknowledged: from the first attempt to the acknowledgement. */
+  readonly due: readonly Span[];
+  /** How many executions it may have. 0: it was refused. */
+  readonly allowed: number;
+  /** When each attempt may have written. */
+  readonly flights: readonly Span[];
 }
 
 const FINDABLE_KEY = /^(?=.*\d)[\w-]{16,}$/;
+/** A handler continues after its client has left, and another process may finish the work of one that failed. */
+const AFTER_SCENARIO_MICROS = 2_000_000;
 
 export function writtenUses(
   history: History,
@@ -37,34 +43,47 @@ export function writtenUses(
     const { kind } = attempt.payload;
     if (kind !== "original") return kind === "spelling";
     const shape = requestShape(attempt);
-    return samples.some(({ endpoint, request }) => endpoint === attempt.endpoint && request === shape);
+    return samples.some((one) => one.kind === "once" && one.endpoint === attempt.endpoint && one.request === shape);
   };
   return referenceUses(history).map((use) => {
-    const { reference, operations, attempts } = use;
+    const { reference, operations, attempts, requests } = use;
     const kinds = operations.flatMap((operation) => operation.kinds);
     const endpoints = [...new Set(kinds.map(({ endpoint }) => endpoint))];
     const isPlain =
       endpoints.length === 1 &&
       (kinds.every(isLikeSamples) || attempts.every((one) => isRejected(history, one) || isLikeSamples(one.attempt)));
-    const hasFailed = attempts.some(
-      (one) => !hasResponse(one) || one.attempt.condition === "fails" || isServerError(one),
-    );
+    const from = Math.min(...operations.map((one) => one.attempts[0]?.invokedAt ?? Infinity));
+    const accepted = acceptanceByReference(history).get(reference)?.allowed ?? 0;
+    const hasKeys = remembered.has(use) && kinds.every(({ key, malformed }) => key !== null && malformed === null);
     return {
       ...use,
-      scenario: history.scenario.id,
       writes: written.get(reference) ?? [],
       endpoints,
       isPlain,
       isComparable: isPlain && operations.length === 1 && remembered.has(use),
       hasOwnKey: valid.has(use) && kinds.every(({ key }) => FINDABLE_KEY.test(key ?? "")),
-      isAcknowledged: attempts.some((one) => isSuccess(history, one) && promisesEffect(history, one)),
-      isDisturbed: history.faults.length > 0 || hasFailed,
-      isRefused: attempts.every((one) => isRejected(history, one)),
+      isDisturbed: history.faults.length > 0 || attempts.some(hasFailed),
+      due: (acknowledgementsByReference(history).get(reference)?.witnesses ?? []).map((one) => ({
+        from,
+        until: one.completedAt,
+      })),
+      allowed: hasKeys && isPlain ? Math.min(requests, accepted) : accepted && Math.max(requests, accepted),
+      flights: attempts.map((one) => flightOf(history, one)),
     };
   });
 }
 
+function hasFailed(one: Recorded): boolean {
+  return !hasResponse(one) || one.attempt.condition === "fails" || isServerError(one);
+}
+
+function flightOf(history: History, one: Recorded): Span {
+  const isOver = one.outcome.kind === "refused" || isSuccess(history, one) || !hasFailed(one);
+  const until = isOver ? one.completedAt : (history.scenario.finishedAt ?? Infinity) + AFTER_SCENARIO_MICROS;
+  return { from: one.invokedAt, until };
+}
+
 /** It was sent once and nothing went wrong, so it is as good as a sample. */
 export function isControl(use: WrittenUse): boolean {
-  return use.attempts.length === 1 && use.isComparable && use.hasOwnKey && use.isAcknowledged && !use.isDisturbed;
+  return use.attempts.length === 1 && use.isComparable && use.hasOwnKey && use.due.length > 0 && !use.isDisturbed;
 }

@@ -179,10 +179,35 @@ test("agrees with a brute-force checker", () => {
       const paid = charges.filter(({ status }) => status === "succeeded");
       const needsCharges = downstream.known && own.every(([first]) => first?.endpoint === "charge");
       if (effects.known || needsCharges) checked += 1;
+      if (namesMissingRow(history, leader)) violated += 1;
       if ((effects.known && found.length < own.length) || (needsCharges && paid.length < own.length)) violated += 1;
     }
     return resultOf(violated, checked);
   });
+});
+
+/** One success of the operation has the id of its effect, and another has an id that no effect has. */
+function namesMissingRow({ effects, operations }: History, marker: string | undefined): boolean {
+  const [operation, ...others] = operations.filter(({ reference }) => reference === marker);
+  if (!effects.known || operation === undefined || others.length > 0) return false;
+  const ids = operation.attempts.flatMap((one) =>
+    succeeded(one) && one.outcome.kind === "responded" ? String(JSON.parse(one.outcome.body.text).id) : [],
+  );
+  const rows = [...effects.value.values()].flat();
+  return (
+    rows.some((row) => row.operation === marker && ids.includes(row.columns["id"] ?? "")) &&
+    ids.some((id) => rows.every(({ columns }) => columns["id"] !== id))
+  );
+}
+
+test("a success whose id is in no row is lost, even if its retry made another row", () => {
+  const sketch = (first: string) =>
+    new HistorySketch()
+      .attempt({}, 0, 5, answer(201, { id: first }))
+      .attempt({}, 10, 15, answer(201, { id: "2" }))
+      .books([effect("op", { id: "2" })]);
+  expect(check(sketch("2")).result).toBe("pass");
+  expect(check(sketch("1"))).toMatchObject({ result: "fail", violations: [{ harm: "lost", attempts: ["a1"] }] });
 });
 
 /** Do both use one key, as far as the contract promises to tell keys apart? */

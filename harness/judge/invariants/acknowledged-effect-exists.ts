@@ -5,9 +5,11 @@
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
-import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
+import type { Tally } from "../../model/run/tally.ts";
 import { name } from "../evidence/responses.ts";
-import { heldOf } from "../evidence/took-effect.ts";
+import { isLost } from "../ledger/harm.ts";
+import { type Entry, ledgerOf } from "../ledger/ledger.ts";
+import { nounOf, placeOf, windowText } from "../ledger/words.ts";
 
 export const acknowledgedEffectExists = {
   id: "acknowledged-effect-exists",
@@ -19,27 +21,41 @@ export const acknowledgedEffectExists = {
     if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const violations: Violation[] = [];
     let checked = 0;
-    for (const [reference, { witnesses, references }] of acknowledgementsByReference(history)) {
-      const held = heldOf(history, witnesses, references);
-      if (held.length === 0) continue;
+    for (const entry of ledgerOf(history)) {
+      const mains = entry.must === 0 ? [] : entry.tallies.filter(({ isMain, isProof }) => isMain && isProof);
+      if (mains.length === 0) continue;
       checked += 1;
-      const lacking = held.find(({ count }) => count < witnesses.length);
+      const lacking = mains.find((tally) => isLost(tally, entry));
       if (lacking === undefined) continue;
-      const { count, what, where } = lacking;
-      violations.push(
-        violation(witnesses, {
-          harm: "lost",
-          kind: what === "charge" ? "missing-charge" : "missing-effect",
-          count: { noun: what, found: count, due: witnesses.length },
-          message:
-            `${reference} got a success response in ${witnesses.map(name).join(", ")}, but Idemproof found ` +
-            `${counted(count, what)} of it in ${where}`,
-          expected: counted(witnesses.length, what),
-          actual: `${counted(count, what)} in ${where}`,
-        }),
-      );
+      violations.push(lacking.most < entry.must ? missing(entry, lacking) : unstored(entry, lacking));
     }
     if (checked === 0 && !effects.known) return withoutGroundTruth(effects);
     return verdictOf(checked, violations, "no operation got a success response");
   },
 } as const satisfies Invariant;
+
+function missing({ use, witnesses, must }: Entry, tally: Tally): Violation {
+  const [noun, place] = [nounOf(tally), placeOf(tally)];
+  return violation(witnesses, {
+    kind: noun === "charge" ? "missing-charge" : "missing-effect",
+    count: { noun, found: tally.most, due: must },
+    harm: "lost",
+    message:
+      `${use.reference} got a success response in ${witnesses.map(name).join(", ")}, but Idemproof found ` +
+      `${counted(tally.most, noun)} of it in ${place}${windowText(tally)}`,
+    expected: counted(must, noun),
+    actual: `${counted(tally.most, noun)} in ${place}`,
+  });
+}
+
+function unstored({ use }: Entry, tally: Tally): Violation {
+  const witnesses = use.attempts.filter(({ attempt }) => tally.unstored?.includes(attempt.id));
+  return violation(witnesses, {
+    kind: "missing-effect",
+    count: { noun: "effect", found: 0, due: 1 },
+    harm: "lost",
+    message: `${use.reference} got a success response in ${witnesses.map(name).join(", ")}, but no row in the database has the id of that response`,
+    expected: "a row with the id of each success response",
+    actual: "no row with this id in the database",
+  });
+}

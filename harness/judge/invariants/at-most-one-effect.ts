@@ -9,14 +9,13 @@ import {
   violation,
   withoutGroundTruth,
 } from "../../model/run/invariant.ts";
-import {
-  forgottenReferences,
-  nothingRemembered,
-  type ReferenceUse,
-  rememberedReferences,
-} from "../evidence/reference-use.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import { nothingRemembered } from "../evidence/reference-use.ts";
 import { isServerError, isSuccess, name } from "../evidence/responses.ts";
-import { severalPayloads } from "../evidence/several-payloads.ts";
+import { isTwice } from "../ledger/harm.ts";
+import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
+import { severalPayloads } from "../ledger/several-payloads.ts";
+import { windowText } from "../ledger/words.ts";
 
 export const atMostOneEffect = {
   id: "at-most-one-effect",
@@ -24,42 +23,44 @@ export const atMostOneEffect = {
   statement: "An operation takes effect at most once, however often the client sends it",
 
   check(history: History) {
-    if (!history.effects.known) return withoutGroundTruth(history.effects);
-    const effects = history.effects.value;
+    const { effects } = history;
+    if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const violations: Violation[] = [];
-    let checked = 0;
-    for (const { reference, attempts, requests } of rememberedReferences(history)) {
-      checked += 1;
-      const found = effects.get(reference)?.length ?? 0;
-      if (found <= requests) continue;
-      violations.push(
-        violation(attempts, {
-          harm: "twice",
-          kind: "extra-effect",
-          count: { noun: "effect", found, due: requests },
-          message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
-          expected: `at most ${counted(requests, "effect")}`,
-          actual: `${found} effects in the database`,
-        }),
-      );
+    let [seen, checked] = [0, 0];
+    let late: Verdict | undefined;
+    for (const entry of ledgerOf(history)) {
+      const tally = effectOf(entry);
+      if (tally === undefined) continue;
+      seen += 1;
+      if (Number.isFinite(entry.may)) checked += 1;
+      if (isTwice(tally, entry)) violations.push(perOperation(history, entry, tally));
+      else if (tally.least > entry.use.requests) late ??= retriedTooLate(history, entry, tally.least);
     }
-    for (const { group, executed } of severalPayloads(history)) {
+    if (seen === 0 && !effects.known) return withoutGroundTruth(effects);
+    for (const { group, executed, effects: found, harms } of severalPayloads(history)) {
       checked += 1;
-      // The loop above has already reported several effects of a single payload.
-      const found = executed.reduce((sum, reference) => sum + (effects.get(reference)?.length ?? 0), 0);
-      if (executed.length > 1) violations.push(perKey(history, group, executed, found));
+      if (harms.includes("twice")) violations.push(perKey(history, group, executed, found));
     }
-    const late = forgottenReferences(history).find(
-      ({ reference, requests }) => (effects.get(reference)?.length ?? 0) > requests,
-    );
-    if (violations.length === 0 && late !== undefined) return retriedTooLate(history, late);
+    if (violations.length === 0 && late !== undefined) return late;
     return verdictOf(checked, violations, nothingRemembered(history, "no operation was sent"));
   },
 } as const satisfies Invariant;
 
+function perOperation(history: History, { use: { reference, attempts }, may }: Entry, tally: Tally): Violation {
+  const found = tally.least;
+  const named = mostRelevant(history, attempts).map(name).join(", ");
+  return violation(attempts, {
+    kind: "extra-effect",
+    count: { noun: "effect", found, due: may },
+    harm: "twice",
+    message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${named}${windowText(tally)}`,
+    expected: `at most ${counted(may, "effect")}`,
+    actual: `${found} effects in the database`,
+  });
+}
+
 /** After the retention, a second execution is correct. So it is unknown whether the target would have kept the key. */
-function retriedTooLate({ contract, effects }: History, { reference, attempts }: ReferenceUse): Verdict {
-  const found = effects.known ? effects.value.get(reference)?.length : 0;
+function retriedTooLate({ contract }: History, { use: { reference, attempts } }: Entry, found: number): Verdict {
   const last = attempts.at(-1);
   return {
     result: "inconclusive",
@@ -79,6 +80,7 @@ function perKey(
   return violation(attempts, {
     harm: "twice",
     kind: "several-payloads-executed",
+    markers: references,
     count: { noun: "effect", found, due: 1 },
     message: `${found} effects of ${references.join(" and ")}, which were all sent with the key ${key}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
     expected: "at most 1 effect for the key",

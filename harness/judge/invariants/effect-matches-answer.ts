@@ -18,8 +18,7 @@ export const effectMatchesAnswer = {
   statement: "The values in a success response match the values stored in the database",
 
   check(history: History) {
-    if (!history.effects.known) return withoutGroundTruth(history.effects);
-    if (history.footprints?.areEffects) {
+    if (history.footprints?.executions) {
       return {
         result: "skip",
         kind: "no-effects-query",
@@ -27,6 +26,7 @@ export const effectMatchesAnswer = {
         excused: true,
       };
     }
+    if (!history.effects.known) return withoutGroundTruth(history.effects);
     if (history.contract.replay.body === "current-state" && !namesAnyColumn(history)) {
       return {
         result: "skip",

@@ -23,6 +23,7 @@ test("an effect of a rejected operation is a ghost, shown with its first rejecti
     violations: [
       {
         kind: "effect-of-refused-request",
+        harm: "wrong-answer",
         count: { noun: "effect", found: 1, due: 0 },
         message: "a2 (422) rejected op, but Idemproof found 1 effect of it in the database",
         expected: "at most 0 effects",
@@ -101,7 +102,7 @@ test("an operation whose last retry is rejected permanently must have no effect"
         .attempt(again, 20, 25, last)
         .books([effect("op")]),
     );
-  expect(sketch(answer(400))).toMatchObject({ result: "fail", violations: [{ attempts: ["a3"] }] });
+  expect(sketch(answer(400))).toMatchObject({ result: "fail", violations: [{ attempts: ["a1", "a3"] }] });
   expect(sketch(answer(409)).result).toBe("skip");
   expect(sketch(answer(403)).result).toBe("skip");
   expect(sketch(answer(400), { payload: { kind: "invalid" } }).result).toBe("skip");
@@ -232,7 +233,11 @@ test("agrees with a brute-force checker", () => {
         if (own === 0)
           rejected.push(...all.filter((one) => statusOf(one) > 0 && !executions.includes(one)).slice(0, 1));
       }
-      const isCharge = downstream.known && rejected.every(({ attempt }) => attempt.endpoint === "charge");
+      const own = history.attempts.filter(({ attempt }) => attempt.reference === reference);
+      const isCharge =
+        downstream.known &&
+        (own.every(({ attempt }) => attempt.endpoint === "charge") ||
+          downstream.value.get(reference)?.charges.some(({ status }) => status === "succeeded"));
       if (rejected.length === 0 || !(effects.known || isCharge)) continue;
       checked += 1;
       const rows = effects.known ? (effects.value.get(reference) ?? []) : [];

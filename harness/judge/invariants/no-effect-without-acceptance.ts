@@ -3,11 +3,12 @@
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
-import { acceptanceByReference } from "../evidence/acceptance.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { withoutPromisedRejection } from "../evidence/other-payload.ts";
 import { name } from "../evidence/responses.ts";
-import { heldOf } from "../evidence/took-effect.ts";
+import { refusalHarmOf } from "../ledger/false-refusals.ts";
+import { ledgerOf } from "../ledger/ledger.ts";
+import { nounOf, placeOf, windowText } from "../ledger/words.ts";
 
 export const noEffectWithoutAcceptance = {
   id: "no-effect-without-acceptance",
@@ -19,21 +20,26 @@ export const noEffectWithoutAcceptance = {
     if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const violations: Violation[] = [];
     let checked = 0;
-    for (const [reference, { allowed, rejections }] of acceptanceByReference(history)) {
-      const held = rejections.length === 0 ? [] : heldOf(history, rejections, [reference]);
-      if (held.length === 0) continue;
-      checked += 1;
-      const ghost = held.find(({ count }) => count > allowed);
-      if (ghost === undefined) continue;
-      const { count, what, where } = ghost;
+    for (const entry of ledgerOf(history)) {
+      const { use, allowed, rejections, refusal } = entry;
+      const { reference } = use;
+      if (rejections.length === 0) continue;
+      // `refusal-is-true` reports a valid request that left only a part.
+      const proofs = entry.tallies.filter(({ isProof, isMain }) => isProof && (isMain || refusal === null));
+      const [ghost, harm] = [proofs.find(({ least }) => least > allowed), refusalHarmOf(entry)];
+      if (ghost !== undefined || proofs.some(({ isMain }) => isMain)) checked += 1;
+      if (ghost === undefined || harm === undefined) continue;
+      const [count, what, where] = [ghost.least, nounOf(ghost), placeOf(ghost)];
       const hasFailed = rejections.some((one) => jobOf(history, one)?.ending === "failed");
       violations.push(
-        violation(rejections, {
+        violation([...(refusal?.earlier ? [refusal.earlier] : []), ...rejections], {
           kind: hasFailed ? "effect-of-failed-job" : "effect-of-refused-request",
           count: { noun: what, found: count, due: allowed },
+          harm,
           message:
             `${rejections.slice(0, 8).map(name).join(", ")} ${hasFailed ? "led to a failed job for" : "rejected"} ` +
-            `${reference}, but Idemproof found ${counted(count, what)} of it in ${where}`,
+            `${reference}, but Idemproof found ${counted(count, what)} of it in ${where}${windowText(ghost)}`,
+          ...(ghost.permit && { permit: ghost.permit }),
           expected: `at most ${counted(allowed, what)}`,
           actual: `${counted(count, what)} in ${where}`,
         }),

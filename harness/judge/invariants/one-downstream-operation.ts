@@ -5,19 +5,17 @@
 
 import { counted } from "../../core/counted.ts";
 import type { Call } from "../../model/run/account.ts";
-import type { Downstream, History } from "../../model/run/history.ts";
+import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { callFindings } from "../evidence/call-findings.ts";
 import { callViolations } from "../evidence/call-violations.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
-import {
-  forgottenReferences,
-  nothingRemembered,
-  type ReferenceUse,
-  rememberedReferences,
-} from "../evidence/reference-use.ts";
+import { effectCounter } from "../evidence/effect-counts.ts";
+import { forgottenReferences, nothingRemembered, type ReferenceUse } from "../evidence/reference-use.ts";
 import { endpointOf, firstSuccess, isSuccess, name, withinRetention } from "../evidence/responses.ts";
 import { chargesOf } from "../evidence/took-effect.ts";
+import { isTwice } from "../ledger/harm.ts";
+import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 
 export const oneDownstreamOperation = {
   id: "one-downstream-operation",
@@ -28,15 +26,16 @@ export const oneDownstreamOperation = {
     if (!history.downstream.known) return withoutGroundTruth(history.downstream);
     const violations = [...callViolations(history)];
     let { checked } = callFindings(history);
-    for (const use of rememberedReferences(history)) {
+    for (const entry of ledgerOf(history)) {
+      const { use } = entry;
+      if (!Number.isFinite(entry.may)) continue;
       if (use.attempts.some((one) => endpointOf(history, one).mainCall !== undefined)) continue;
       const downstream = history.downstream.value.get(use.reference);
       const calls = downstream?.calls.filter(({ kind }) => kind === "charge") ?? [];
       if (downstream === undefined || calls.length === 0) continue;
       checked += 1;
       const found =
-        severalCharges(use, downstream) ??
-        severalKeys(use, keepsDeclines(history.contract) ? calls : withoutDeclined(calls));
+        severalCharges(entry) ?? severalKeys(use, keepsDeclines(history.contract) ? calls : withoutDeclined(calls));
       if (found !== null) violations.push(found);
     }
     for (const use of forgottenReferences(history)) {
@@ -56,13 +55,14 @@ export const oneDownstreamOperation = {
 function chargeWithoutEffect(history: History, use: ReferenceUse): Violation | "none" | null {
   const { reference, operations, attempts, requests } = use;
   const last = attempts.at(-1);
-  if (!history.effects.known || last === undefined || !isSuccess(history, last)) return null;
+  const countOf = effectCounter(history);
+  if (countOf === null || last === undefined || !isSuccess(history, last)) return null;
   // The target knew the outcome in time, so what it stores for a second execution is not checked.
   const wasKnown = operations.some((operation) => firstSuccess(history, withinRetention(history.contract, operation)));
   if (wasKnown) return null;
   const charged = chargesOf(history.downstream.known ? history.downstream.value.get(reference) : undefined);
   if (charged <= requests) return null;
-  const effects = history.effects.value.get(reference)?.length ?? 0;
+  const effects = countOf(reference);
   if (charged <= effects) return "none";
   return violation(attempts, {
     harm: "twice",
@@ -76,9 +76,12 @@ function chargeWithoutEffect(history: History, use: ReferenceUse): Violation | "
   });
 }
 
-function severalCharges({ reference, attempts, requests }: ReferenceUse, downstream: Downstream): Violation | null {
-  const charged = chargesOf(downstream);
-  if (charged <= requests) return null;
+function severalCharges(entry: Entry): Violation | null {
+  const { reference, attempts, requests } = entry.use;
+  const charged = entry.tallies.find(
+    (tally) => tally.source === "call" && tally.isMain && isTwice(tally, entry),
+  )?.least;
+  if (charged === undefined) return null;
   return violation(attempts, {
     harm: "twice",
     kind: "extra-charge",

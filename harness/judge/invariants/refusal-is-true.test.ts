@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { strict } from "../../contracts/strict.ts";
 import { answer, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
+import { reconciled } from "../../dev/testing/reconciled.ts";
 import { type ContractOverrides, contractOverridesSchema, extendContract } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { judge } from "../judge.ts";
-import { reconcile } from "../reconciliation.ts";
 import { invariants } from "./list.ts";
 import { refusalIsTrue } from "./refusal-is-true.ts";
 
@@ -24,10 +24,10 @@ describe("after a failure", () => {
   const retried = (last: Outcome, sketch = under()) =>
     sketch.attempt({}, 0, 10, answer(500)).attempt({ persistent: true }, 20, 30, last);
 
-  test("a final refusal without an effect fails permanently, and the key counts as lost", () => {
+  test("a final refusal without an effect fails permanently, and so does its key", () => {
     const sketch = retried(exists).books([]);
     expect(harmIn(sketch)).toBe("fails-for-good");
-    expect(reconcile(sketch.build()).counts).toMatchObject({ lost: 1, refused: 0 });
+    expect(reconciled(sketch.build()).counts).toMatchObject({ "failed-for-good": 1, lost: 0, refused: 0 });
   });
 
   test("a payment without its order is named as a part of the operation", () => {
@@ -155,7 +155,7 @@ test.each([
     .attempt({}, 0, 10)
     .attempt({}, 20, 30)
     .books([effect("op")]);
-  expect(reconcile(sketch.totals({ quantity: "1" }, [effect("op", { quantity })]).build()).counts).toMatchObject({
+  expect(reconciled(sketch.totals({ quantity: "1" }, [effect("op", { quantity })]).build()).counts).toMatchObject({
     [counted]: 1,
   });
 });

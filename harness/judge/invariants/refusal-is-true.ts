@@ -5,9 +5,10 @@ import { type Invariant, type Violation, verdictOf, violation, withoutGroundTrut
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { errorCodeOf } from "../../model/target/error-code.ts";
 import { excerpt } from "../../model/target/operation.ts";
-import { type FalseRefusal, falseRefusals } from "../evidence/false-refusals.ts";
 import { validOperations } from "../evidence/final-refusal.ts";
 import { isConflict, name } from "../evidence/responses.ts";
+import { type FalseRefusal, falseRefusals } from "../ledger/false-refusals.ts";
+import { foundText } from "../ledger/words.ts";
 
 const KINDS: Readonly<Record<FalseRefusal["extent"], ViolationKind>> = {
   acknowledged: "refused-after-success",
@@ -38,12 +39,12 @@ export const refusalIsTrue = {
 } as const satisfies Invariant;
 
 function accuse({ contract }: History, found: FalseRefusal): Violation {
-  const { earlier, refusal, extent } = found;
+  const { earlier, refusal, extent, harm } = found;
   const { outcome } = refusal;
   const code = isConflict(contract, refusal) ? errorCodeOf(outcome) : null;
   return violation([...(earlier === null ? [] : [earlier]), refusal], {
-    harm: extent === "acknowledged" || extent === "whole" ? "wrong-answer" : "fails-for-good",
     kind: KINDS[extent],
+    harm,
     message: messageOf(found),
     expected: "a success, or a response that tells the client to retry",
     actual: `${outcome.status} ${excerpt(outcome.body.text)}`,
@@ -51,7 +52,12 @@ function accuse({ contract }: History, found: FalseRefusal): Violation {
   });
 }
 
-function messageOf({ reference, earlier, refusal, extent, found }: FalseRefusal): string {
+function messageOf({ entry: { use, tallies }, earlier, refusal, extent }: FalseRefusal): string {
+  const { reference } = use;
+  const found = tallies
+    .filter(({ isProof }) => isProof)
+    .map(foundText)
+    .join(", ");
   const refused = `${name(refusal)} got a final refusal for ${reference}`;
   const after = earlier === null ? refused : `${refused} after ${name(earlier)}`;
   switch (extent) {

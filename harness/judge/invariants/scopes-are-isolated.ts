@@ -15,6 +15,7 @@ import {
 import { type Contract, patternsText, type Treatment } from "../../model/target/contract.ts";
 import { excerpt, excerptAround, OTHER_RESOURCE } from "../../model/target/operation.ts";
 import { DistinguishableBodies } from "../evidence/distinguishable-bodies.ts";
+import { effectCounter } from "../evidence/effect-counts.ts";
 import { promisesEffect } from "../evidence/jobs.ts";
 import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/key-group.ts";
 import { hasOwnEffect, showsResponseOf } from "../evidence/own-effect.ts";
@@ -255,7 +256,7 @@ function signOfReplay(
     return "it is marked as a replay, although it was the first request in its own scope";
   }
   if (hasOwnEffect(history, responded)) return null;
-  if (isOnTwoResources(groups) && history.effects.known && promisesEffect(history, responded)) {
+  if (isOnTwoResources(groups) && effectCounter(history) !== null && promisesEffect(history, responded)) {
     return "it had no effect on its own resource";
   }
   // Some APIs respond to every retry with the same error, such as 409. It shows no caller's result.

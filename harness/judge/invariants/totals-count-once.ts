@@ -10,10 +10,11 @@ import {
   violation,
   withoutGroundTruth,
 } from "../../model/run/invariant.ts";
-import type { Harm } from "../../model/target/harm.ts";
-import { type ReferenceUse, rememberedReferences } from "../evidence/reference-use.ts";
+import type { Tally } from "../../model/run/tally.ts";
 import { name } from "../evidence/responses.ts";
-import { totalsOf, type WrongTotal, wrongTotalOf } from "../evidence/totals.ts";
+import { isLost, isTwice } from "../ledger/harm.ts";
+import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
+import { windowText } from "../ledger/words.ts";
 
 const NAMED_MAX = 8;
 
@@ -27,18 +28,29 @@ export const totalsCountOnce = {
     if (!totals.known && !(totals.absent && footprints)) return withoutGroundTruth(totals);
     const violations: Violation[] = [];
     let checked = 0;
-    for (const use of rememberedReferences(history)) {
-      const wrong = wrongTotalOf(history, use);
-      if (wrong?.harm === null) return runningTotal(use, wrong);
-      if (wrong !== null) violations.push(accuse(use, wrong, wrong.harm));
-      if (wrong !== null || (use.attempts.length > 1 && totalsOf(history, use) !== null)) checked += 1;
+    for (const entry of ledgerOf(history)) {
+      const parts = entry.tallies.filter(({ source, isMain }) => source !== "call" && !isMain);
+      const wrong = parts.filter((tally) => isWrong(tally, entry));
+      const unexplained = wrong.find(({ source, isProof }) => source === "total" && !isProof);
+      if (unexplained !== undefined) return runningTotal(entry, unexplained);
+      const proof = wrong.find(({ isProof }) => isProof);
+      if (proof !== undefined) violations.push(accuse(entry, proof));
+      if (proof !== undefined || (entry.use.attempts.length > 1 && parts.some(({ isProof }) => isProof))) checked += 1;
     }
     if (checked === 0 && !totals.known) return withoutGroundTruth(totals);
     return verdictOf(checked, violations, "no operation with a known total was delivered more than once");
   },
 } as const satisfies Invariant;
 
-function runningTotal({ reference }: ReferenceUse, { column, expected, found }: WrongTotal): Verdict {
+/** A table that only follows the main effect is reported with that. */
+function isWrong(tally: Tally, entry: Entry): boolean {
+  const main = tally.source === "table" ? effectOf(entry) : undefined;
+  if (isTwice(tally, entry)) return tally.least > (main?.least ?? 0);
+  return isLost(tally, entry) && (main === undefined || !isLost(main, entry));
+}
+
+function runningTotal({ use: { reference } }: Entry, { site, amounts }: Tally): Verdict {
+  const { what: column = site, expected, found } = amounts ?? {};
   return {
     result: "inconclusive",
     reason:
@@ -47,15 +59,17 @@ function runningTotal({ reference }: ReferenceUse, { column, expected, found }: 
   };
 }
 
-function accuse({ reference, attempts }: ReferenceUse, wrong: WrongTotal, harm: Harm): Violation {
-  const { column, expected, found, permit } = wrong;
+function accuse(entry: Entry, tally: Tally): Violation {
+  const { reference, attempts } = entry.use;
+  const { site, amounts, permit } = tally;
+  const { what: column = site, expected, found } = amounts ?? {};
   const named: readonly Recorded[] = attempts.slice(0, NAMED_MAX);
   return violation(attempts, {
-    harm,
+    harm: isTwice(tally, entry) ? "twice" : "lost",
     kind: "wrong-total",
     message:
       `${column} of ${reference} is ${found} after ${counted(attempts.length, "attempt")}, but ${expected} after a ` +
-      `single attempt: ${named.map(name).join(", ")}`,
+      `single attempt: ${named.map(name).join(", ")}${windowText(tally)}`,
     expected: `${column}: ${expected}`,
     actual: `${column}: ${found}`,
     ...(permit && { permit }),

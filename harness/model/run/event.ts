@@ -55,6 +55,8 @@ export interface RunFacts {
   readonly limits?: readonly Limit[];
   /** How long a key may stay in progress if no lease is documented. Left out if the target file does not say it. */
   readonly patienceMs?: number;
+  /** `tables.undecided`. Left out if an open question leaves the verdict as it is. */
+  readonly undecided?: "inconclusive";
   /** The states of a key record that mean completed. */
   readonly completedStates: readonly string[];
 }

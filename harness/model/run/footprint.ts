@@ -1,31 +1,31 @@
 /** What one fault-free operation writes, and how the operations of a scenario compare with it. */
 import type { Harm } from "../target/harm.ts";
 import { type Attempt, requestWithoutNames, withoutIds } from "../target/operation.ts";
+import type { Tally } from "./tally.ts";
 
 /** Equal for requests that should leave the same footprint. */
 export function requestShape(attempt: Attempt): string {
   return withoutIds(requestWithoutNames(attempt));
 }
 
-/** One write of an operation, compared with that of a fault-free one. */
-export interface ComparedWrite {
-  /** For people, such as `the change to accounts.balance`. */
-  readonly column: string;
-  readonly expected: string;
-  readonly found: string;
-  readonly state: "once" | "missing" | "other";
-  /** Left out if it agrees with what the client was told and with the main effect. */
-  readonly harm?: "lost" | "twice";
-  /** The line of the target file that says that this write is not an effect. */
-  readonly permit: string;
+/** What the watched tables add to the ground truth of a scenario. */
+export interface Footprints {
+  /** By marker. */
+  readonly tallies: ReadonlyMap<string, readonly Tally[]>;
+  /** By marker: how often each operation made its main write. Null: a query decides, or some operation has none. */
+  readonly executions: ReadonlyMap<string, number> | null;
+  /** Every main write names its operation, so that `executions` needs no window. */
+  readonly isNamed: boolean;
 }
 
-/** What the change stream adds to the ground truth of a scenario. */
-export interface Footprints {
-  /** The history's `effects` come from the change stream, so they have no columns to compare. */
-  readonly areEffects: boolean;
-  /** By marker: the writes beside the main effect, of operations that were sent as the samples were. */
-  readonly compared: ReadonlyMap<string, readonly ComparedWrite[]>;
+/** A write that was repeated or missing, and that may not be an effect. */
+export interface Question {
+  /** The table or column. */
+  readonly name: string;
+  /** What the run would have found if the write is an effect. */
+  readonly harms: readonly Harm[];
+  readonly message: string;
+  readonly choices: readonly { readonly when: string; readonly line: string }[];
 }
 
 /** What a whole run learned about tables. */
@@ -38,13 +38,7 @@ export interface WatchedTables {
     readonly role: string;
     readonly seen: string;
   }[];
-  /** The open questions: writes that were repeated or missing, and that may not be effects. */
-  readonly warnings: readonly {
-    /** The table or column. */
-    readonly name: string;
-    /** What the run would have found if the write is an effect. */
-    readonly harms: readonly Harm[];
-    readonly message: string;
-    readonly choices: readonly { readonly when: string; readonly line: string }[];
-  }[];
+  readonly warnings: readonly Question[];
+  /** Where an effect may have gone unseen, in sentences. They are part of `omitted`. */
+  readonly blindSpots: readonly string[];
 }

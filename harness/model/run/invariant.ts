@@ -76,6 +76,8 @@ export interface Violation {
   readonly harm?: Harm;
   /** For a kind that counts: how many there are of `noun`, such as `effect` or `charge`, and how many are right. */
   readonly count?: { readonly noun: string; readonly found: number; readonly due: number };
+  /** The markers of the operations that suffer the harm. Default: that of the last attempt. */
+  readonly markers?: readonly string[];
   /** For a kind about a header: its name. */
   readonly header?: string;
   /** For a kind about time: how long the client waited, or how long the lock was held. */

@@ -1,19 +1,23 @@
 /** What operations wrote to the tables of a database, as its change stream showed it. It holds no text of any row. */
+import type { Micros } from "../target/operation.ts";
 
 /** What one operation did to one table, or to one column of it. */
 export interface Write {
   readonly table: string;
-  /** Left out for `rows`. */
+  /** Left out for `rows` and `deleted`. A place within JSON follows the column, as in `payload/credit`. */
   readonly column?: string;
-  /** `rows`: it inserted rows. `sum`: it changed the sum of a column. `state`: it changed a status or a flag. */
-  readonly kind: "rows" | "sum" | "state";
-  /** What is left of it: inserts minus deletes, the change of the sum, or the rows whose state differs. */
+  /**
+   * `rows`: it inserted rows. `deleted`: it deleted rows that it had not inserted. `sum`: it added to a number, a list, or
+   * a text. `state`: it gave a row that it had not inserted another value.
+   */
+  readonly kind: "rows" | "deleted" | "sum" | "state";
+  /** What is left of it: inserts minus deletes, the change of the sum, or the rows that are gone or differ. */
   readonly net: number;
   /** How many transactions made it. */
   readonly commits: number;
   /** Inserted rows that were deleted again. Left out: none. */
   readonly deleted?: number;
-  /** How many of the rows ended in each state, by a hash of their statuses, flags, kinds, and signs. Left out for `sum`. */
+  /** How many of the rows ended in each state, by a hash of the values on which the samples agree. Only for `rows` and `state`. */
   readonly states?: Readonly<Record<string, number>>;
 }
 
@@ -23,12 +27,19 @@ export type Trait =
   | "named"
   /** A column holds the marker alone. */
   | "marker"
+  /** They hold the key, or the whole response. */
   | "key"
+  /** Their transaction also writes such a row. */
+  | "with-key"
+  /** A number changed in proportion when the request had another amount. */
+  | "amount"
+  /** Only a window shows that they belong to the sample. */
+  | "untied"
   /** They have columns such as `fingerprint` or `response_body`. */
   | "key-columns"
   /** The response names a row by its primary key. */
   | "in-response"
-  /** They hold the method, the path, or the status of the request. */
+  /** They hold the path of the request, or its method and route. */
   | "request"
   /** They refer to another row of the operation. */
   | "link"
@@ -43,14 +54,31 @@ export interface SampleWrite extends Write {
   readonly transactions: readonly number[];
 }
 
-/** A plain request that succeeded before the first scenario. */
+/** A request before the first scenario, with everything that was committed while it was the only one in flight. */
 export interface Sample {
   readonly endpoint: string;
-  /** `retried`: it was sent again with its key. `again`: it was sent again with a new key. */
-  readonly kind: "once" | "retried" | "again";
+  /**
+   * `once`: the plain request. `retried`: it was sent again with its key. `again`: it was sent again with a new key.
+   * `varied`: it had another amount. `other`: a GET of the same path, which is no operation.
+   */
+  readonly kind: "once" | "retried" | "again" | "varied" | "other";
   /** The request without its names and ids (`requestShape`). */
   readonly request: string;
   readonly writes: readonly SampleWrite[];
+}
+
+export interface Span {
+  readonly from: Micros;
+  readonly until: Micros;
+}
+
+/** Transactions that name no operation, and that wrote the same. */
+export interface Untied {
+  readonly writes: readonly Write[];
+  /** When each was committed. */
+  readonly spans: readonly Span[];
+  /** Each can stand for several transactions, because the store has no log. */
+  readonly isMerged?: true;
 }
 
 /** What the target file says about tables. Names are as `nameOfWrite` gives them. */
@@ -67,6 +95,12 @@ export interface TableRules {
 export interface TableReading {
   /** Operations that wrote the same share an entry. Null: the stream could not be read. */
   readonly written: readonly { readonly writes: readonly Write[]; readonly references: readonly string[] }[] | null;
+  /** All other changes. Left out by releases that dropped them. */
+  readonly untied?: readonly Untied[];
+  /** When setups ran. What they write belongs to no operation. */
+  readonly setups?: readonly Span[];
+  /** Attempts whose response has an id that no row has, where the responses of the samples name a row of `tables`. */
+  readonly unstored?: readonly { readonly attempt: string; readonly tables: readonly string[] }[];
   /** Writes that come after the response had stopped. */
   readonly quiet: boolean;
   /** What was not watched, and why, in sentences. */
@@ -83,11 +117,34 @@ export function nameOfWrite({ table, column }: Pick<Write, "table" | "column">):
 
 /** Does a name of `tables.count` or `tables.ignore` cover this write? The schema `public` and quotes may be left out. */
 export function isListed(names: readonly string[], write: Pick<Write, "table" | "column">): boolean {
-  const own = [write.table, nameOfWrite(write)];
+  const [column] = write.column?.split("/") ?? [];
+  const own = [write.table, nameOfWrite(write), `${write.table}.${column}`];
   return names.some((name) => own.includes(name.replaceAll('"', "").replace(/^public\./, "")));
+}
+
+/** The line for the target file, including the names that it already lists. */
+export function lineFor(list: "count" | "ignore", rules: TableRules, name: string): string {
+  const names = [...new Set([...rules[list], name])];
+  return `tables.${list}: [${names.map((one) => (/^[\w.]+$/.test(one) ? one : JSON.stringify(one))).join(", ")}]`;
 }
 
 /** Without its schema, as the tables of a query are known. */
 export function baseNameOf(table: string): string {
   return table.slice(table.lastIndexOf(".") + 1).toLowerCase();
+}
+
+export type Site = Pick<Write, "table" | "column" | "kind">;
+
+export function writeOf<One extends Site>({ table, column, kind }: Site, writes: readonly One[]): One | undefined {
+  return writes.find((one) => one.table === table && one.column === column && one.kind === kind);
+}
+
+/** Did every retry after a success write it again? `samples`: those of one operation. */
+export function isRepeatedByRetries(site: Site, samples: readonly Sample[]): boolean {
+  const commitsIn = (kind: Sample["kind"]): number[] =>
+    samples.flatMap((one) => (one.kind === kind ? (writeOf(site, one.writes)?.commits ?? 0) : []));
+  const retried = commitsIn("retried");
+  // A background job can add to any sample, but hardly to most.
+  const once = commitsIn("once").sort((one, other) => one - other);
+  return retried.length > 0 && Math.min(...retried) > (once[once.length >> 1] ?? 0);
 }

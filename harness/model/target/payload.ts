@@ -31,6 +31,17 @@ export function changeableFields(operation: TargetOperation): readonly string[] 
   return outcomePointers(operation).filter((field) => otherValue(operation, field) !== undefined);
 }
 
+/** The first number that must be fingerprinted, and by which factor its other value differs. */
+export function otherAmountOf(
+  operation: TargetOperation,
+): { readonly field: string; readonly factor: number } | undefined {
+  const factorOf = (field: string): number =>
+    Number(String(otherValue(operation, field))) / Number(String(fieldIn(plainText(operation), field)));
+  return changeableFields(operation)
+    .map((field) => ({ field, factor: factorOf(field) }))
+    .find(({ factor }) => Number.isFinite(factor) && factor !== 0 && factor !== 1);
+}
+
 export interface FieldVariations {
   /** A JSON pointer or a pattern. */
   readonly field: string;

@@ -1,9 +1,6 @@
 /** The texts by which a row can name an operation: its marker, its key, and the ids of its setup and its responses. */
 import { NameIndex, type NameOwner } from "../../model/run/name-index.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
-import { LoneRetries } from "./lone-retries.ts";
-
-export { formsOfKey } from "../../model/target/key-forms.ts";
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 /** A hash or the bytes of a UUID, also after a prefix such as the `\x` of a binary column. */
@@ -28,7 +25,6 @@ export function idsIn(whole: string): readonly string[] {
 }
 
 export class OperationNames {
-  readonly loneRetries = new LoneRetries();
   readonly #marker: RegExp;
   readonly #index = new NameIndex(idsIn);
 
@@ -38,7 +34,6 @@ export class OperationNames {
 
   /** Call it when an attempt begins, and again with its outcome. */
   note(attempt: Attempt, outcome: Outcome | null): void {
-    this.loneRetries.note(attempt, Date.now());
     this.#index.note(attempt, outcome);
   }
 

@@ -3,6 +3,7 @@ import { answer } from "../../dev/testing/history-builder.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import type { Commit, RowChange, TableShape, Values } from "./change-log.ts";
 import { OperationNames } from "./operation-names.ts";
+import { livesIn } from "./row-lives.ts";
 import { changesByOperation } from "./row-owners.ts";
 import { addChangedColumns, summedWrites } from "./summed-writes.ts";
 
@@ -20,14 +21,18 @@ const insert = (table: string, values: Values): RowChange => change(table, null,
 
 /** By marker: what is left of each of its writes. */
 function written(transactions: readonly (readonly RowChange[])[], names = new OperationNames("ip0")) {
-  const commits = transactions.map((changes, index): Commit => ({ position: BigInt(index), fromMs: 0, atMs: 0, changes }));
+  const commits = transactions.map(
+    (changes, index): Commit => ({ position: BigInt(index), fromMs: 0, atMs: 0, changes }),
+  );
   const columns = new Set<string>();
   addChangedColumns(columns, commits);
   const owned = [...changesByOperation(commits, names, new Map())];
   return Object.fromEntries(
     owned.map(([owner, changes]) => [
       owner,
-      summedWrites(changes, columns).map(({ write }) => `${write.column ?? write.table} ${write.net}`),
+      summedWrites(changes, { changedColumns: columns, stateColumns: new Map(), lives: livesIn(commits) }).map(
+        ({ write }) => `${write.column ?? write.table} ${write.net}`,
+      ),
     ]),
   );
 }
@@ -91,25 +96,5 @@ test("a balance that the first operation inserted does not take the transactions
     ],
     names,
   );
-  expect(found).toEqual({ [A]: ["accounts 1", "balance 5"], [B]: ["balance 5"] });
+  expect(found).toEqual({ [A]: ["accounts 1", "balance 5", "note 1"], [B]: ["balance 5", "note 1"] });
 });
-
-test.each([
-  ["adds the same amount during a retry", "15", [A, A], "balance 10"],
-  ["adds another amount", "11", [A, A], "balance 5"],
-  ["comes without a retry", "15", [A], "balance 5"],
-  ["comes while another operation is in flight", "15", [B, A, A], "balance 5"],
-])(
-  "a transaction without a name belongs to an operation only if it repeats its addition: it %s",
-  (_, balance, sent, sum) => {
-    const names = new OperationNames("ip0");
-    for (const [index, reference] of sent.entries()) names.loneRetries.note({ id: String(index), reference }, 0);
-    const credit = (from: string, to: string) =>
-      change("accounts", { id: "1", balance: from }, { id: "1", balance: to });
-    const found = written(
-      [[insert("orders", { id: "1", note: A }), credit("5", "10")], [credit("10", balance)]],
-      names,
-    );
-    expect(found).toEqual({ [A]: ["orders 1", sum] });
-  },
-);

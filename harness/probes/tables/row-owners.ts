@@ -1,11 +1,10 @@
 /**
  * Ties row changes to operations. A change names an operation by its marker, by its key or an id, by a row of its setup, or by
  * a row that it inserted, in this order of strength. If a transaction names one operation, all its changes belong to that one.
- * Time alone decides nothing, because background jobs write between the requests.
+ * Time decides nothing here. The judge books the other changes to windows.
  */
 import { type Commit, identityOf, idIn, type OwnedChange, type RowChange, type Values } from "./change-log.ts";
 import { idsIn, type OperationNames } from "./operation-names.ts";
-import { additionsOf } from "./summed-writes.ts";
 
 /** What the values of a row can name. */
 interface Mentions {
@@ -39,8 +38,6 @@ class Pass {
   readonly #shared: Set<string>;
   readonly #given: ReadonlyMap<string, string | null>;
   readonly #owners: Map<string, string>;
-  /** The operations that have made each addition. */
-  readonly #adders = new Map<string, Set<string>>();
   readonly #owned = new Map<string, OwnedChange[]>();
 
   constructor(names: OperationNames, given: ReadonlyMap<string, string | null>, shared: Set<string>) {
@@ -54,8 +51,7 @@ class Pass {
     for (const commit of commits) {
       // A cleanup deletes the rows of any operation, so a delete does not say whose transaction it is.
       const votes = commit.changes.flatMap((change) => (change.kind === "delete" ? [] : [this.#votesOf(change)]));
-      const isAnonymous = votes.every((strengths) => strengths.every((named) => named.length === 0));
-      const ofAll = isAnonymous ? this.#repeaterOf(commit) : winnerOf(votes);
+      const ofAll = commit.isMerged ? undefined : winnerOf(votes);
       for (const change of commit.changes) {
         const owner = this.#ownerOf(change, ofAll);
         if (owner !== undefined) this.#add(owner, change, commit);
@@ -64,21 +60,10 @@ class Pass {
     return this.#owned;
   }
 
-  /**
-   * Finds the owner of a repeated addition. A retry whose insert does nothing, but which adds to a balance again,
-   * leaves no name in its transaction. It is recognised because it adds the same amount to the same row as the
-   * operation did before, while no other operation is in flight.
-   */
-  #repeaterOf({ changes, atMs }: Commit): string | undefined {
-    if (changes.some(({ kind }) => kind !== "update")) return undefined;
-    const adders = changes.flatMap(additionsOf).flatMap((addition) => this.#adders.get(addition) ?? []);
-    const retried = adders.length === 0 ? undefined : this.#names.loneRetries.at(atMs);
-    return retried !== undefined && adders.some((some) => some.has(retried)) ? retried : undefined;
-  }
-
+  /** A delete takes back an insert, whoever makes it. If no operation inserted the row, its transaction decides. */
   #ownerOf(change: RowChange, ofAll: string | undefined): string | undefined {
     if (change.kind !== "delete") return ofAll ?? winnerOf([this.#votesOf(change)]);
-    return change.before === null ? undefined : this.#owners.get(identityOf(change.table, change.before));
+    return this.#owners.get(identityOf(change.table, change.before ?? {})) ?? ofAll;
   }
 
   #votesOf(change: RowChange): Votes {
@@ -106,8 +91,6 @@ class Pass {
       // An update gives a row without a primary key another identity.
       if (change.kind === "insert" || table.primaryKey.length === 0) for (const id of own) this.#owners.set(id, owner);
     }
-    for (const addition of additionsOf(change))
-      this.#adders.set(addition, (this.#adders.get(addition) ?? new Set<string>()).add(owner));
     const changes = this.#owned.get(owner) ?? [];
     this.#owned.set(owner, changes);
     changes.push({ change, commit, isLinked });
@@ -145,10 +128,13 @@ function mentionsOf(change: RowChange, names: OperationNames): Mentions {
     if (other !== undefined) rows.push(idIn(other, text));
     const found = idsIn(text);
     if (found.length === 0) continue;
-    if (before?.[column] === text) kept.push(...found);
+    const old = before?.[column] ?? "";
+    if (old === text) kept.push(...found);
     else {
-      ids.push(...found);
-      markers.push(...names.markersIn(text));
+      // A document that grows still names the earlier operations.
+      const earlier = new Set([...idsIn(old), ...names.markersIn(old)]);
+      for (const id of found) (earlier.has(id) ? kept : ids).push(id);
+      markers.push(...names.markersIn(text).filter((marker) => !earlier.has(marker)));
     }
   }
   if (change.kind === "update" && after !== null) rows.push(identityOf(table, before ?? after));

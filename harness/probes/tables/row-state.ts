@@ -1,42 +1,110 @@
-/** The state of a row: its statuses and flags. An order that ended as `failed` or was cancelled is not a second order. */
-import { hash } from "node:crypto";
-import type { TableShape, Values } from "./change-log.ts";
+/**
+ * The state of a row: its values in the columns on which the rows of all samples agree. So a row that records a failure
+ * differs from an order, whatever its column is called.
+ */
+import { hash, randomUUID } from "node:crypto";
+import { grouped } from "../../core/grouped.ts";
+import { cellsOf, numberOf, timeOf } from "./cell-values.ts";
+import type { Commit, OwnedChange, TableShape, Values } from "./change-log.ts";
+import { differencesOf } from "./differences.ts";
+import type { Lives } from "./row-lives.ts";
 
-const STATUS = /(^|_)(status|state|state_type|outcome|phase|stage)$|[a-z](Status|State)$/;
-/** Such a column undoes its row when it is set. */
-const UNDONE = /deleted|cancel|void|revers|revoked|failed|discarded|error/i;
+/** By table and column: whether the value counts, or only its sign and that there is one. */
+export type StateColumns = ReadonlyMap<string, ReadonlyMap<string, "value" | "presence">>;
 
-/** An entry of another kind, or with the other sign, may reverse an earlier one. */
-const KIND = /(^|_)(kind|type|direction|action)$/;
+/** A column with more values in a run, or that changes more often in one row, holds no state. */
+const VALUES_MAX = 8;
+const CHANGES_MAX = 3;
+/** Without it, a hash would let a reader test guesses of a row's values. */
+const SALT = randomUUID();
 
-const columnsOfTables = new WeakMap<TableShape, readonly string[]>();
-
-export function stateColumnsOf(table: TableShape): readonly string[] {
-  const columns =
-    columnsOfTables.get(table) ??
-    Object.keys(table.columns).filter(
-      (column) => table.columns[column] === "boolean" || STATUS.test(column) || UNDONE.test(column),
-    );
-  columnsOfTables.set(table, columns);
-  return columns;
+interface Cell {
+  readonly table: string;
+  readonly column: string;
+  readonly sample: number;
+  readonly first: string | null;
+  readonly last: string | null;
+  readonly isRestless: boolean;
 }
 
-export function stateIn(table: TableShape, values: Values, column: string): string {
-  const text = values[column] ?? null;
-  return table.columns[column] === "boolean" || STATUS.test(column) ? String(text) : String(Boolean(text));
+/** `operations`: for each operation, the changes of each of its samples. */
+export function stateColumnsIn(
+  operations: readonly (readonly (readonly OwnedChange[])[])[],
+  commits: readonly Commit[],
+  lives: Lives,
+): StateColumns {
+  const tables = new Map<string, Map<string, "value" | "presence">>();
+  for (const samples of operations) {
+    const cells = samples.flatMap((changes, sample) => changes.flatMap((one) => cellsIn(one, sample, lives)));
+    for (const same of grouped(cells, ({ table, column }) => `${table}\0${column}`).values()) {
+      const { table, column } = same[0];
+      const columns = tables.get(table) ?? new Map();
+      tables.set(table, columns);
+      if (isConstant(same, samples.length)) columns.set(column, "value");
+      // A column that is filled later is empty in a row whose request was interrupted, and that row still counts.
+      else if (!columns.has(column) && same.every(({ first }) => first !== null)) columns.set(column, "presence");
+    }
+  }
+  weakenVarying(tables, commits);
+  return tables;
+}
+
+/** Of an update only the changed values count, since the others may differ from row to row. */
+function cellsIn({ change, commit }: OwnedChange, sample: number, lives: Lives): readonly Cell[] {
+  const life = lives.get(change);
+  if (change.after === null || life === undefined) return [];
+  const cell = { table: change.table.name, sample };
+  if (change.kind === "update") {
+    return differencesOf(change, commit.atMs).flatMap((one) =>
+      one.step === null ? { ...cell, column: one.column, first: one.from, last: one.to, isRestless: false } : [],
+    );
+  }
+  const [first, last] = [cellsOf(change.after), cellsOf(life.last ?? change.after)];
+  const changed = life.changes.slice(1).flatMap((one) => differencesOf(one, commit.atMs));
+  return [...last].map(([column, text]) => ({
+    ...cell,
+    column,
+    first: first.get(column) ?? null,
+    last: text,
+    isRestless: changed.filter((one) => one.column === column).length > CHANGES_MAX,
+  }));
+}
+
+function isConstant(cells: readonly Cell[], samples: number): boolean {
+  if (cells.some(({ last, isRestless }) => isRestless || timeOf(last ?? "", Date.now()) !== null)) return false;
+  const bySample = [...grouped(cells, ({ sample }) => sample).values()];
+  const values = new Set(bySample.map((own) => JSON.stringify([...new Set(own.map(({ last }) => last))].sort())));
+  return bySample.length === samples && values.size === 1;
+}
+
+function weakenVarying(
+  tables: ReadonlyMap<string, Map<string, "value" | "presence">>,
+  commits: readonly Commit[],
+): void {
+  const seen = new Map<string, Set<string | null>>();
+  for (const { table, after } of commits.flatMap(({ changes }) => changes)) {
+    const columns = tables.get(table.name);
+    if (columns === undefined || after === null || ![...columns.values()].includes("value")) continue;
+    for (const [column, text] of cellsOf(after)) {
+      if (columns.get(column) !== "value") continue;
+      const values = seen.get(`${table.name}\0${column}`) ?? new Set();
+      seen.set(`${table.name}\0${column}`, values.add(text));
+      if (values.size > VALUES_MAX) columns.set(column, "presence");
+    }
+  }
 }
 
 /** How many rows have each state. A hash stands for the state, so that no text of a row gets into a history. */
-export function statesOf(table: TableShape, rows: readonly Values[]): Record<string, number> {
+export function statesOf(table: TableShape, rows: readonly Values[], known: StateColumns): Record<string, number> {
+  const columns = [...(known.get(table.name) ?? [])];
   const states: Record<string, number> = {};
   for (const values of rows) {
-    const parts = stateColumnsOf(table).map((column) => stateIn(table, values, column));
-    for (const [column, text] of Object.entries(values)) {
-      if (KIND.test(column) || (table.columns[column] === "number" && text?.startsWith("-"))) {
-        parts.push(KIND.test(column) ? String(text) : column);
-      }
-    }
-    const state = parts.length === 0 ? "" : hash("sha256", parts.join("\0"), "hex").slice(0, 6);
+    const cells = columns.length === 0 ? undefined : cellsOf(values);
+    const parts = columns.map(([column, what]) => {
+      const text = cells?.get(column) ?? null;
+      return what === "value" || text === null ? text : (numberOf(text) ?? 0) < 0;
+    });
+    const state = hash("sha256", `${SALT}${JSON.stringify(parts)}`, "hex").slice(0, 6);
     states[state] = (states[state] ?? 0) + 1;
   }
   return states;

@@ -1,79 +1,79 @@
-/** Collects the changes of the databases of one environment, and says what each operation wrote. */
+/** Collects the changes of the databases of one environment, and says what each operation wrote, and what none did. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
-import { requestShape } from "../../model/run/footprint.ts";
-import { baseNameOf, type Sample, type TableReading, type Write } from "../../model/run/writes.ts";
-import { type ChangeLog, type Commit, idIn, type OwnedChange } from "./change-log.ts";
+import type { Span, TableReading, Untied, Write } from "../../model/run/writes.ts";
+import type { ChangeLog, OwnedChange } from "./change-log.ts";
+import { kindOfWork, type Lateness, latenessOf } from "./lateness.ts";
 import type { OperationNames } from "./operation-names.ts";
-import { changesByOperation } from "./row-owners.ts";
+import { livesIn } from "./row-lives.ts";
+import { type StateColumns, stateColumnsIn } from "./row-state.ts";
+import { type NotedSample, samplesOf } from "./samples.ts";
 import { addChangedColumns, summedWrites } from "./summed-writes.ts";
-import { type SentSample, traitsOf } from "./traits.ts";
+import { type IdPlace, idPlacesIn, type Success, unstoredIn } from "./unstored-ids.ts";
+import { type FinishedSetup, WatchedDatabase } from "./watched-database.ts";
 
 /** The changes stay in memory until the run ends. A default run of the reference service makes a tenth of this. */
 const CHANGES_MAX = 500_000;
+/** A handler may write its log just after the response. */
+const AFTER_RESPONSE_MS = 10;
 
 /** What the environments of a run share. */
 export interface SharedNames {
   readonly names: OperationNames;
   readonly changedColumns: Set<string>;
+  /** By marker and by body. */
+  readonly successes: Map<string, Map<string, Success>>;
 }
 
-/** How long after their response the samples still wrote, and to which tables. */
-export interface Lateness {
-  readonly ms: number;
-  readonly tables: ReadonlySet<string>;
+/** What the samples show about the rows of all environments. */
+export interface Lessons {
+  readonly lateness: Lateness;
+  readonly stateColumns: StateColumns;
+  readonly idPlaces: readonly IdPlace[];
 }
 
-interface Database {
-  readonly log: ChangeLog;
-  readonly commits: Commit[];
-  /** By marker: where its setup ended, and where its sample had its response. */
-  readonly setUpAt: Map<string, bigint>;
-  readonly respondedAt: Map<string, bigint>;
-  /** The owners of rows whose short id a setup returned. Null: several setups returned it. */
-  readonly setupRows: Map<string, string | null>;
-}
-
-interface Tied extends OwnedChange {
-  readonly isLate: boolean;
+export interface ReadingOptions {
+  /** May this number appear in a history? */
+  isPublic(text: string): boolean;
+  /** Turns two times of `Date.now()` into times of the run. */
+  spanOf(fromMs: number, untilMs: number): Span;
 }
 
 export class TableProbe {
-  readonly #databases: readonly Database[];
+  readonly #databases: readonly WatchedDatabase[];
   readonly #shared: SharedNames;
-  readonly #samples: (SentSample & Pick<Sample, "kind">)[] = [];
+  readonly #samples: NotedSample[] = [];
+  readonly #setups: (readonly [fromMs: number, untilMs: number])[] = [];
   #changes = 0;
 
   constructor(logs: readonly ChangeLog[], shared: SharedNames) {
-    const empty = () => ({ commits: [], setUpAt: new Map(), respondedAt: new Map(), setupRows: new Map() });
-    this.#databases = logs.map((log) => ({ log, ...empty() }));
+    this.#databases = logs.map((log) => new WatchedDatabase(log));
     this.#shared = shared;
   }
 
   /** What is committed by now belongs to the setups of these operations, and is not part of their footprints. */
-  async noteSetups(setups: readonly { reference: string; values: Readonly<Record<string, unknown>> }[]): Promise<void> {
-    for (const { log, setUpAt, setupRows } of this.#databases) {
-      const position = await log.position();
-      const tables = log.tables();
-      for (const { reference, values } of setups) {
-        setUpAt.set(reference, position);
-        for (const [step, value] of Object.entries(values)) {
-          this.#shared.names.noteSetup(reference, String(value));
-          const table = tables.find(({ name }) => [step, `${step}s`].includes(baseNameOf(name)));
-          if (table === undefined) continue;
-          const row = idIn(table.name, String(value));
-          setupRows.set(row, setupRows.has(row) ? null : reference);
-        }
-      }
+  async noteSetups(setups: readonly FinishedSetup[], fromMs: number): Promise<void> {
+    for (const { reference, values } of setups) {
+      for (const value of Object.values(values)) this.#shared.names.noteSetup(reference, String(value));
     }
+    for (const database of this.#databases) await database.noteSetups(setups);
+    this.#setups.push([fromMs, Date.now()]);
+  }
+
+  /** Call it before a sample is sent. No other request may be in flight until `noteSample` has resolved. */
+  async openWindow(): Promise<void> {
+    for (const database of this.#databases) await database.openWindow();
   }
 
   /** Call it as soon as the sample has its last response. */
-  async noteSample(sample: SentSample & Pick<Sample, "kind">): Promise<void> {
-    for (const { log, respondedAt } of this.#databases) respondedAt.set(sample.attempt.reference, await log.position());
+  async noteSample(sample: NotedSample): Promise<void> {
+    for (const database of this.#databases) await database.mark(sample);
+    await sleep(AFTER_RESPONSE_MS);
+    for (const database of this.#databases) await database.mark(sample);
     this.#samples.push(sample);
   }
 
-  /** Resolves to the tables that got inserts or updates since the last call. */
+  /** Resolves to the kinds of inserts and updates since the last call (`kindOfWork`). */
   async collect(): Promise<ReadonlySet<string>> {
     const written = new Set<string>();
     for (const { log, commits } of this.#databases) {
@@ -82,7 +82,7 @@ export class TableProbe {
         for (const commit of batch) {
           commits.push(commit);
           this.#changes += commit.changes.length;
-          for (const { kind, table } of commit.changes) if (kind !== "delete") written.add(table.name);
+          for (const change of commit.changes) if (change.kind !== "delete") written.add(kindOfWork(change));
         }
         if (this.#changes > CHANGES_MAX) throw new Error(`found more than ${CHANGES_MAX} changed rows`);
       }
@@ -90,58 +90,72 @@ export class TableProbe {
     return written;
   }
 
-  lateness(): Lateness {
-    const tied = this.#samples.length === 0 ? undefined : this.#tied();
-    const late = this.#samples.flatMap(({ attempt }) => {
-      const changes = tied?.get(attempt.reference)?.filter(({ change }) => change.kind !== "delete") ?? [];
-      const from = (changes.findLast(({ isLate }) => !isLate) ?? changes[0])?.commit.atMs ?? 0;
-      return changes.flatMap(({ isLate, change, commit }) => (isLate ? { ms: commit.atMs - from, ...change } : []));
-    });
-    return { ms: Math.max(0, ...late.map(({ ms }) => ms)), tables: new Set(late.map(({ table }) => table.name)) };
+  lessons(): Lessons {
+    const { samples, commits, lives } = this.#view();
+    const single = samples.filter(({ kind }) => kind === "once" || kind === "varied");
+    const operations = [...grouped(single, ({ attempt }) => attempt.endpoint).values()];
+    const changes = operations.map((own) => own.map((sample) => sample.changes));
+    return {
+      lateness: latenessOf(samples, lives),
+      stateColumns: stateColumnsIn(changes, commits, lives),
+      idPlaces: idPlacesIn(samples),
+    };
   }
 
-  /** `isPublic`: may this number appear in a history? */
-  reading(isPublic: (text: string) => boolean): Pick<TableReading, "written" | "samples"> {
-    const tied = this.#tied();
-    const summed = (changes: readonly Tied[]) =>
-      summedWrites(changes, this.#shared.changedColumns).filter(
+  reading(
+    { stateColumns, idPlaces }: Lessons,
+    { isPublic, spanOf }: ReadingOptions,
+  ): Required<Pick<TableReading, "written" | "samples" | "untied" | "setups" | "unstored">> {
+    const { names, changedColumns, successes } = this.#shared;
+    const { divisions, samples, commits, lives } = this.#view();
+    const summed = (changes: readonly OwnedChange[]) =>
+      summedWrites(changes, { changedColumns, stateColumns, lives }).filter(
         ({ write }) => write.kind !== "sum" || isPublic(String(Math.abs(write.net))),
       );
-    const all = [...tied].map(([reference, own]) => ({
+    const writesOf = (changes: readonly OwnedChange[]): Write[] => summed(changes).map(({ write }) => write);
+    const references = [...new Set(divisions.flatMap(({ tied }) => [...tied.keys()]))];
+    const operations = references.map((reference) => ({
       reference,
-      writes: summed(own).map(({ write }): Write => write),
+      writes: writesOf(divisions.flatMap(({ tied }) => tied.get(reference) ?? [])),
     }));
-    const written = [...grouped(all, ({ writes }) => JSON.stringify(writes)).values()].map((same) => ({
-      writes: same[0].writes,
-      references: same.map(({ reference }) => reference),
-    }));
-    const samples = this.#samples.map((sample): Sample => {
-      const own = tied.get(sample.attempt.reference) ?? [];
-      const commits = [...new Set(own.map(({ commit }) => commit))];
-      const writes = summed(own).map(({ write, changes }) => {
-        const isLate = own.some((one) => one.isLate && one.change.kind !== "delete" && changes.includes(one));
-        return {
-          ...write,
-          traits: [...traitsOf(changes, sample, this.#shared.names), ...(isLate ? (["late"] as const) : [])],
-          transactions: [...new Set(changes.map(({ commit }) => commits.indexOf(commit)))],
-        };
-      });
-      return { endpoint: sample.attempt.endpoint, kind: sample.kind, request: requestShape(sample.attempt), writes };
-    });
-    return { written, samples };
+    const transactions = divisions
+      .flatMap(({ untied }) => [...grouped(untied, ({ commit }) => commit)])
+      .map(([commit, changes]) => ({ commit, writes: writesOf(changes) }));
+    const given = references.flatMap((reference) => [...(successes.get(reference)?.values() ?? [])]);
+    return {
+      written: byWrites(operations).map((same) => ({
+        writes: same[0].writes,
+        references: same.map(({ reference }) => reference),
+      })),
+      untied: byWrites(transactions).map(
+        (same): Untied => ({
+          writes: same[0].writes,
+          spans: same.map(({ commit }) => spanOf(commit.fromMs, commit.atMs)),
+          ...(same[0].commit.isMerged && { isMerged: true }),
+        }),
+      ),
+      setups: this.#setups.map((setup) => spanOf(...setup)),
+      unstored: unstoredIn(given, idPlaces, commits),
+      samples: samplesOf(samples, summed, names),
+    };
   }
 
-  #tied(): ReadonlyMap<string, readonly Tied[]> {
-    const tied = new Map<string, readonly Tied[]>();
-    for (const { commits, setUpAt, respondedAt, setupRows } of this.#databases) {
-      for (const [reference, changes] of changesByOperation(commits, this.#shared.names, setupRows)) {
-        const [from = 0n, until] = [setUpAt.get(reference), respondedAt.get(reference)];
-        const own = changes
-          .filter(({ commit }) => commit.position > from)
-          .map((one) => ({ ...one, isLate: until !== undefined && one.commit.position > until }));
-        if (own.length > 0) tied.set(reference, [...(tied.get(reference) ?? []), ...own]);
-      }
-    }
-    return tied;
+  #view() {
+    const divided = this.#databases.map((database) => ({ database, ...database.divided(this.#shared.names) }));
+    const samples = this.#samples.map((sample) => ({
+      ...sample,
+      changes: divided.flatMap((one) => one.database.changesOf(sample, one)),
+    }));
+    return {
+      divisions: divided,
+      samples,
+      commits: this.#databases.flatMap(({ commits }) => commits),
+      lives: new Map(this.#databases.flatMap(({ commits }) => [...livesIn(commits)])),
+    };
   }
+}
+
+function byWrites<One extends { readonly writes: readonly Write[] }>(all: readonly One[]) {
+  const written = all.filter(({ writes }) => writes.length > 0);
+  return [...grouped(written, ({ writes }) => JSON.stringify(writes)).values()];
 }

@@ -1,53 +1,73 @@
 /** Reads from the rows of a sample what helps to tell an effect from a key record or a log. */
+import { isDeepStrictEqual } from "node:util";
 import type { Trait } from "../../model/run/writes.ts";
+import { formsOfKey } from "../../model/target/key-forms.ts";
 import type { Attempt, Responded } from "../../model/target/operation.ts";
-import type { OwnedChange } from "./change-log.ts";
-import { formsOfKey, idsIn, type OperationNames } from "./operation-names.ts";
-import { isAmount } from "./summed-writes.ts";
+import { cellsOf, documentOf } from "./cell-values.ts";
+import type { OwnedChange, RowChange } from "./change-log.ts";
+import { idsIn, type OperationNames } from "./operation-names.ts";
 
 export interface SentSample {
   readonly attempt: Attempt;
   readonly response: Responded;
 }
 
+/** Only guesses use these names (`judge/footprints/guesses.ts`). */
 const KEY_COLUMN = /fingerprint|(request|payload|body|params)_?(hash|digest)|^response|recovery_?point|lease|^locked/i;
-const STATUS_COLUMN = /status|code/i;
 const NO_QUANTITY =
-  /status|code|ms$|millis|duration|latency|elapsed|bytes|size|length|attempt|version|time|_at$|pid|^port|replica|token/i;
-const METHOD = /^(POST|PUT|PATCH|DELETE)( |$)/;
+  /(^|_)id$|[a-z]Id$|status|code|ms$|millis|duration|latency|elapsed|bytes|size|length|attempt|version|time|_at$|pid|^port|replica|token/i;
 
 export function traitsOf(changes: readonly OwnedChange[], sample: SentSample, names: OperationNames): Trait[] {
   return [...new Set(changes.flatMap((one) => traitsOfRow(one, sample, names)))];
 }
 
-function traitsOfRow({ change, isLinked }: OwnedChange, sample: SentSample, names: OperationNames): Trait[] {
+function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: SentSample, names: OperationNames): Trait[] {
   const { table, after } = change;
-  const { reference, key, request } = sample.attempt;
+  const { reference, key } = sample.attempt;
   const cells = Object.entries(after ?? {}).flatMap(([column, text]) => (text === null ? [] : [{ column, text }]));
   const keys = key === null ? [] : formsOfKey(key);
-  const holdsKey = (text: string): boolean =>
-    keys.some((one) => text.includes(one) || text.toLowerCase().includes(one));
-  const isOwnId = (id: string): boolean => !holdsKey(id) && names.ownerOf(id) === reference;
+  const hasKey = (text: string): boolean => keys.some((one) => text.includes(one));
+  const isOwnId = (id: string): boolean => !hasKey(id) && names.ownerOf(id) === reference;
+  const isKeyRow = (one: RowChange): boolean =>
+    Object.values(one.after ?? {}).some((text) => text !== null && (hasKey(text) || isResponse(text, sample.response)));
+  const isQuantity = ({ column, text }: (typeof cells)[number]): boolean =>
+    table.columns[column] === "number" &&
+    !table.primaryKey.includes(column) &&
+    !table.references[column] &&
+    !NO_QUANTITY.test(column) &&
+    Number(text) !== 0;
   const hasMarker = cells.some(({ text }) => text === reference);
-  const [path = ""] = request.path.split("?");
-  const isOfRequest = ({ column, text }: (typeof cells)[number]): boolean =>
-    METHOD.test(text) ||
-    (path.length > 1 && path.startsWith("/") && (text.startsWith(path) || text.includes(`"${path}"`))) ||
-    (STATUS_COLUMN.test(column) && text === String(sample.response.status));
   const id = table.primaryKey.length === 1 ? (after?.[table.primaryKey[0] ?? ""] ?? "") : "";
-  const found: Readonly<Record<Exclude<Trait, "late">, boolean>> = {
+  const found: Readonly<Partial<Record<Trait, boolean>>> = {
     named: isLinked || cells.some(({ text }) => text.includes(reference) || idsIn(text).some(isOwnId)),
     marker: hasMarker,
-    key: cells.some(({ text }) => holdsKey(text)),
+    key: isKeyRow(change),
+    "with-key": !commit.isMerged && commit.changes.some(isKeyRow),
     "key-columns": Object.keys(table.columns).some((column) => KEY_COLUMN.test(column)),
-    "in-response": !holdsKey(id) && !id.includes(reference) && isInResponse(id, sample.response, hasMarker),
-    request: cells.some(isOfRequest),
+    "in-response": !hasKey(id) && !id.includes(reference) && isInResponse(id, sample.response, hasMarker),
+    request: describesRequest([...cellsOf(after ?? {}).values()], sample.attempt),
     link: isLinked,
-    quantity: cells.some(
-      ({ column, text }) => isAmount(table, column) && !NO_QUANTITY.test(column) && Number(text) !== 0,
-    ),
+    quantity: cells.some(isQuantity),
   };
   return Object.entries(found).flatMap(([trait, isThere]) => (isThere ? [trait as Trait] : []));
+}
+
+function isResponse(text: string, { body }: Responded): boolean {
+  const document = documentOf(text);
+  return (
+    document !== undefined && Object.keys(document).length > 0 && isDeepStrictEqual(document, documentOf(body.text))
+  );
+}
+
+/** A log may have the route in place of the path, such as `/orders/:id`. Then it needs the method too. */
+function describesRequest(texts: readonly (string | null)[], { request }: Attempt): boolean {
+  const words = texts.flatMap((text) => text?.slice(0, 1000).split(/[\s"'=?,;]+|https?:\/\/[^/\s]+|:(?=\/)/) ?? []);
+  const [path = ""] = request.path.split("?");
+  if (!path.startsWith("/")) return false;
+  const hasMethod = words.some((word) => word.toUpperCase() === request.method);
+  if (words.includes(path)) return hasMethod || path.length > 1;
+  const steps = path.split("/").filter((step) => step !== "");
+  return hasMethod && words.some((word) => word.includes("/") && word.split("/").some((step) => steps.includes(step)));
 }
 
 /** Different tables often have the same short ids, so a short id is evidence only in a row that also has the marker. */

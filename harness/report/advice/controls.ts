@@ -4,9 +4,10 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
-import { falseRefusals } from "../../judge/evidence/false-refusals.ts";
+import { likelyEffectCounter } from "../../judge/evidence/effect-counts.ts";
 import { isSuccess, withinRetention } from "../../judge/evidence/responses.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { falseRefusals } from "../../judge/ledger/false-refusals.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
 import { keysAlike } from "../keys-alike.ts";
@@ -75,11 +76,12 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
 }
 
 function hasFaultFreeRepeat(history: History): boolean {
-  const { effects, faults, scenario, contract } = history;
-  if (!effects.known || faults.length > 0 || scenario.id === CREDENTIAL_SCENARIO) return false;
+  const { faults, scenario, contract } = history;
+  const countOf = likelyEffectCounter(history);
+  if (countOf === null || faults.length > 0 || scenario.id === CREDENTIAL_SCENARIO) return false;
   return [...grouped(history.attempts, ({ attempt }) => attempt.reference)].some(([reference, attempts]) => {
     const [first, ...retries] = attempts;
-    if ((effects.value.get(reference)?.length ?? 0) < 2 || !isSuccess(history, first)) return false;
+    if (countOf(reference) < 2 || !isSuccess(history, first)) return false;
     if (withinRetention(contract, { attempts }).length < attempts.length) return false;
     return retries.every((one) => isBefore(first, one) && (isInvalid(one) || isSameRequest(first, one)));
   });
@@ -87,11 +89,12 @@ function hasFaultFreeRepeat(history: History): boolean {
 
 function harmlessRetryIn(scenarios: readonly History[], endpoint: string, isElsewhere: boolean): Recorded | undefined {
   for (const history of scenarios) {
-    if (!history.effects.known || history.faults.length > 0) continue;
+    const countOf = likelyEffectCounter(history);
+    if (countOf === null || history.faults.length > 0) continue;
     for (const { reference, attempts } of history.operations) {
       const [first] = attempts;
       if (first?.attempt.endpoint !== endpoint || !isSuccess(history, first)) continue;
-      if (history.effects.value.get(reference)?.length !== 1) continue;
+      if (countOf(reference) !== 1) continue;
       const retry = attempts
         .filter(({ attempt }) => !isElsewhere || attempt.replica !== first.attempt.replica)
         .find((one) => isBefore(first, one) && isSameRequest(first, one) && isSuccess(history, one));

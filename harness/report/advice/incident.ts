@@ -8,6 +8,7 @@ import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { asCall } from "../../model/run/outbound.ts";
+import { shownEffects } from "../shown-effects.ts";
 import type { Controls } from "./controls.ts";
 import { faultsAround } from "./faults.ts";
 
@@ -39,7 +40,7 @@ export type IncidentReader = (invariant: string, violation: Violation) => Incide
 export function incidentReader(history: History, controls: Controls): IncidentReader {
   const byId = new Map(history.attempts.map((one) => [one.attempt.id, one]));
   const byKey = grouped(history.attempts, subjectOf);
-  const { effects, downstream } = history;
+  const { downstream } = history;
   return (invariant, violation) => {
     const witnesses = inOrder(violation.attempts.map((id) => byId.get(id)));
     const last = witnesses.at(-1);
@@ -58,7 +59,7 @@ export function incidentReader(history: History, controls: Controls): IncidentRe
       first: attempts[0],
       successes: attempts.filter((one) => isSuccess(history, one)),
       faults: faultsAround(history, attempts),
-      effects: effects.known ? references.flatMap((one) => effects.value.get(one) ?? []) : null,
+      effects: shownEffects(history, references),
       calls: violation.call ? keyedCallsOf(history, violation) : calls.filter(({ kind }) => kind === "charge"),
     };
   };

@@ -1,11 +1,13 @@
 /** Sends the plain requests whose writes are the baseline for all others. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { settleAll } from "../../core/settle-all.ts";
 import { isThrottled, isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
-import type { Sample } from "../../model/run/writes.ts";
+import { isRepeatedByRetries, type Sample, type SampleWrite } from "../../model/run/writes.ts";
+import { otherAmountOf } from "../../model/target/payload.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
+import type { TargetOperation } from "../../model/target/target.ts";
 import type { OperationNames } from "../../probes/tables/operation-names.ts";
+import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { SentSample } from "../../probes/tables/traits.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
@@ -15,10 +17,11 @@ import type { TableWatch } from "../tables/table-watch.ts";
 import { failureOfJob } from "./plain-job.ts";
 
 /**
- * Three samples that agree are no coincidence. The retry comes first, so that the ids of a log no longer equal those of
- * orders.
+ * Three samples that agree are no coincidence, and neither are two retries. One of those comes first, so that the ids of
+ * a log no longer equal those of orders.
  */
-const KINDS = ["retried", "once", "once", "once"] as const;
+const KINDS = ["retried", "once", "once", "once", "retried"] as const;
+const OTHER_REQUESTS = 2;
 /** For each operation. A job may fail, and a target may ask its client to wait. */
 const FAILURES_MAX = 6;
 const WAIT_MS_MAX = 2_000;
@@ -26,39 +29,71 @@ const WAIT_MS_MAX = 2_000;
 interface Parts {
   readonly stage: Stage;
   readonly builder: AttemptBuilder;
+  readonly watch: TableWatch;
   readonly names: OperationNames;
 }
 
+/** One request at a time, so that what is written meanwhile needs no name to belong to it. */
 export async function sendSamples(stage: Stage, watch: TableWatch, names: OperationNames): Promise<void> {
-  const { operations, callers, effects } = stage.target.file;
-  const parts = { stage, builder: new AttemptBuilder(stage, "footprint"), names };
-  const sending = Object.entries(operations).map(async ([endpoint, { setup }]) => {
-    const wanted: Sample["kind"][] = [...KINDS, ...(effects || setup ? [] : (["again"] as const))];
-    const plans = Array.from({ length: wanted.length + FAILURES_MAX }, (_, index): AttemptPlan => {
-      const caller = Object.keys(callers)[index % Object.keys(callers).length] ?? "";
-      return { operation: `${endpoint}-${index}`, endpoint, caller, replica: 0 };
-    });
-    // All setups come first, so that what they write late is less likely to be taken for a part of a footprint.
-    await parts.builder.prepare(plans.slice(0, wanted.length));
-    for (const plan of plans) {
-      const [kind] = wanted;
-      if (kind === undefined) return;
-      const sent = await send(parts, plan);
-      if (sent === null) continue;
-      if (kind === "retried") await send(parts, plan);
-      if (kind === "again")
-        await send(parts, { ...plan, operation: `${plan.operation}-again`, reference: plan.operation });
-      await watch.noteSample({ ...sent, kind });
-      wanted.shift();
-    }
+  const parts = { stage, builder: new AttemptBuilder(stage, "footprint"), watch, names };
+  for (const [endpoint, operation] of Object.entries(stage.target.file.operations)) {
+    await sampleOperation(parts, endpoint, operation);
+  }
+}
+
+async function sampleOperation(parts: Parts, endpoint: string, operation: TargetOperation): Promise<void> {
+  const { callers, effects } = parts.stage.target.file;
+  const planOf = (index: number): AttemptPlan => {
+    const caller = Object.keys(callers)[index % Object.keys(callers).length] ?? "";
+    return { operation: `${endpoint}-${index}`, endpoint, caller, replica: 0 };
+  };
+  const amount = otherAmountOf(operation);
+  const wanted: Sample["kind"][] = [...KINDS, ...(effects || operation.setup ? [] : (["again"] as const))];
+  const plans = Array.from({ length: wanted.length + FAILURES_MAX }, (_, index) => planOf(index));
+  const varied = amount && { ...planOf(plans.length), payload: { kind: "changed", field: amount.field } as const };
+  // All setups come first, so that what they write late is less likely to be taken for a part of a footprint.
+  await parts.builder.prepare([...plans.slice(0, wanted.length), ...(varied ? [varied] : [])]);
+  for (const plan of plans) {
+    const [kind] = wanted;
+    if (kind !== undefined && (await sample(parts, plan, { kind }))) wanted.shift();
+  }
+  if (varied) await sample(parts, varied, { kind: "varied", factor: amount.factor });
+  const samples = await parts.watch.samplesOf(endpoint);
+  const isInQuestion = (write: SampleWrite): boolean =>
+    !write.traits.includes("request") && isRepeatedByRetries(write, samples);
+  if (samples.some(({ writes }) => writes.some(isInQuestion))) await sendOtherRequests(parts, planOf(0));
+}
+
+async function sample(parts: Parts, plan: AttemptPlan, what: Pick<NotedSample, "kind" | "factor">): Promise<boolean> {
+  await parts.builder.prepare([plan]);
+  return parts.watch.sample(async () => {
+    const sent = await send(parts, plan);
+    if (sent === null) return null;
+    if (what.kind === "retried") await send(parts, plan);
+    if (what.kind === "again")
+      await send(parts, { ...plan, operation: `${plan.operation}-again`, reference: plan.operation });
+    return { ...sent, ...what };
   });
-  await settleAll(sending);
+}
+
+/** A GET of the operation's path passes the same middleware, and never reaches the operation. */
+async function sendOtherRequests({ stage, builder, watch }: Parts, plan: AttemptPlan): Promise<void> {
+  const { attempt, request, isMessage } = builder.build(plan);
+  const [url] = stage.running.urls;
+  if (isMessage || url === undefined || request.method === "GET") return;
+  const get = { method: "GET", path: request.path, headers: stage.sessions.headersOf(plan.caller), body: "" };
+  for (let sent = 0; sent < OTHER_REQUESTS; sent += 1) {
+    await watch.sample(async () => {
+      const response = await stage.sessions.send(plan.caller, url, get, stage);
+      const other = { ...attempt, reference: `${attempt.reference}-other` };
+      return response.kind === "responded" ? { attempt: other, response, kind: "other" } : null;
+    });
+  }
 }
 
 /** Null: it did not succeed. The scenarios judge that. */
 async function send({ stage, builder, names }: Parts, plan: AttemptPlan): Promise<SentSample | null> {
   const { target, secrets, signal } = stage;
-  await builder.prepare([plan]);
   const built = builder.build(plan);
   const { attempt } = built;
   const outcome = await sendAttempt(stage, built);

@@ -35,7 +35,8 @@ interface Options {
   readonly owners?: Owners | undefined;
 }
 
-type Listener = (finished: readonly FinishedSetup[]) => void | Promise<void>;
+/** `fromMs`: when the setups began, by `Date.now()`. */
+type Listener = (finished: readonly FinishedSetup[], fromMs: number) => void | Promise<void>;
 
 export class OperationSetups {
   readonly #options: Options;
@@ -102,6 +103,7 @@ export class OperationSetups {
 
   async #runAll(queue: WantedSetup[]): Promise<void> {
     const finished: FinishedSetup[] = [];
+    const fromMs = Date.now();
     const work = async (): Promise<void> => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
         const from = performance.now();
@@ -112,6 +114,6 @@ export class OperationSetups {
       }
     };
     await settleAll(Array.from({ length: PARALLEL }, work));
-    for (const listener of this.#listeners) await listener(finished);
+    for (const listener of this.#listeners) await listener(finished, fromMs);
   }
 }

@@ -1,10 +1,18 @@
 /** Watches the tables of one environment. A stream that fails never ends the run: its reading says what went wrong. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
-import { baseNameOf, type TableReading, type TableRules, type Trait } from "../../model/run/writes.ts";
+import {
+  baseNameOf,
+  isRepeatedByRetries,
+  type Span,
+  type TableReading,
+  type TableRules,
+  type Trait,
+} from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
-import type { Lateness, TableProbe } from "../../probes/tables/table-probe.ts";
+import type { NotedSample } from "../../probes/tables/samples.ts";
+import type { Lessons, TableProbe } from "../../probes/tables/table-probe.ts";
 import type { StageParts } from "../stage-parts.ts";
 
 /** A handler whose client has hung up gets this long for its last statements. */
@@ -12,6 +20,8 @@ const QUIET_MS = 250;
 /** Limits for writes that come after the response: for the pause between two, and for all. */
 const QUIET_MS_MAX = 6_000;
 const QUIET_WITHIN_MS = 15_000;
+/** `Date.now()` cuts off a part of a millisecond, once for the start of the run and once for a commit. */
+const CLOCK_MS = 1;
 
 interface Parts {
   readonly stage: StageParts;
@@ -26,31 +36,41 @@ interface Parts {
 export class TableWatch {
   readonly #parts: Parts;
   #failure: string | null = null;
-  #lateness: Promise<Lateness | undefined> | null = null;
+  /** When the run began, by `Date.now()`. */
+  readonly #startMs: number;
+  #lessons: Promise<Lessons | undefined> | null = null;
   #isQuiet = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
-    parts.stage.setups.onFinished((setups) => this.#use((probe) => probe.noteSetups(setups)));
+    this.#startMs = Date.now() - parts.stage.now() / 1000;
+    parts.stage.setups.onFinished((setups, fromMs) => this.#use((probe) => probe.noteSetups(setups, fromMs)));
   }
 
-  noteSample(sample: Parameters<TableProbe["noteSample"]>[0]): Promise<void> {
-    return this.#use((probe) => probe.noteSample(sample));
+  /** Records what is written while `send` runs. Resolves to false if it gives no sample. */
+  async sample(send: () => Promise<NotedSample | null>): Promise<boolean> {
+    await this.#use((probe) => probe.openWindow());
+    const sent = await send();
+    if (sent !== null) await this.#use((probe) => probe.noteSample(sent));
+    return sent !== null;
+  }
+
+  /** What the samples of this operation have written so far. */
+  async samplesOf(endpoint: string): Promise<TableReading["samples"]> {
+    const { first } = this.#parts;
+    if (first !== null) return first.samplesOf(endpoint);
+    const { samples } = await this.#read(() => this.#learn());
+    return samples.filter((sample) => sample.endpoint === endpoint);
   }
 
   /** The tables that look like those of this operation's effect, without their schemas. They only help to place faults. */
   async effectTablesOf(endpoint: string): Promise<readonly string[]> {
-    const { first } = this.#parts;
-    if (first !== null) return first.effectTablesOf(endpoint);
-    const { samples } = await this.read();
-    const [retried = [], once = []] = ["retried", "once"].map(
-      (kind) => samples.find((sample) => sample.endpoint === endpoint && sample.kind === kind)?.writes,
-    );
-    return once.flatMap(({ table, kind, traits, net }) => {
-      const has = (trait: Trait): boolean => traits.includes(trait);
-      const isPerAttempt = retried.some((one) => one.table === table && one.kind === kind && one.net > net);
-      const isResult = has("in-response") || (has("marker") && !has("key") && !has("key-columns") && !isPerAttempt);
-      return kind === "rows" && isResult && !has("request") ? baseNameOf(table) : [];
+    const samples = await this.samplesOf(endpoint);
+    return (samples.find(({ kind }) => kind === "once")?.writes ?? []).flatMap((write) => {
+      const has = (trait: Trait): boolean => write.traits.includes(trait);
+      const isOnce = !has("late") && !isRepeatedByRetries(write, samples);
+      const isResult = has("in-response") || (isOnce && !has("key") && (has("marker") || has("amount")));
+      return isResult && !has("request") ? baseNameOf(write.table) : [];
     });
   }
 
@@ -59,25 +79,35 @@ export class TableWatch {
     const { stage, first } = this.#parts;
     await this.#use(async (probe) => {
       const from = performance.now();
-      const [late] = await Promise.all([(first ?? this).#learnLateness(), first && probe.collect()]);
+      const [lessons] = await Promise.all([(first ?? this).#lastLessons(), first && probe.collect()]);
+      const late = lessons?.lateness;
       // Without a query, nothing else waits for an effect that a worker writes.
-      const leastMs = late?.tables.size && !stage.target.file.effects ? EFFECT_WITHIN_MS : QUIET_MS;
+      const leastMs = late?.kinds.size && !stage.target.file.effects ? EFFECT_WITHIN_MS : QUIET_MS;
       const quietMs = Math.min(Math.max(leastMs, 1.5 * (late?.ms ?? 0)), QUIET_MS_MAX);
       let writtenAt = from;
       do {
         await sleep(Math.max(0, writtenAt + quietMs - performance.now()), undefined, { signal: stage.signal });
-        this.#isQuiet = ![...(await probe.collect())].some((table) => late?.tables.has(table));
+        this.#isQuiet = ![...(await probe.collect())].some((kind) => late?.kinds.has(kind));
         writtenAt = performance.now();
       } while (!this.#isQuiet && writtenAt < from + QUIET_WITHIN_MS);
     });
   }
 
-  async read(): Promise<TableReading> {
+  read(): Promise<TableReading> {
+    return this.#read(() => (this.#parts.first ?? this).#lastLessons());
+  }
+
+  async #read(learn: () => Promise<Lessons | undefined>): Promise<TableReading> {
     const { stage, rules, omitted } = this.#parts;
     const clean = (text: string): string => redacted(text, stage.secrets);
+    const spanOf = (fromMs: number, untilMs: number): Span => ({
+      from: Math.floor(fromMs - this.#startMs - CLOCK_MS) * 1000,
+      until: Math.ceil(untilMs - this.#startMs + CLOCK_MS) * 1000,
+    });
     const found = await this.#use(async (probe) => {
+      const lessons = await learn();
       await probe.collect();
-      return probe.reading((text) => clean(text) === text);
+      return lessons && probe.reading(lessons, { isPublic: (text) => clean(text) === text, spanOf });
     });
     const failure =
       this.#failure === null ? [] : [`the change stream was lost, so no table was judged: ${this.#failure}`];
@@ -85,12 +115,17 @@ export class TableWatch {
     return { written: null, samples: [], ...found, quiet: this.#isQuiet, omitted: sentences, rules };
   }
 
-  #learnLateness(): Promise<Lateness | undefined> {
-    this.#lateness ??= this.#use(async (probe) => {
+  /** All environments use the same, so that the states of their rows can be compared. */
+  #lastLessons(): Promise<Lessons | undefined> {
+    this.#lessons ??= this.#learn();
+    return this.#lessons;
+  }
+
+  #learn(): Promise<Lessons | undefined> {
+    return this.#use(async (probe) => {
       await probe.collect();
-      return probe.lateness();
+      return probe.lessons();
     });
-    return this.#lateness;
   }
 
   /** Undefined: there is no stream, or it has failed. */

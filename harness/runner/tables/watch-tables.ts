@@ -3,11 +3,11 @@ import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
 import { isListed, type TableRules } from "../../model/run/writes.ts";
-import type { Attempt } from "../../model/target/operation.ts";
+import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { type ChangeLog, MESSAGE_TABLE } from "../../probes/tables/change-log.ts";
 import { OperationNames } from "../../probes/tables/operation-names.ts";
-import { TableProbe } from "../../probes/tables/table-probe.ts";
+import { type SharedNames, TableProbe } from "../../probes/tables/table-probe.ts";
 import { readStatement } from "../../store-proxy/statement.ts";
 import { sendSamples } from "../calibration/footprint-samples.ts";
 import type { Stages } from "../running-order.ts";
@@ -31,7 +31,7 @@ export async function watchTables(stages: Stages, backends?: Partial<Backends>):
 /** `found`: for each environment. */
 async function begin(stages: Stages, found: readonly Logs[]): Promise<void> {
   const [{ runId, journal, target }] = stages;
-  const shared = { names: new OperationNames(runId), changedColumns: new Set<string>() };
+  const shared: SharedNames = { names: new OperationNames(runId), changedColumns: new Set(), successes: new Map() };
   const rules = rulesOf(target.file);
   const probes = stages.map((stage, index) => {
     const { logs = [], omitted = () => [] } = found[index] ?? {};
@@ -54,11 +54,20 @@ async function begin(stages: Stages, found: readonly Logs[]): Promise<void> {
       shared.names.note(event.attempt, null);
     } else if (event.type === "completed") {
       const attempt = open.get(event.attemptId);
-      if (attempt !== undefined) shared.names.note(attempt, event.outcome);
+      if (attempt !== undefined) noteOutcome(shared, attempt, event.outcome);
       open.delete(event.attemptId);
     }
   });
   await sendSamples(stages[0], watch, shared.names);
+}
+
+function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcome: Outcome): void {
+  names.note(attempt, outcome);
+  if (outcome.kind !== "responded" || outcome.status >= 300) return;
+  const { id, operation, reference, endpoint } = attempt;
+  const body = outcome.body.text;
+  const bodies = successes.get(reference) ?? new Map();
+  if (!bodies.has(body)) successes.set(reference, bodies.set(body, { attempt: id, operation, endpoint, body }));
 }
 
 function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {

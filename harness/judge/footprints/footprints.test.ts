@@ -42,7 +42,7 @@ function judged(
     endpoint: "create",
     kind,
     request: '/orders {"reference":""}',
-    writes: footprint.map((one) => (kind === "retried" && one.isPerAttempt ? { ...one, net: 2 * one.net } : one)),
+    writes: footprint.map((one) => (kind === "retried" && one.isPerAttempt ? { ...one, net: 2 * one.net, commits: 2 } : one)),
   });
   const reading: TableReading = {
     written: [{ references: ["op"], writes }],
@@ -87,32 +87,32 @@ test.each<[string, readonly Trait[], number, object]>([
   ["inbound", ["key", "quantity", "marker"], 0, { failed: [], warnings: ["tables.count: [inbound]"] }],
   ["inbound", ["request", "quantity", "link"], 0, CLEAN],
   ["journal", ["key", "marker", "in-response"], 0, { failed: [], warnings: ["tables.count: [journal]"] }],
-  ["RequestLog", ["key"], 0, CLEAN],
-  ["idempotency_key", [], 0, CLEAN],
+  ["RequestLog", ["key"], 0, { failed: [], warnings: ["tables.count: [RequestLog]"] }],
 ])("a row in %s with each attempt, with the traits %j in transaction %i", (table, traits, transaction, expected) => {
   const footprint = [ORDERS, learned(table, traits, { isPerAttempt: true, transactions: [transaction] })];
   expect(judged(retried(), footprint, [rows("orders"), rows(table, 2)])).toMatchObject(expected);
 });
 
-test("statistics that add an amount again give a warning, and those that count requests do not", () => {
+test("statistics that grow with a retry raise a question, whatever their name", () => {
   const withSum = (column: string, net: number) => {
     const sum = { kind: "sum", column, net, commits: 1, states: {} } as const;
     const footprint = [ORDERS, learned("daily_stats", [], sum)];
     return judged(retried(), footprint, [rows("orders"), rows("daily_stats", 2, { ...sum, net: 2 * net, commits: 2 })]);
   };
   expect(withSum("total_ms", 120)).toMatchObject({ failed: [], warnings: ["tables.count: [daily_stats.total_ms]"] });
-  expect(withSum("calls", 1)).toMatchObject(CLEAN);
+  expect(withSum("calls", 1)).toMatchObject({ failed: [], warnings: ["tables.count: [daily_stats.calls]"] });
 });
 
 test("a key table with any name is no effect when it expires", () => {
   const footprint = [ORDERS, learned("seen", ["key"], { transactions: [1] })];
-  expect(judged(crashed(), footprint, [rows("orders")])).toMatchObject({ ...CLEAN, tables: ["orders"] });
+  const expired = rows("seen", 0, { commits: 1, deleted: 1, states: {} });
+  expect(judged(crashed(), footprint, [rows("orders"), expired])).toMatchObject({ ...CLEAN, tables: ["orders"] });
 });
 
-test("half a footprint fails, unless the missing write comes from a background job", () => {
+test("half a footprint fails, and raises a question if the missing write comes from a background job", () => {
   const footprint = (...traits: Trait[]) => [ORDERS, learned("shipments", ["link", ...traits], { transactions: [1] })];
   expect(judged(crashed(), footprint(), [rows("orders")]).failed).toEqual(["totals-count-once"]);
-  expect(judged(crashed(), footprint("late"), [rows("orders")])).toMatchObject(CLEAN);
+  expect(judged(crashed(), footprint("late"), [rows("orders")])).toMatchObject({ failed: [], warnings: ["tables.count: [shipments]"] });
 });
 
 test("a failed or reversed order is no second order, and neither are its lines", () => {

@@ -1,0 +1,12 @@
+/** The classes of the keys of one scenario, as the judge gives them. */
+import { invariants } from "../../judge/invariants/list.ts";
+import { type Reconciliation, reconcile } from "../../judge/reconciliation.ts";
+import type { History } from "../../model/run/history.ts";
+
+export function reconciled(history: History): Reconciliation {
+  const verdicts = invariants.map((invariant) => invariant.check(history));
+  return reconcile(
+    history,
+    verdicts.flatMap((verdict) => (verdict.result === "fail" ? verdict.violations : [])),
+  );
+}

@@ -1,0 +1,37 @@
+/** How many executions of an operation its write to one place shows. */
+import type { Write } from "../../model/run/writes.ts";
+import { amountOf, type Measure, TOLERANCE } from "./measures.ts";
+import { reversalsOf, unusualRowsOf } from "./row-states.ts";
+
+/** Without rows that record a failure, and without reversals and the rows that they may take back. */
+export function settledAmountOf(measure: Measure, write: Write | undefined): number {
+  const amount = amountOf(measure, write);
+  if (measure.isTransient || measure.kind === "sum") return amount;
+  return Math.max(0, amount - unusualRowsOf(measure, write) - reversalsOf(measure, write));
+}
+
+/**
+ * A second execution needs a further transaction: more rows in one are the service's own choice, such as a bonus for every
+ * tenth order. A worker may commit several executions together.
+ */
+export function provedExecutions(measure: Measure, write: Write | undefined): number {
+  const { unit, commits, kind } = measure;
+  if (write === undefined) return 0;
+  if (measure.isOptional) return write.commits > commits && (write.net !== 0 || kind === "rows") ? 2 : 0;
+  const amount = settledAmountOf(measure, write);
+  if (amount / (unit ?? amount) <= 0 || amount === 0) return 0;
+  if (write.commits <= commits && !measure.traits.has("late")) return 1;
+  if (unit === null) {
+    const transactions = Math.ceil((write.commits - unusualRowsOf(measure, write)) / commits);
+    return Math.max(1, kind === "sum" ? transactions : Math.min(transactions, amount));
+  }
+  return kind === "sum" ? Math.max(1, Math.floor(amount / unit + TOLERANCE)) : Math.ceil(amount / unit);
+}
+
+/** Rows count in any state here: a background job may have moved them on. */
+export function possibleExecutions(measure: Measure, write: Write | undefined): number {
+  const amount = amountOf(measure, write);
+  if (measure.isOptional) return Infinity;
+  if (amount === 0) return 0;
+  return measure.repeatsReference && measure.unit !== null ? Math.ceil(Math.abs(amount / measure.unit)) : Infinity;
+}

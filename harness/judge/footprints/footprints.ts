@@ -1,0 +1,112 @@
+/** Learns the footprint of each operation from the watched tables, and gives each scenario its tallies. */
+import type { StageName } from "../../model/run/event.ts";
+import type { Footprints } from "../../model/run/footprint.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import type { Sample, TableReading, Write } from "../../model/run/writes.ts";
+import { factsOf } from "./facts.ts";
+import { hasEnoughSamples, idOf, measuresOf } from "./measures.ts";
+import { type Footprint, footprintOf } from "./roles.ts";
+import { summaryOf } from "./summary.ts";
+import { tableTallies } from "./table-tallies.ts";
+import { type WrittenUse, writtenUses } from "./written-uses.ts";
+
+type Uses = ReadonlyMap<History, readonly WrittenUse[]>;
+
+export function withFootprints(history: RunHistory): RunHistory {
+  const { run, tables = new Map<StageName, TableReading>() } = history;
+  const [first] = tables.values();
+  if (first === undefined || run === null || history.watchedTables !== undefined) return history;
+  const samples = [...tables.values()].flatMap((reading) => reading.samples);
+  const uses = usesByScenario(history, samples);
+  const footprints = footprintsOf(history, uses, samples, first);
+  const environments = new Map<StageName, History[]>();
+  const scenarios = history.scenarios.map((scenario) => {
+    const { stage } = scenario.scenario;
+    const environment = environments.get(stage) ?? [];
+    environments.set(stage, environment);
+    const [own, reading] = [uses.get(scenario), tables.get(stage)];
+    // Without the result of the query, a repeated operation would be taken for a repeated part of one.
+    const isReadable = scenario.effects.known || scenario.effects.absent;
+    const added = own && reading && isReadable && { footprints: talliesOf(scenario, own, footprints, reading) };
+    scenario.putAway();
+    environment.push(extended(scenario, { ...added, environment }));
+    return environment.at(-1) ?? scenario;
+  });
+  return { ...history, scenarios, watchedTables: summaryOf(run, footprints, [...tables.values()], first.rules) };
+}
+
+/** Without the scenarios of environments whose stream was lost. */
+function usesByScenario({ scenarios, tables }: RunHistory, samples: readonly Sample[]): Uses {
+  const uses = new Map<History, readonly WrittenUse[]>();
+  for (const [stage, { written }] of tables ?? []) {
+    if (written === null || samples.length === 0) continue;
+    const byReference = new Map<string, readonly Write[]>();
+    for (const { references, writes } of written)
+      for (const reference of references) byReference.set(reference, writes);
+    for (const one of scenarios)
+      if (one.scenario.stage === stage) uses.set(one, writtenUses(one, byReference, samples));
+  }
+  return uses;
+}
+
+/** By operation of the target file. */
+function footprintsOf(
+  { run, tables }: RunHistory,
+  uses: Uses,
+  samples: readonly Sample[],
+  { rules, untied }: TableReading,
+): ReadonlyMap<string, Footprint> {
+  const environments = [...(tables ?? [])].map(([stage, reading]) => ({
+    uses: [...uses].flatMap(([{ scenario }, own]) => (scenario.stage === stage ? own : [])),
+    untied: reading.untied ?? [],
+    setups: reading.setups ?? [],
+  }));
+  const sampled = new Set(samples.flatMap(({ kind, writes }) => (kind === "other" ? [] : writes.map(idOf))));
+  const others = environments
+    .flatMap((one) => one.untied.flatMap(({ writes }) => writes))
+    .filter((one) => !sampled.has(idOf(one)));
+  const measures = Object.keys(run?.endpoints ?? {}).flatMap((endpoint) => {
+    const own = samples.filter((sample) => sample.endpoint === endpoint);
+    const sent = environments.flatMap((one) => one.uses.filter(({ endpoints }) => endpoints.join() === endpoint));
+    return hasEnoughSamples(own) ? [[endpoint, measuresOf(own, sent, others)] as const] : [];
+  });
+  const facts = factsOf(new Map(measures), {
+    environments,
+    hasWindows: untied !== undefined,
+    isQuiet: [...(tables?.values() ?? [])].every(({ quiet, written }) => quiet || written === null),
+    callers: run?.callers.length ?? 1,
+  });
+  return new Map(
+    [...facts].map(([endpoint, own]) => [endpoint, footprintOf(own, rules, run?.undecided === undefined)]),
+  );
+}
+
+function talliesOf(
+  { effects, run }: History,
+  uses: readonly WrittenUse[],
+  footprints: ReadonlyMap<string, Footprint>,
+  { rules, unstored: given = [] }: TableReading,
+): Footprints {
+  const unstored = new Map(given.map(({ attempt, tables }) => [attempt, tables]));
+  const all = uses.map((use) => {
+    const own = use.endpoints.flatMap((endpoint) => footprints.get(endpoint) ?? []);
+    const count = effects.known ? (effects.value.get(use.reference)?.length ?? 0) : null;
+    return { use, tallies: tableTallies(use, own, { rules, effects: count, unstored }) };
+  });
+  const mains = Object.keys(run.endpoints).map((endpoint) => footprints.get(endpoint)?.main);
+  const executions = all.map(({ use, tallies }) => {
+    const { least = 0, most = 0 } = tallies.find(({ isMain }) => isMain) ?? {};
+    return [use.reference, Math.max(least, Math.min(use.due.length, most))] as const;
+  });
+  return {
+    tallies: new Map(all.map(({ use, tallies }) => [use.reference, tallies])),
+    executions: effects.known || mains.includes(undefined) ? null : new Map(executions),
+    isNamed: mains.every((main) => main?.traits.has("named")),
+  };
+}
+
+/** Keeps the getters, by which a history makes its attempts only when they are needed. */
+function extended(history: History, added: Partial<History>): History {
+  const descriptors = { ...Object.getOwnPropertyDescriptors(history), ...Object.getOwnPropertyDescriptors(added) };
+  return Object.defineProperties({}, descriptors) as History;
+}

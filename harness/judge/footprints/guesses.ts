@@ -1,0 +1,44 @@
+/**
+ * Weaker evidence that a write is an effect, and its name. A target file without `tables.undecided: inconclusive` cannot
+ * fail on a question, so there these guesses turn the likeliest questions into failures. They never remove a question.
+ */
+import { areTogether, type Measure } from "./measures.ts";
+import { senseOfColumn, senseOfTable } from "./usual-names.ts";
+
+type Guessed = Measure & { readonly isWrittenByRefused: boolean };
+
+export function isLikelyMain(measure: Guessed, all: readonly Measure[]): boolean {
+  const { traits, table, kind, isPerAttempt, isWrittenByRefused } = measure;
+  if (!mayBeGuessed(measure) || measure.isTransient) return false;
+  const isAlone = all.every((one) => one.table === table);
+  const isLogLike = senseOfTable(table) === "maybe-log";
+  if (kind === "sum") return !isLogLike && isQuantity(measure) && !(isPerAttempt && isWrittenByRefused);
+  if (!isPerAttempt) return !isLogLike || isAlone;
+  const isUnprotected = all.every((one) => one.isPerAttempt || one.table === table);
+  return isUnprotected && !isLogLike && !isWrittenByRefused && (traits.has("marker") || traits.has("link"));
+}
+
+export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boolean {
+  const { traits, table, column = "", kind, isPerAttempt, isTransient } = measure;
+  const sense = senseOfTable(table);
+  if (!mayBeGuessed(measure) || traits.has("late") || sense === "maybe-log" || measure.isWrittenByRefused) return false;
+  const isWithMain = main !== undefined && areTogether(measure, main);
+  if (kind === "sum")
+    return isQuantity(measure) && (isWithMain || !isPerAttempt || senseOfColumn(column) === "quantity");
+  const hasSubstance = traits.has("quantity") || traits.has("link") || sense === "effect";
+  // A queue of jobs may get a row for each try.
+  if (isTransient) return sense === "effect" && (isWithMain || !isPerAttempt);
+  if (!isPerAttempt) return isWithMain || (hasSubstance && kind === "rows");
+  return hasSubstance && isWithMain && (!traits.has("key") || sense === "effect");
+}
+
+function mayBeGuessed({ table, column, kind, unit, traits }: Measure): boolean {
+  if (unit === null || traits.has("untied") || traits.has("request")) return false;
+  if (["keys", "log", "housekeeping"].includes(senseOfTable(table)) || traits.has("key-columns")) return false;
+  return kind !== "sum" || senseOfColumn(column ?? "") !== "bookkeeping";
+}
+
+/** A counter of requests grows by one. */
+function isQuantity({ column = "", unit }: Measure): boolean {
+  return senseOfColumn(column) === "quantity" || Math.abs(unit ?? 1) !== 1;
+}

@@ -1,0 +1,44 @@
+/** Tells the rows that are effects from those that record a failed attempt or reverse another row. Only their states show it. */
+import { type Site, type Write, writeOf } from "../../model/run/writes.ts";
+import type { WrittenUse } from "./written-uses.ts";
+
+export interface RowStates {
+  /** The states in which the rows of a successful operation end. */
+  readonly states: ReadonlySet<string>;
+  /** Other states that reverse nothing: they were seen alone, or beside the only rows of a success. */
+  readonly failures: ReadonlySet<string>;
+}
+
+type Size = Site & { readonly unit: number | null; readonly commits: number };
+
+export function rowStatesOf(measure: Size, samples: readonly Write[], uses: readonly WrittenUse[]): RowStates {
+  const all = uses.flatMap(({ writes, due }) => {
+    const write = writeOf(measure, writes);
+    return write?.states === undefined ? [] : { write, isAcknowledged: due.length > 0 };
+  });
+  const isOne = ({ net, commits }: Write): boolean => commits <= measure.commits && net <= (measure.unit ?? net);
+  const successes = all.flatMap(({ write, isAcknowledged }) => (isAcknowledged && isOne(write) ? write : []));
+  const states = statesIn([...samples, ...successes]);
+  const withFailures = all.flatMap(({ write, isAcknowledged }) => {
+    const usual = rowsIn(write, (state) => states.has(state));
+    return usual === 0 || (isAcknowledged && usual === measure.unit) ? write : [];
+  });
+  return { states, failures: statesIn(withFailures) };
+}
+
+export function unusualRowsOf({ states }: RowStates, write: Write | undefined): number {
+  return rowsIn(write, (state) => !states.has(state));
+}
+
+/** Rows in a state that is neither usual nor known as that of a failure. Each may take back a usual row. */
+export function reversalsOf({ states, failures }: RowStates, write: Write | undefined): number {
+  return rowsIn(write, (state) => !states.has(state) && !failures.has(state));
+}
+
+function rowsIn(write: Write | undefined, isWanted: (state: string) => boolean): number {
+  return Object.entries(write?.states ?? {}).reduce((sum, [state, rows]) => sum + (isWanted(state) ? rows : 0), 0);
+}
+
+function statesIn(writes: readonly Write[]): ReadonlySet<string> {
+  return new Set(writes.flatMap(({ states = {} }) => Object.keys(states)));
+}

@@ -1,0 +1,163 @@
+/** Counts the executions of one operation at each place of its footprint. */
+import type { Tally } from "../../model/run/tally.ts";
+import { baseNameOf, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
+import { possibleExecutions, provedExecutions, settledAmountOf } from "./executions.ts";
+import { amountOf, areTogether, isOfOwnRows } from "./measures.ts";
+import type { Footprint, Part } from "./roles.ts";
+import { unusualRowsOf } from "./row-states.ts";
+import type { WrittenUse } from "./written-uses.ts";
+
+export interface Context {
+  readonly rules: TableRules;
+  /** How many effects the query shows. Null: the target file has none. */
+  readonly effects: number | null;
+  /** The tables that lack the row which the response of each attempt names. */
+  readonly unstored: ReadonlyMap<string, readonly string[]>;
+}
+
+type Range = Pick<Tally, "least" | "most">;
+
+/** `footprints`: those of its endpoints. */
+export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], context: Context): readonly Tally[] {
+  const [footprint] = footprints;
+  if (footprint === undefined) return [];
+  if (!use.isPlain) return context.effects === null ? ofOtherPayloads(use, footprints) : [];
+  return footprint.parts.flatMap((part) => {
+    const isMain = part === footprint.main && context.effects === null;
+    const unstored = unstoredAt(part, use, context);
+    // An outbox row with the key looks like a key record, unless `records` says what that is.
+    const isKeyRecord =
+      part.role === "key record" &&
+      part.kind === "rows" &&
+      !part.isPerAttempt &&
+      !context.rules.records.includes(baseNameOf(part.table));
+    const isJudged = part.role === "effect" || part.role === "unclear" || (isKeyRecord && use.allowed > 0);
+    if (!isMain && !(isJudged && use.isComparable)) {
+      return unstored.length === 0 ? [] : { ...siteOf(part, true), least: 0, most: Infinity, isProof: true, unstored };
+    }
+    const counted = executionsAt(part, use);
+    const range = isMain ? counted : besideMain(counted, part, use, footprint, context);
+    const booking = part.bookings?.get(use);
+    const isDoubtful = booking?.isDoubtful || (!isMain && range.most < use.due.length && isUnexplained(part, use));
+    return {
+      ...siteOf(part, isMain),
+      ...range,
+      isProof: part.isCounted || ((isMain || part.role === "effect") && !isDoubtful),
+      amounts: amountsOf(part, use, counted),
+      ...(booking && { window: booking.window }),
+      ...(unstored.length > 0 && { unstored }),
+      ...(!isMain && { permit: lineFor("ignore", context.rules, part.name) }),
+    };
+  });
+}
+
+function siteOf({ name }: Part, isMain: boolean): Pick<Tally, "source" | "site" | "isMain"> {
+  return { source: "table", site: name, isMain };
+}
+
+function unstoredAt({ role, kind, table }: Part, { attempts }: WrittenUse, { unstored }: Context): readonly string[] {
+  if (unstored.size === 0 || kind !== "rows" || (role !== "effect" && role !== "query")) return [];
+  return attempts.flatMap(({ attempt: { id } }) => (unstored.get(id)?.includes(table) ? id : []));
+}
+
+/** By the changes that name the operation, and by its window. */
+function executionsAt(part: Part, use: WrittenUse): Range {
+  const write = writeOf(part, use.writes);
+  const [least, most] = [provedExecutions(part, write), possibleExecutions(part, write)];
+  const due = use.due.length;
+  // Without a window, a write is found only if it names the operation, or if its key does.
+  if (part.bookings === null) return { least, most: part.traits.has("named") || use.hasOwnKey ? most : Infinity };
+  const { surplus = 0, lacking = 0 } = part.bookings.get(use) ?? {};
+  const executionsIn = (commits: number): number => Math.ceil(commits / Math.max(1, part.commits));
+  if (surplus > 0) return { least: Math.max(least, use.allowed) + executionsIn(surplus), most: Infinity };
+  if (lacking > 0) return { least, most: Math.max(0, due - executionsIn(lacking)) };
+  if (part.isOptional) return { least, most };
+  return { least: Math.max(least, Math.min(due, use.allowed)), most: due === 0 && write ? most : Infinity };
+}
+
+/** Leaves out what the main write explains. */
+function besideMain(
+  range: Range,
+  part: Part,
+  use: WrittenUse,
+  { main, parts }: Footprint,
+  { effects }: Context,
+): Range {
+  const write = writeOf(part, use.writes);
+  const ofMain = main && writeOf(main, use.writes);
+  const isWithMain = main !== undefined && part !== main && areTogether(part, main);
+  if (isOfOwnRows(part, parts)) {
+    // Further rows raise the sums of their table, and the rows decide about that.
+    const rows = parts.find(({ kind, table }) => kind === "rows" && table === part.table) ?? part;
+    const own = writeOf(rows, use.writes);
+    const hasMore = provedExecutions(rows, own) > 1 || unusualRowsOf(rows, own) > 0 || rows.bookings?.has(use);
+    return { least: hasMore || range.least < 2 ? 0 : range.least, most: Infinity };
+  }
+  if (part.role === "key record") {
+    // A claim that is released is inserted again, and any record may expire.
+    const least = isWithMain
+      ? range.least
+      : Math.min(range.least, settledAmountOf({ ...part, isTransient: false }, write));
+    return {
+      least: least < 2 ? 0 : least,
+      most: write === undefined && !isWithMain && use.hasOwnKey && use.isDisturbed ? range.most : Infinity,
+    };
+  }
+  // Each row of the main write has its own lines, also if it failed or if the query leaves it out.
+  const all = main?.kind === "rows" && part !== main ? Math.ceil(amountOf(main, ofMain) / (main.unit ?? Infinity)) : 0;
+  const others = Math.max(0, all - (effects ?? (main ? provedExecutions(main, ofMain) : 0)));
+  const least = part.kind === "rows" || range.least < 2 ? Math.max(0, range.least - others) : range.least;
+  // A transaction cannot commit in part, so the service chose to write less.
+  const isChosen = isWithMain && write?.deleted === undefined;
+  if (!use.hasOwnKey || isChosen || (main && unusualRowsOf(main, ofMain) > 0)) return { least, most: Infinity };
+  const isPartial =
+    part.kind === "rows" && write && write.commits < part.commits && amountOf(part, write) < (part.unit ?? 0);
+  return { least, most: isPartial && part.bookings === null ? 0 : range.most };
+}
+
+/** Without a fault, a missing write may be the service's choice. A job may not have run yet, or may have cleaned up. */
+function isUnexplained(part: Part, { isDisturbed, writes }: WrittenUse): boolean {
+  return (
+    part.traits.has("late") || (!isDisturbed && (part.isTransient || writeOf(part, writes)?.deleted === undefined))
+  );
+}
+
+function amountsOf(part: Part, use: WrittenUse, { least, most }: Range): NonNullable<Tally["amounts"]> {
+  const { name, kind, unit } = part;
+  const write = writeOf(part, use.writes);
+  const executions = part.bookings === null ? null : Math.min(least, most);
+  if (unit === null || part.isOptional) {
+    const found = (write?.commits ?? 0) + (part.bookings?.get(use)?.surplus ?? 0);
+    const commits = executions === null || part.isOptional ? found : executions * part.commits;
+    return { what: `the number of changes to ${name}`, expected: String(part.commits), found: String(commits) };
+  }
+  const rows = { rows: "rows in", deleted: "rows deleted from", state: "rows changed in" };
+  const isTied = executions === null || (write !== undefined && !part.bookings?.has(use));
+  return {
+    what: kind === "sum" ? `the change to ${name}` : `the number of ${rows[kind]} ${name}`,
+    expected: String(unit),
+    found: String(isTied ? amountOf(part, write) : Number((executions * unit).toPrecision(10))),
+  };
+}
+
+/** Another payload may write any number of rows. So only transactions count, and at most one for each distinct request. */
+function ofOtherPayloads({ writes, operations }: WrittenUse, footprints: readonly Footprint[]): readonly Tally[] {
+  const mains = footprints.flatMap(({ main }) => main ?? []);
+  const [first] = mains;
+  if (first === undefined) return [];
+  const requests = operations.reduce((sum, { kinds }) => sum + new Set(kinds.map((one) => one.fingerprint)).size, 0);
+  const found = mains.map((main) => {
+    const write = writeOf(main, writes);
+    const amount = Math.abs(settledAmountOf(main, write));
+    return Math.min(Math.ceil((write?.commits ?? 0) / main.commits), main.kind === "sum" ? Math.sign(amount) : amount);
+  });
+  // It may also write to other tables of the footprint alone.
+  const isThere = footprints.some(
+    ({ parts }) =>
+      parts.some((part) => ["effect", "unclear"].includes(part.role) && !part.isPerAttempt && writeOf(part, writes)) ||
+      mains.some((main) => writeOf(main, writes)),
+  );
+  const isNamed = mains.every(({ traits }) => traits.has("named"));
+  const range = { least: Math.min(requests, Math.max(...found)), most: isThere || !isNamed ? Infinity : 0 };
+  return [{ ...siteOf(first, true), ...range, isProof: true }];
+}

@@ -1,0 +1,47 @@
+/** The transactions that changed one place and name no operation, each as so many steps of an execution. */
+import { type Site, type Span, type Untied, writeOf } from "../../model/run/writes.ts";
+import { amountOf, isNear, type Measure } from "./measures.ts";
+import { unusualRowsOf } from "./row-states.ts";
+
+export interface Step extends Span {
+  /** Its amount or its state is not that of an operation. A job may have made it, or a failed attempt. */
+  readonly isOdd: boolean;
+}
+
+/** `measures`: those of all operations that write there. */
+export function stepsAt(site: Site, measures: readonly Measure[], untied: readonly Untied[]): readonly Step[] {
+  const steps: Step[] = [];
+  const undone: Span[] = [];
+  for (const { writes, spans, isMerged = false } of untied) {
+    const write = writeOf(site, writes);
+    if (write === undefined) continue;
+    const counts = measures.map((measure) => {
+      const amount = amountOf(measure, write);
+      if (amount === 0) return measure.isOptional && site.kind === "rows" ? 1 : 0;
+      if (measure.isOptional) return 1;
+      if (!measure.isTransient && unusualRowsOf(measure, write) > 0) return null;
+      if (measure.unit === null || measure.commits > 1) return 1;
+      const share = Math.round(amount / measure.unit);
+      const isWhole = isNear(amount, share * measure.unit);
+      return isWhole && (Math.abs(share) === 1 || isMerged || measure.traits.has("late")) ? share : null;
+    });
+    const count = counts.find((one) => one !== null && one > 0) ?? counts.find((one) => one !== null) ?? null;
+    for (const span of spans) {
+      for (let made = 0; made < Math.abs(count ?? 1); made += 1) {
+        if (count !== null && count < 0) undone.push(span);
+        else steps.push({ ...span, isOdd: count === null });
+      }
+    }
+  }
+  return withoutUndone(steps, undone);
+}
+
+/** A step in the other direction takes back the last one before it. */
+function withoutUndone(all: readonly Step[], undone: readonly Span[]): readonly Step[] {
+  const steps = all.toSorted((one, other) => one.from - other.from);
+  for (const { until } of undone.toSorted((one, other) => one.from - other.from)) {
+    const index = steps.findLastIndex(({ from, isOdd }) => !isOdd && from <= until);
+    if (index >= 0) steps.splice(index, 1);
+  }
+  return steps;
+}

@@ -1,0 +1,178 @@
+/**
+ * Books the changes that name no operation. Each needs an operation that was in flight and may still make it, and each
+ * acknowledged operation needs its change. What is left over belongs to a window: the operations that could swap with it.
+ * A window proves harm only if all windows without a retry or a fault add up. Otherwise a job writes there too.
+ */
+import { type Span, type Untied, writeOf } from "../../model/run/writes.ts";
+import { possibleExecutions, settledAmountOf } from "./executions.ts";
+import { matched, overlap, windowOf } from "./matching.ts";
+import type { Measure } from "./measures.ts";
+import { type Step, stepsAt } from "./untied-steps.ts";
+import { isControl, type WrittenUse } from "./written-uses.ts";
+
+export interface Environment {
+  readonly uses: readonly WrittenUse[];
+  readonly untied: readonly Untied[];
+  readonly setups: readonly Span[];
+}
+
+/** In transactions. */
+export interface Booking {
+  readonly surplus: number;
+  readonly lacking: number;
+  /** How many operations share the window. */
+  readonly window: number;
+  /** An odd change may explain it. */
+  readonly isDoubtful: boolean;
+}
+
+/** Only operations whose window does not add up have an entry. */
+export type Bookings = ReadonlyMap<WrittenUse, Booking>;
+
+interface Slot extends Span {
+  readonly use: WrittenUse;
+}
+
+interface Rule {
+  /** Odd changes count too. */
+  readonly takesOdd: boolean;
+  /** A change may come at any time after its operation. */
+  readonly isLate: boolean;
+}
+
+/** The strictest first. */
+const RULES: readonly Rule[] = [false, true].flatMap((isLate) =>
+  [false, true].map((takesOdd) => ({ takesOdd, isLate })),
+);
+
+/** `measures`: by operation of the target file, all at one place. Null: no rule fits, so requests do not explain it. */
+export function booked(measures: ReadonlyMap<string, Measure>, environments: readonly Environment[]): Bookings | null {
+  const all = [...measures.values()];
+  const [site] = all;
+  if (site === undefined) return null;
+  const steps = environments.map(({ uses, untied }) => {
+    const start = uses.reduce((first, { flights }) => Math.min(first, flights[0]?.from ?? first), Infinity);
+    return stepsAt(site, all, untied).filter(({ until }) => until >= start);
+  });
+  const isLate = all.some(({ traits }) => traits.has("late"));
+  // Any background job would fit a write that may come at any time and that no operation must make.
+  const rules = RULES.filter((rule) => (rule.isLate ? all.some((one) => !one.isOptional) : !isLate));
+  for (const rule of rules) {
+    const bookings = new Map<WrittenUse, Booking>();
+    const fits = environments.every((one, index) =>
+      new Books(one, measures, steps[index] ?? [], rule, bookings).addUp(),
+    );
+    if (fits) return bookings;
+  }
+  return null;
+}
+
+class Books {
+  readonly #environment: Environment;
+  readonly #measures: ReadonlyMap<string, Measure>;
+  readonly #steps: readonly Step[];
+  readonly #odd: readonly Step[];
+  readonly #rule: Rule;
+  readonly #bookings: Map<WrittenUse, Booking>;
+
+  constructor(
+    environment: Environment,
+    measures: ReadonlyMap<string, Measure>,
+    steps: readonly Step[],
+    rule: Rule,
+    bookings: Map<WrittenUse, Booking>,
+  ) {
+    this.#environment = environment;
+    this.#measures = measures;
+    this.#steps = steps.filter(({ isOdd }) => rule.takesOdd || !isOdd);
+    this.#odd = steps.filter(({ isOdd }) => isOdd);
+    this.#rule = rule;
+    this.#bookings = bookings;
+  }
+
+  /** False: something is left over in a window in which nothing went wrong. */
+  addUp(): boolean {
+    const slots = this.#environment.uses.map((use) => this.#slotsOf(use));
+    const due = slots.flatMap((own) => own.due);
+    return this.#bookLosses(due) && this.#bookSurpluses([...due, ...slots.flatMap((own) => own.spare)]);
+  }
+
+  /** The transactions that an operation must and may still make, beside those that name it. */
+  #slotsOf(use: WrittenUse): { readonly due: readonly Slot[]; readonly spare: readonly Slot[] } {
+    const measure = this.#measureOf(use);
+    if (measure === undefined) return { due: [], spare: [] };
+    const write = writeOf(measure, use.writes);
+    const made = settledAmountOf(measure, write) === 0 ? 0 : (write?.commits ?? 0);
+    const slotOf = ({ from, until }: Span): Slot => ({ from, until: this.#rule.isLate ? Infinity : until, use });
+    const isPartial =
+      measure.unit !== null && settledAmountOf(measure, write) / measure.unit < 1 && made < measure.commits;
+    const isDue = isPartial || possibleExecutions(measure, write) < use.due.length;
+    const hasKey = use.attempts.every(({ attempt }) => attempt.key !== null);
+    const due = (use.isPlain && hasKey && isDue && !measure.isOptional ? use.due : [])
+      .slice(0, measure.repeatsReference || use.operations.length === 1 ? Infinity : 1)
+      .flatMap((span) => Array.from({ length: measure.commits }, () => slotOf(span)))
+      .slice(possibleExecutions(measure, write) === 0 ? 0 : made);
+    const spare = Math.max(0, use.allowed * measure.commits - made - due.length);
+    return { due, spare: Array.from({ length: spare }, () => slotOf(spanOf(use))) };
+  }
+
+  #bookLosses(slots: readonly Slot[]): boolean {
+    const pairs = matched(slots, this.#steps);
+    return slots.every((slot) => {
+      if (pairs.has(slot)) return true;
+      const { members } = windowOf(slot, this.#steps, pairs);
+      const uses = [...new Set(members.map(({ use }) => use))];
+      const suspects = uses.filter((use) => !isControl(use));
+      const isSpent = (use: WrittenUse): boolean =>
+        (this.#bookings.get(use)?.lacking ?? 0) >= (this.#measureOf(use)?.commits ?? 0);
+      return this.#book(suspects.find((use) => !isSpent(use)) ?? suspects[0], "lacking", uses.length);
+    });
+  }
+
+  #bookSurpluses(slots: readonly Slot[]): boolean {
+    const { uses, setups } = this.#environment;
+    const pairs = matched(slots, this.#steps);
+    const writers = uses.filter((use) => this.#measureOf(use) !== undefined);
+    // Nothing says how much a setup or another payload writes.
+    const unknown = [...setups, ...writers.flatMap((use) => (use.isPlain || use.allowed === 0 ? [] : use.flights))];
+    return this.#steps.every((step) => {
+      if (pairs.has(step) || unknown.some((span) => overlap(span, step))) return true;
+      const during = (span: Span) => writers.filter(({ flights }) => flights.some((one) => overlap(one, span)));
+      const near = during(step);
+      const window = near.some(maySurplus) ? near : during(windowOf(step, slots, pairs));
+      return this.#book(window.filter(maySurplus).sort(bySuspicion(step))[0], "surplus", window.length);
+    });
+  }
+
+  #book(use: WrittenUse | undefined, what: "surplus" | "lacking", window: number): boolean {
+    if (use === undefined) return false;
+    const isDoubtful = this.#odd.some((step) => overlap(step, spanOf(use)));
+    const before = this.#bookings.get(use) ?? { surplus: 0, lacking: 0, window, isDoubtful };
+    this.#bookings.set(use, { ...before, [what]: before[what] + 1, window: Math.max(window, before.window) });
+    return true;
+  }
+
+  #measureOf({ endpoints }: WrittenUse): Measure | undefined {
+    return endpoints.flatMap((endpoint) => this.#measures.get(endpoint) ?? [])[0];
+  }
+}
+
+/** One attempt executes at most once, unless the service tries again by itself after a fault. */
+function maySurplus({ attempts, allowed, isDisturbed }: WrittenUse): boolean {
+  return attempts.length > allowed || isDisturbed;
+}
+
+/** First an operation with an attempt that had not ended, then one that was refused, which is the smaller harm. */
+function bySuspicion(step: Span): (one: WrittenUse, other: WrittenUse) => number {
+  const rankOf = ({ attempts, allowed }: WrittenUse): number => {
+    const isOpen = attempts.some(({ invokedAt, completedAt }) =>
+      overlap({ from: invokedAt, until: completedAt }, step),
+    );
+    return 4 * Number(isOpen) + 2 * Number(allowed === 0) + Number(attempts.length > 1);
+  };
+  return (one, other) => rankOf(other) - rankOf(one);
+}
+
+function spanOf({ flights }: WrittenUse): Span {
+  return flights.reduce((all, one) => ({ from: Math.min(all.from, one.from), until: Math.max(all.until, one.until) }));
+}

@@ -1,0 +1,34 @@
+/** What the `effects` query counts of an operation. */
+import { parseJson, valueAt } from "../../core/json.ts";
+import type { Effect } from "../../model/run/event.ts";
+import type { History } from "../../model/run/history.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import { oncePerHistory } from "../evidence/once.ts";
+import type { ReferenceUse } from "../evidence/reference-use.ts";
+import { endpointOf, isSuccess } from "../evidence/responses.ts";
+
+export function fromQuery(history: History, use: ReferenceUse): readonly Tally[] {
+  if (!history.effects.known) return [];
+  const effects = history.effects.value.get(use.reference) ?? [];
+  const unstored = unstoredOf(history, use, effects);
+  const count = { least: effects.length, most: effects.length, isProof: true, isMain: true };
+  return [{ source: "query", site: "effects", ...count, ...(unstored.length > 0 && { unstored }) }];
+}
+
+/** Successes whose `id` no effect has. Another success must show that responses and effects have the same ids. */
+function unstoredOf(history: History, { attempts, operations }: ReferenceUse, effects: readonly Effect[]): string[] {
+  if (attempts.length < 2 || operations.length > 1 || effects[0]?.columns["id"] === undefined) return [];
+  const successes = attempts.filter((one) => isSuccess(history, one));
+  const byBody = new Map(successes.toReversed().map((one) => [one.outcome.body.text, one]));
+  if (byBody.size < 2) return [];
+  const ids = [...byBody].flatMap(([text, one]) => {
+    const id = valueAt(parseJson(text), endpointOf(history, one).answer?.["id"] ?? "/id");
+    return typeof id === "string" || Number.isSafeInteger(id) ? { id: String(id), attempt: one.attempt.id } : [];
+  });
+  if (!ids.some(({ id }) => effects.some(({ columns }) => columns["id"] === id))) return [];
+  return ids.flatMap(({ id, attempt }) => (storedIds(history).has(id) ? [] : attempt));
+}
+
+const storedIds = oncePerHistory(
+  ({ effects }) => new Set(effects.known ? [...effects.value.values()].flat().map(({ columns }) => columns["id"]) : []),
+);

@@ -1,0 +1,85 @@
+/** One entry for each marker of a scenario: what its client was told, what every source counted, and the harm. */
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import type { Harm } from "../../model/target/harm.ts";
+import { acceptanceByReference } from "../evidence/acceptance.ts";
+import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
+import { validOperations } from "../evidence/final-refusal.ts";
+import { oncePerHistory } from "../evidence/once.ts";
+import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
+import { fromCalls } from "./from-calls.ts";
+import { fromQuery } from "./from-query.ts";
+import { fromTotals } from "./from-totals.ts";
+import { type Account, harmsOf } from "./harm.ts";
+import { finalRefusalOf, type Refusal } from "./told.ts";
+
+export interface Entry extends Account {
+  readonly use: ReferenceUse;
+  /** The first acknowledgement of each execution. */
+  readonly witnesses: readonly Recorded[];
+  /** Also if the target may have taken it for another request under its key. */
+  readonly isAcknowledged: boolean;
+  /** The final rejection of each of its operations that was rejected, and how many executions the others may have. */
+  readonly rejections: readonly Recorded[];
+  readonly allowed: number;
+  /** Null: it is not a valid request that got a final refusal. */
+  readonly refusal: Refusal | null;
+  readonly harms: readonly Harm[];
+}
+
+const NONE: readonly never[] = [];
+
+export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
+  const remembered = new Set(rememberedReferences(history));
+  const valid = new Set(validOperations(history));
+  const acknowledged = new Set(
+    [...acknowledgementsByReference(history).values()].flatMap((one) => [...one.references]),
+  );
+  const counted = new Map(
+    referenceUses(history).map((use) => [use.reference, talliesOf(history, use, remembered.has(use))]),
+  );
+  return referenceUses(history).map((use) => {
+    const { witnesses = NONE, references } = acknowledgementsByReference(history).get(use.reference) ?? {};
+    const { rejections = NONE, allowed = 0 } = acceptanceByReference(history).get(use.reference) ?? {};
+    const refusal = valid.has(use) ? finalRefusalOf(history, use) : null;
+    const own = counted.get(use.reference) ?? NONE;
+    const account = {
+      told: refusal?.told ?? (rejections.length > 0 ? "rejection" : witnesses.length > 0 ? "success" : "open"),
+      must: witnesses.length,
+      // After the retention of its key, a retry may execute again.
+      may: remembered.has(use) ? use.requests : Infinity,
+      accepted: refusal === null ? allowed : 0,
+      tallies: references === undefined || references.size === 1 ? own : shared(own, references, counted),
+    } as const;
+    const isAcknowledged = acknowledged.has(use.reference);
+    return { ...account, use, witnesses, isAcknowledged, rejections, allowed, refusal, harms: harmsOf(account) };
+  });
+});
+
+function talliesOf(history: History, use: ReferenceUse, isRemembered: boolean): readonly Tally[] {
+  return [
+    ...fromQuery(history, use),
+    ...(history.footprints?.tallies.get(use.reference) ?? NONE),
+    ...fromCalls(history, use),
+    ...(isRemembered ? fromTotals(history, use) : NONE),
+  ];
+}
+
+/** Requests that the target may take for one have their effect under any of their markers. */
+function shared(
+  own: readonly Tally[],
+  references: ReadonlySet<string>,
+  counted: ReadonlyMap<string, readonly Tally[]>,
+): readonly Tally[] {
+  return own.map((tally) => {
+    const mostOf = (reference: string): number =>
+      counted.get(reference)?.find(({ source, site }) => source === tally.source && site === tally.site)?.most ??
+      Infinity;
+    return { ...tally, most: [...references].reduce((sum, reference) => sum + mostOf(reference), 0) };
+  });
+}
+
+/** The proof that counts the operation's effect in the database as a whole. */
+export function effectOf({ tallies }: Account): Tally | undefined {
+  return tallies.find(({ isMain, isProof, source }) => isMain && isProof && source !== "call");
+}

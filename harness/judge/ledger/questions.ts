@@ -1,0 +1,90 @@
+/** What stays undecided: harm that the ledger would find if a write without proof were an effect. */
+import { counted } from "../../core/counted.ts";
+import { grouped } from "../../core/grouped.ts";
+import type { Question } from "../../model/run/footprint.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import { isUnderLoad } from "../../model/run/shed-load.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
+import { choicesFor } from "../footprints/summary.ts";
+import { harmsOf } from "./harm.ts";
+import { type Entry, ledgerOf } from "./ledger.ts";
+
+export interface Doubt {
+  readonly tally: Tally;
+  readonly harm: Harm;
+  readonly scenario: string;
+  readonly attempts: number;
+}
+
+const DEEDS: Readonly<Partial<Record<Harm, string>>> = { twice: "was written again in", lost: "lacks the write of" };
+
+export function doubtsIn(history: History): readonly Doubt[] {
+  if (history.footprints === undefined) return [];
+  return ledgerOf(history).flatMap((entry) =>
+    doubtsOf(entry).map((one) => ({ ...one, scenario: history.scenario.id, attempts: entry.use.attempts.length })),
+  );
+}
+
+/** An entry that has a harm needs no further evidence. */
+export function doubtsOf(entry: Entry): readonly Pick<Doubt, "tally" | "harm">[] {
+  if (entry.harms.length > 0) return [];
+  return entry.tallies.flatMap((tally) => {
+    if (tally.isProof || tally.source !== "table") return [];
+    const [harm] = harmsOf({ ...entry, tallies: [{ ...tally, isProof: true }] });
+    return harm === undefined ? [] : { tally, harm };
+  });
+}
+
+/** Adds the doubts of all scenarios to what the samples leave open, as one question for each table or column. */
+export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): RunHistory {
+  const { watchedTables, tables } = history;
+  const [reading] = tables?.values() ?? [];
+  if (watchedTables === undefined || reading === undefined) return history;
+  const found = [...grouped(doubts, ({ tally }) => tally.site)].map(
+    ([name, same]): Question => ({
+      name,
+      harms: same.map(({ harm }) => harm),
+      message: messageOf(same),
+      choices: choicesFor(name, reading.rules),
+    }),
+  );
+  return {
+    ...history,
+    watchedTables: { ...watchedTables, warnings: joinedQuestions([...found, ...watchedTables.warnings]) },
+  };
+}
+
+export function joinedQuestions(questions: readonly Question[]): readonly Question[] {
+  return [...grouped(questions, ({ name }) => name).values()].map((same) => ({
+    ...same[0],
+    harms: HARM_IDS.filter((harm) => same.some(({ harms }) => harms.includes(harm))),
+  }));
+}
+
+function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
+  const { tally, harm, attempts, scenario } = doubts.find((one) => one.harm === "twice") ?? doubts[0];
+  const operations = counted(doubts.filter((one) => one.harm === harm).length, "operation");
+  const { what, found, expected } = tally.amounts ?? {};
+  const example = `${what} is ${found} after ${counted(attempts, "attempt")} in ${scenario}, and ${expected} after one success`;
+  return `${tally.site} ${DEEDS[harm] ?? "was written despite the refusal of"} ${operations}: ${example}`;
+}
+
+/** With `tables.undecided: inconclusive`, a pass needs an effect that was watched, and no open question. */
+export function undecidedReasons({ run, scenarios, watchedTables }: RunHistory): readonly string[] {
+  if (run?.undecided === undefined || scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
+  const { warnings = [], blindSpots = [], footprints = [] } = watchedTables ?? {};
+  const hasQuery = run.books.effects || run.books.totals;
+  const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
+  const isBlind = footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
+  const names = warnings.map(({ name }) => name).join(", ");
+  return [
+    ...(warnings.length > 0
+      ? [`it is undecided whether writes to ${names} are effects: add one of the two lines of each question`]
+      : []),
+    ...blindSpots,
+    ...(isBlind
+      ? ["the run watched no effect: let Idemproof start the database, name it in `tables.on`, or add `effects`"]
+      : []),
+  ];
+}

@@ -1,0 +1,35 @@
+/** Keys that were sent with several payloads, under a contract by which only one of these can take effect. */
+import type { History, KeyGroup } from "../../model/run/history.ts";
+import type { Harm } from "../../model/target/harm.ts";
+import { effectCounter } from "../evidence/effect-counts.ts";
+import { takesOnePayload } from "../evidence/other-payload.ts";
+import { subjectsOf } from "../evidence/record-and-effect.ts";
+import { withinRetention } from "../evidence/responses.ts";
+import { harmsOf } from "./harm.ts";
+
+export interface SeveralPayloads {
+  readonly group: KeyGroup;
+  /** The markers of the payloads that have effects, and how many effects these have together. */
+  readonly executed: readonly string[];
+  readonly effects: number;
+  readonly harms: readonly Harm[];
+}
+
+export function severalPayloads(history: History): readonly SeveralPayloads[] {
+  const { contract } = history;
+  const countOf = effectCounter(history);
+  if (countOf === null || !takesOnePayload(contract)) return [];
+  return subjectsOf(history).flatMap(({ group, references }) => {
+    if (references.length < 2 || withinRetention(contract, group).length < group.attempts.length) return [];
+    const executed = references.filter((reference) => countOf(reference) > 0);
+    // The entry of each marker shows several effects of a single payload.
+    const count = { least: executed.length, most: executed.length, isProof: true, isMain: true };
+    const tallies = [{ source: "query", site: "effects", ...count }] as const;
+    return {
+      group,
+      executed,
+      effects: executed.reduce((sum, reference) => sum + countOf(reference), 0),
+      harms: harmsOf({ told: "open", must: 0, may: 1, accepted: 0, tallies }),
+    };
+  });
+}

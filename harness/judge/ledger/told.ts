@@ -1,0 +1,67 @@
+/** Finds the final refusals of valid operations. Whether they are true is for the ledger to say. */
+import type { History, Recorded } from "../../model/run/history.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
+import { faultReach } from "../evidence/fault-reach.ts";
+import { isFinalRefusal, refusalOf } from "../evidence/final-refusal.ts";
+import { jobOf } from "../evidence/jobs.ts";
+import { isAfter } from "../evidence/key-group.ts";
+import type { ReferenceUse } from "../evidence/reference-use.ts";
+import { firstSuccess, hasResponse, isServerError, type RecordedResponse } from "../evidence/responses.ts";
+import type { Told } from "./harm.ts";
+
+export interface Refusal {
+  readonly told: Exclude<Told, "success" | "rejection" | "open">;
+  readonly refusal: RecordedResponse;
+  /** The attempt that succeeded or failed before. Null: there is none. */
+  readonly earlier: Recorded | null;
+}
+
+const FORBIDDEN = 403;
+const USED_UP = /quota|limit|funds|balance|credits?\b|stock|too.many/i;
+
+/** `use` is valid. A sender of messages delivers again after any refusal, so none is final for a receiver. */
+export function finalRefusalOf(history: History, use: ReferenceUse): Refusal | null {
+  if (history.run.isReceiver) return null;
+  const success = firstSuccess(history, use.attempts);
+  return success === null ? refusedInTheEnd(history, use) : refusedBeside(history, use, success);
+}
+
+/** A refusal that came before the successful attempt was sent may have been true at its time. */
+function refusedBeside(history: History, use: ReferenceUse, success: RecordedResponse): Refusal | null {
+  const refusal = use.attempts.find(
+    (one): one is RecordedResponse =>
+      hasResponse(one) &&
+      (isAfter(one, success) ? isLastWord(history, one) : isFinalRefusal(history, one)) &&
+      one.completedAt > success.invokedAt &&
+      !mayLackRights(one, success),
+  );
+  if (refusal === undefined || jobOf(history, success)?.ending === "failed") return null;
+  return { told: "success-and-refusal", refusal, earlier: success };
+}
+
+function refusedInTheEnd(history: History, { attempts }: ReferenceUse): Refusal | null {
+  const refusal = attempts.at(-1);
+  if (refusal === undefined || !isLastWord(history, refusal)) return null;
+  const earlier = attempts.find((one) => one !== refusal && hasFailed(history, one)) ?? null;
+  if (earlier !== null && mayLackRights(refusal, earlier)) return null;
+  return { told: earlier === null ? "refusal" : "refusal-after-failure", refusal, earlier };
+}
+
+/** A later retry may use another credential, or one that has expired. */
+function mayLackRights({ outcome, invokedAt }: RecordedResponse, earlier: Recorded): boolean {
+  return outcome.status === FORBIDDEN && invokedAt > earlier.completedAt && !USED_UP.test(outcome.body.text);
+}
+
+function isLastWord(history: History, last: Recorded): last is RecordedResponse {
+  const signal = refusalOf(history, last);
+  if (signal !== "unclear") return signal === "final";
+  // With a documented lease, `every-key-resolves` knows how long a client must wait.
+  const { contract } = history;
+  return isFinal(contract, last.outcome) || (last.attempt.persistent && contract.leaseMs === "undocumented");
+}
+
+function hasFailed(history: History, recorded: Recorded): boolean {
+  if (recorded.outcome.kind === "refused") return false;
+  const isFired = recorded.attempt.condition === "fails" || faultReach(history).lastTouching(recorded) !== null;
+  return isFired || isServerError(recorded) || !hasResponse(recorded);
+}

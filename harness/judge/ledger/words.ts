@@ -1,0 +1,26 @@
+/** The tallies of the ledger in words. */
+import { counted } from "../../core/counted.ts";
+import type { Tally } from "../../model/run/tally.ts";
+
+export function nounOf({ source, isMain }: Tally): string {
+  return source !== "call" ? "effect" : isMain ? "charge" : "call";
+}
+
+export function placeOf({ source, site, isMain }: Tally): string {
+  if (source === "call") return isMain ? "the processor's records" : site;
+  return isMain ? "the database" : site;
+}
+
+/** Such as `1 effect`, or `the change to accounts.balance: 20`. */
+export function foundText(tally: Tally): string {
+  const { amounts, isMain, least } = tally;
+  return amounts === undefined || isMain ? counted(least, nounOf(tally)) : `${amounts.what}: ${amounts.found}`;
+}
+
+/** Empty if the change names its operation. */
+export function windowText({ window, site }: Tally): string {
+  if (window === undefined) return "";
+  const among =
+    window === 1 ? "no other operation was in flight" : `it is the likeliest of ${window} operations in flight`;
+  return ` (the changes to ${site} name no operation; ${among})`;
+}

@@ -1,0 +1,21 @@
+/** What one source of ground truth saw of one operation at one place. A source only counts; the ledger decides. */
+export interface Tally {
+  readonly source: "query" | "total" | "table" | "call";
+  /** Such as `orders`, `accounts.balance`, or `POST /charges at stripe`. */
+  readonly site: string;
+  /** How many executions of the operation it proves, and how many it allows. */
+  readonly least: number;
+  readonly most: number;
+  /** False: it can only raise a question. */
+  readonly isProof: boolean;
+  /** It stands for the whole operation, as its order or its charge does. */
+  readonly isMain: boolean;
+  /** For people: what was measured, its value after one clean request, and its value here. */
+  readonly amounts?: { readonly what: string; readonly expected: string; readonly found: string };
+  /** Only time ties the change to the operation. This many operations share its window. */
+  readonly window?: number;
+  /** The ids of attempts whose response names a row that it does not have. */
+  readonly unstored?: readonly string[];
+  /** The line of the target file that says that this is no effect. */
+  readonly permit?: string;
+}

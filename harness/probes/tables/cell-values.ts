@@ -1,0 +1,69 @@
+/** Reads the text of a cell as what it holds: a number, a time, or a document. The name and the type of its column do not matter. */
+import { parseJson } from "../../core/json.ts";
+import type { Values } from "./change-log.ts";
+
+const DECIMAL = /^([+-]?)\p{Sc}?(\d{1,3}(?:,\d{3})+|\d{1,80})(?:\.(\d{1,80}))?(?:e([+-]?\d{1,2}))?$/iu;
+const DATE = /^\d{4}-\d\d-\d\d([ T]\d\d:\d\d|$)/;
+const DAY_MS = 86_400_000;
+/** Longer documents are compared as text. */
+const DOCUMENT_CHARACTERS_MAX = 1_000_000;
+/** A double keeps 15 digits. */
+const LONG_NUMBER = /([:,[]\s*)(-?[\d.]{16,})(?=\s*[,}\]])/g;
+/** Any other key of a document may be data, such as an id. */
+const FIELD = /^[a-z_]{1,40}$/i;
+
+interface Decimal {
+  readonly digits: bigint;
+  readonly exponent: number;
+}
+
+function decimalOf(text: string): Decimal | null {
+  const [, sign, whole, fraction = "", exponent = "0"] = DECIMAL.exec(text) ?? [];
+  if (whole === undefined) return null;
+  return {
+    digits: BigInt(`${sign}${whole.replaceAll(",", "")}${fraction}`),
+    exponent: Number(exponent) - fraction.length,
+  };
+}
+
+/** `to` minus `from`, exact however large both are. Null: one of them is no number. */
+export function stepBetween(from: string, to: string): number | null {
+  const [one, other] = [decimalOf(from), decimalOf(to)];
+  if (one === null || other === null) return null;
+  const exponent = Math.min(one.exponent, other.exponent);
+  const scaled = (some: Decimal): bigint => some.digits * 10n ** BigInt(some.exponent - exponent);
+  return Number(`${scaled(other) - scaled(one)}e${exponent}`);
+}
+
+export function numberOf(text: string | null): number | null {
+  return text === null ? null : stepBetween("0", text);
+}
+
+/** In milliseconds since 1970. A number is a time only within a day of `nowMs`. Null: it is none. */
+export function timeOf(text: string, nowMs: number): number | null {
+  if (DATE.test(text)) return Date.parse(text) || null;
+  const value = text.length < 10 ? Number.NaN : Number(text);
+  return [value * 1000, value, value / 1000].find((ms) => Math.abs(ms - nowMs) < DAY_MS) ?? null;
+}
+
+/** Long numbers become texts. Undefined: it is neither a list nor a map. */
+export function documentOf(text: string | null): object | undefined {
+  if (text === null || !/^\s*[[{]/.test(text) || text.length > DOCUMENT_CHARACTERS_MAX) return undefined;
+  return (parseJson(text.replace(LONG_NUMBER, '$1"$2"')) ?? parseJson(text)) as object | undefined;
+}
+
+export function placeIn(path: string, key: string): string {
+  return `${path}/${FIELD.test(key) ? key : "*"}`;
+}
+
+/** The values of a row, with those within its maps in place of the maps, as `payload/type`. */
+export function cellsOf(values: Values): ReadonlyMap<string, string | null> {
+  const cells = new Map<string, string | null>();
+  const add = (path: string, value: unknown, depth: number): void => {
+    if (typeof value !== "object" || value === null) cells.set(path, value === null ? null : String(value));
+    else if (Array.isArray(value) || depth === 0) cells.set(path, JSON.stringify(value));
+    else for (const [key, inner] of Object.entries(value)) add(placeIn(path, key), inner, depth - 1);
+  };
+  for (const [column, text] of Object.entries(values)) add(column, documentOf(text) ?? text, 3);
+  return cells;
+}

@@ -1,0 +1,34 @@
+/** What the samples wrote after their response. The last reading waits until such writes have stopped. */
+import { grouped } from "../../core/grouped.ts";
+import type { RowChange } from "./change-log.ts";
+import type { Lives } from "./row-lives.ts";
+import type { SeenSample } from "./samples.ts";
+
+export interface Lateness {
+  readonly ms: number;
+  /** As `kindOfWork` gives them. */
+  readonly kinds: ReadonlySet<string>;
+}
+
+/** What changes one row more often is a periodic job, which never stops. */
+const REPEATS_MAX = 2;
+
+/** Equal for two changes that write to the same columns. */
+export function kindOfWork({ table, before, after }: RowChange): string {
+  const columns =
+    before === null ? [] : Object.keys(after ?? {}).filter((column) => after?.[column] !== before[column]);
+  return [table.name, ...columns].join("\0");
+}
+
+export function latenessOf(samples: readonly SeenSample[], lives: Lives): Lateness {
+  const late = samples.flatMap((sample) => {
+    const changes = sample.changes.filter(({ change, isUntied }) => change.kind !== "delete" && !isUntied);
+    const from = (changes.findLast(({ isLate }) => !isLate) ?? changes[0])?.commit.atMs ?? 0;
+    return changes.flatMap(({ isLate, change, commit }) => {
+      const kind = kindOfWork(change);
+      const same = isLate ? grouped(lives.get(change)?.changes ?? [], kindOfWork).get(kind) : undefined;
+      return same !== undefined && same.length <= REPEATS_MAX ? { ms: commit.atMs - from, kind } : [];
+    });
+  });
+  return { ms: Math.max(0, ...late.map(({ ms }) => ms)), kinds: new Set(late.map(({ kind }) => kind)) };
+}

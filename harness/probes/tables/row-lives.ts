@@ -1,0 +1,29 @@
+/** Follows each row through the changes of a log. */
+import { type Commit, identityOf, type RowChange, type Values } from "./change-log.ts";
+
+/** One row, from its first change to its last. */
+export interface Life {
+  /** Null: it was deleted. */
+  last: Values | null;
+  readonly changes: RowChange[];
+}
+
+export type Lives = ReadonlyMap<RowChange, Life>;
+
+export function livesIn(commits: readonly Commit[]): Lives {
+  const lives = new Map<RowChange, Life>();
+  // Rows without a primary key can be equal.
+  const living = new Map<string, Life[]>();
+  for (const change of commits.flatMap(({ changes }) => changes)) {
+    const { table, kind, before, after } = change;
+    const known = kind === "insert" ? undefined : living.get(identityOf(table, before ?? after ?? {}))?.pop();
+    const life = known ?? { last: null, changes: [] };
+    life.last = after;
+    life.changes.push(change);
+    lives.set(change, life);
+    if (after === null) continue;
+    const identity = identityOf(table, after);
+    if (living.get(identity)?.push(life) === undefined) living.set(identity, [life]);
+  }
+  return lives;
+}

@@ -1,0 +1,80 @@
+/** Turns the changes of the sample requests into what a history keeps of them. */
+import { requestShape } from "../../model/run/footprint.ts";
+import { type Sample, type SampleWrite, type Trait, writeOf } from "../../model/run/writes.ts";
+import { numberOf } from "./cell-values.ts";
+import type { OwnedChange } from "./change-log.ts";
+import type { OperationNames } from "./operation-names.ts";
+import type { SummedWrite } from "./summed-writes.ts";
+import { type SentSample, traitsOf } from "./traits.ts";
+
+export interface NotedSample extends SentSample, Pick<Sample, "kind"> {
+  /** For `varied`: its amount, divided by that of the plain request. */
+  readonly factor?: number;
+}
+
+export interface SampleChange extends OwnedChange {
+  /** It was committed after the response. */
+  readonly isLate: boolean;
+  readonly isUntied: boolean;
+}
+
+export interface SeenSample extends NotedSample {
+  readonly changes: readonly SampleChange[];
+}
+
+const TOLERANCE = 1e-7;
+
+export function samplesOf(
+  seen: readonly SeenSample[],
+  summed: (changes: readonly OwnedChange[]) => readonly SummedWrite[],
+  names: OperationNames,
+): readonly Sample[] {
+  const all = seen.map((sample) => ({
+    ...sample,
+    writes: summed(sample.changes).map((one) => ({ ...one, ...one.write })),
+  }));
+  return all.map((sample) => {
+    const { endpoint } = sample.attempt;
+    const varied = all.find(({ kind, attempt }) => kind === "varied" && attempt.endpoint === endpoint);
+    // What was read from two states of the tables shows no transactions.
+    const transactionOf = ({ commit, change }: OwnedChange): object => (commit.isMerged ? change : commit);
+    const transactions = [...new Set(sample.changes.map(transactionOf))];
+    const writes = sample.writes.map((one): SampleWrite => {
+      const own = sample.changes.filter((change) => one.changes.includes(change));
+      const other = writeOf(one, varied?.writes ?? []);
+      const found: Readonly<Partial<Record<Trait, boolean>>> = {
+        late: own.some(({ isLate }) => isLate),
+        untied: own.every(({ isUntied }) => isUntied),
+        amount: other !== undefined && isInProportion(one, other, varied?.factor ?? Number.NaN),
+      };
+      return {
+        ...one.write,
+        traits: [
+          ...traitsOf(own, sample, names),
+          ...Object.entries(found).flatMap(([trait, isThere]) => (isThere ? [trait as Trait] : [])),
+        ],
+        transactions: [...new Set(own.map((change) => transactions.indexOf(transactionOf(change))))],
+      };
+    });
+    return { endpoint, kind: sample.kind, request: requestShape(sample.attempt), writes };
+  });
+}
+
+function isInProportion(plain: SummedWrite, varied: SummedWrite, factor: number): boolean {
+  const others = numbersOf(varied);
+  return [...numbersOf(plain)].some(
+    ([place, value]) => value !== 0 && Math.abs((others.get(place) ?? 0) / value / factor - 1) < TOLERANCE,
+  );
+}
+
+/** A sum, or the numbers in the columns of inserted rows. A number within JSON is mostly a copy of the request. */
+function numbersOf({ write, changes }: SummedWrite): ReadonlyMap<string, number> {
+  if (write.kind !== "rows") return new Map(write.kind === "sum" ? [["", write.net]] : []);
+  return new Map(
+    changes.flatMap(({ change: { table, after } }, row) =>
+      Object.entries(after ?? {}).flatMap(([column, text]): [string, number][] =>
+        table.primaryKey.includes(column) ? [] : [[`${row} ${column}`, numberOf(text) ?? 0]],
+      ),
+    ),
+  );
+}

@@ -1,0 +1,82 @@
+/** The commits of one database during a run, each with the operation or the sample that it belongs to. */
+import { baseNameOf } from "../../model/run/writes.ts";
+import { type ChangeLog, type Commit, idIn, type OwnedChange } from "./change-log.ts";
+import type { OperationNames } from "./operation-names.ts";
+import { changesByOperation } from "./row-owners.ts";
+import type { NotedSample, SampleChange } from "./samples.ts";
+
+export interface FinishedSetup {
+  readonly reference: string;
+  readonly values: Readonly<Record<string, unknown>>;
+}
+
+export interface Division {
+  /** By marker, without what its setup wrote. */
+  readonly tied: ReadonlyMap<string, readonly OwnedChange[]>;
+  readonly untied: readonly OwnedChange[];
+}
+
+/** Positions in the log: before the request, at its last response, and a moment later. */
+type Window = [from?: bigint, respondedAt?: bigint, until?: bigint];
+
+export class WatchedDatabase {
+  readonly log: ChangeLog;
+  readonly commits: Commit[] = [];
+  /** By marker: where its setup ended. */
+  readonly #setUpAt = new Map<string, bigint>();
+  /** The owners of rows whose short id a setup returned. Null: several setups returned it. */
+  readonly #setupRows = new Map<string, string | null>();
+  readonly #windows = new Map<NotedSample, Window>();
+  #window: Window = [];
+
+  constructor(log: ChangeLog) {
+    this.log = log;
+  }
+
+  async noteSetups(setups: readonly FinishedSetup[]): Promise<void> {
+    const position = await this.log.position();
+    const tables = this.log.tables();
+    for (const { reference, values } of setups) {
+      this.#setUpAt.set(reference, position);
+      for (const [step, value] of Object.entries(values)) {
+        const table = tables.find(({ name }) => [step, `${step}s`].includes(baseNameOf(name)));
+        if (table === undefined) continue;
+        const row = idIn(table.name, String(value));
+        this.#setupRows.set(row, this.#setupRows.has(row) ? null : reference);
+      }
+    }
+  }
+
+  async openWindow(): Promise<void> {
+    this.#window = [await this.log.position()];
+  }
+
+  /** Call it at the last response of the sample, and again to close its window. */
+  async mark(sample: NotedSample): Promise<void> {
+    this.#window.push(await this.log.position());
+    this.#windows.set(sample, this.#window);
+  }
+
+  divided(names: OperationNames): Division {
+    const all = [...changesByOperation(this.commits, names, this.#setupRows)];
+    const owned = new Set(all.flatMap(([, changes]) => changes.map(({ change }) => change)));
+    const tied = all.map(([reference, changes]) => {
+      const from = this.#setUpAt.get(reference) ?? -1n;
+      return [reference, changes.filter(({ commit }) => commit.position > from)] as const;
+    });
+    const untied = this.commits.flatMap((commit) =>
+      commit.changes.flatMap((change) => (owned.has(change) ? [] : { change, commit, isLinked: false })),
+    );
+    return { tied: new Map(tied), untied };
+  }
+
+  /** What names the sample, and what names no operation and was committed within its window. */
+  changesOf(sample: NotedSample, { tied, untied }: Division): readonly SampleChange[] {
+    const [from = 0n, respondedAt = 0n, until = 0n] = this.#windows.get(sample) ?? [];
+    const within = untied.filter(({ commit: { position } }) => position > from && position <= until);
+    const own = tied.get(sample.attempt.reference) ?? [];
+    return [...own, ...within]
+      .map((one, index) => ({ ...one, isLate: one.commit.position > respondedAt, isUntied: index >= own.length }))
+      .sort((one, other) => Number(one.commit.position - other.commit.position));
+  }
+}
