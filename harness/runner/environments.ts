@@ -22,6 +22,8 @@ export interface EnvironmentsOptions {
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly progress: Progress;
+  /** No scenario holds a statement, so the run need not learn how: that refuses statements of the target. */
+  readonly isPlain?: boolean;
 }
 
 /**
@@ -52,7 +54,7 @@ export async function openEnvironments(
   target: Target,
   scenarios: readonly Scenario[],
   secrets: readonly string[],
-  { directory, backends, size, signal: interrupted, progress }: EnvironmentsOptions,
+  { directory, backends, size, signal: interrupted, progress, isPlain }: EnvironmentsOptions,
 ): Promise<Environments> {
   // Toxiproxy may still be on its way when the run is over.
   const over = new AbortController();
@@ -71,7 +73,7 @@ export async function openEnvironments(
   };
   const apart = scenarios.filter(({ faulty }) => faulty);
   const usesLinks = apart.some((scenario) => scenario.usesLinks);
-  const needsProxy = Object.values(target.file.operations).some(needsStatements);
+  const needsProxy = !isPlain && Object.values(target.file.operations).some(needsStatements);
   const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
   const opening: Promise<readonly [StageName, Environment]>[] = [];
   for (const stage of stageNames(target, scenarios, size)) {

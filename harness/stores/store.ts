@@ -8,7 +8,6 @@ import type { QueryReader } from "../probes/reading.ts";
 import type { ChangeLog } from "../probes/tables/change-log.ts";
 import type { CommandCounter, OpenedMeter } from "./request-costs.ts";
 import type { SqlSyntax } from "./sql-syntax.ts";
-import type { WrittenRow } from "./written-row.ts";
 
 export interface Store extends StartedStore {
   /** How its URLs begin, without the colon. Messages name the first one. */
@@ -30,8 +29,6 @@ export interface Store extends StartedStore {
 export interface SqlAccess {
   readonly query: QueryReader;
   readonly syntax: SqlSyntax;
-  /** Shows `init` the rows that a request wrote. A text says why this server has no stream. */
-  changeStream?(url: string, signal: AbortSignal): Promise<ChangeStream | string>;
   /** Shows a run every change of a row. A text says why this server has no log. */
   changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
 }
@@ -41,13 +38,6 @@ export interface ChangeLogOptions {
   /** The database, or the whole server, ends with the run. Only then may the log leave something in it. */
   readonly isOwnDatabase: boolean;
   readonly isOwnServer: boolean;
-}
-
-export interface ChangeStream extends AsyncDisposable {
-  /** A query for the tables that the stream leaves out, as `owner`. */
-  readonly omittedTables: string;
-  /** The rows that were written since the last call. */
-  read(): Promise<readonly WrittenRow[]>;
 }
 
 export interface StoreGrowth {

@@ -34,10 +34,12 @@ export async function lookedDatabase(options: InitOptions, context: Context): Pr
   );
   const [only, second] = Object.keys(running.databases).filter((name) => storeAt(running.databases[name] ?? "")?.sql);
   const on = named ?? (second === undefined ? only : undefined);
-  const open = async (name: string): Promise<Looked> => ({
-    on: name,
-    database: await WatchedDatabase.open(urlOf(name, options, context), signal),
-  });
+  const open = async (name: string): Promise<Looked> => {
+    const isOwnDatabase = name in running.databases;
+    const isOwnServer = isOwnDatabase && databaseOf(options, true).kind !== "url";
+    const ownership = valueIn(given.own, ["tables", "watch"]) === false ? undefined : { isOwnDatabase, isOwnServer };
+    return { on: name, database: await WatchedDatabase.open(urlOf(name, options, context), signal, ownership) };
+  };
   const looked = on === undefined ? null : await open(on);
   if (named !== undefined || !isStarted || second !== undefined || (await hasTables(looked))) return looked;
   const file = await sqliteFile(context);

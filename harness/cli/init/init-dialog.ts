@@ -3,8 +3,11 @@ import { createInterface, type Interface } from "node:readline";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { withBody, withoutKey } from "../../detect/given-request.ts";
-import type { ProposedOperation } from "../../detect/proposal/proposal.ts";
+import type { ProposedOperation, ProposedTables, Question } from "../../detect/proposal/proposal.ts";
+import { questionText } from "../../detect/proposal/table-lines.ts";
 import type { Candidate } from "../../detect/sample.ts";
+
+const ANSWERS = ["count", "ignore", "open"] as const;
 
 export class Dialog implements Disposable {
   readonly #isAccepted: boolean;
@@ -52,6 +55,23 @@ export class Dialog implements Disposable {
         return { ...operation, lines: { ...operation.lines, outcome: { ...outcome, value } } };
       },
     );
+  }
+
+  /** A question without an answer stays open. */
+  async writes(tables: ProposedTables): Promise<ProposedTables> {
+    if (this.#lines === undefined) return tables;
+    const sorted: Record<(typeof ANSWERS)[number], Question[]> = { count: [], ignore: [], open: [] };
+    for (const question of tables.open ?? []) {
+      process.stderr.write(`${questionText(question)}\n`);
+      const answer = await this.#ask(`Count or ignore ${question.name}? [open]`, "open", (response) => {
+        const word = ANSWERS.find((one) => one.startsWith(response.toLowerCase()));
+        if (word !== undefined) return word;
+        throw new Failure("usage", "expected count, ignore, or open");
+      });
+      sorted[answer].push(question);
+    }
+    const namesIn = (questions: readonly Question[]) => questions.map(({ name }) => name);
+    return { ...tables, count: namesIn(sorted.count), ignore: namesIn(sorted.ignore), open: sorted.open };
   }
 
   /** Prints what is about to be sent, and throws unless the user allows it. */

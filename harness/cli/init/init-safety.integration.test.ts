@@ -106,7 +106,7 @@ test("a setup does not hide that the second refund of a payment fails", async ()
 
 test("a PUT with the key in its path is tested, on one replica if two share nothing", async () => {
   const shop = await project({ "server.cjs": SERVICE });
-  const { file, stdout } = await shop.init(
+  const { file, text, stdout } = await shop.init(
     "--start",
     NODE,
     "--request",
@@ -118,6 +118,8 @@ test("a PUT with the key in its path is tested, on one replica if two share noth
   expect(file.contract.key.placement).toEqual({ path: "${key}" });
   expect(file.start).toMatchObject({ replicas: 1, ready: "GET /ping" });
   expect(file.start.env).toEqual({ PORT: "${port}" });
+  expect([file.tables, stdout]).toEqual([{ undecided: "inconclusive" }, expect.stringContaining("undecided: warn")]);
+  await writeFile(shop.path, text.replace("undecided: inconclusive", "undecided: warn"));
   const ran = await shop.run("duplicates-at-once,look-alike-keys,other-payload-after-completion");
   expect(ran.code, ran.stdout + ran.stderr).toBe(0);
 });

@@ -4,6 +4,8 @@ import { ownCommand } from "../../api/own-command.ts";
 import { counted } from "../../core/counted.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { oneLine } from "../../detect/client.ts";
+import type { Question } from "../../detect/proposal/proposal.ts";
+import { questionText } from "../../detect/proposal/table-lines.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 
 export interface Summary {
@@ -14,13 +16,15 @@ export interface Summary {
   /** Defects that were seen. `notes` has them too. */
   readonly findings: readonly string[];
   readonly notes: readonly string[];
+  /** Writes that may or may not be effects. A run exits with 3 until the file settles them. */
+  readonly questions: readonly Question[];
   readonly additions: readonly string[];
   /** The file is a draft that has only `start`. */
   readonly needsRequest?: true;
 }
 
 export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
-  const { file, requests, operations, additions } = summary;
+  const { file, requests, operations, questions, additions } = summary;
   const notes = summary.notes.map(oneLine);
   if (file === null) return [...notes, "wrote no file: there is no key to test"].join("\n");
   if (summary.needsRequest) {
@@ -40,6 +44,8 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
   ];
   return [
     ...notes,
+    ...questions.map(questionText),
+    ...(questions.length === 0 ? [] : ["a run exits with 3 until the file has one line of each question"]),
     `wrote ${file} with ${counted(operations.length, "operation")} after ${counted(requests, "request")}`,
     `next: ${ownCommand()} ${words.map(shellWord).join(" ")}`,
     ...(additions.length === 0 ? [] : ["these additions to the file let a run check more:"]),

@@ -14,17 +14,21 @@ import type { Written } from "../../detect/sample.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { storeAt } from "../../stores/list.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
 import { hasTables, lookedDatabase } from "./init-database.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import { isPostgresAssumed } from "./init-place.ts";
+import { RUN_REQUESTS, RUN_REQUESTS_SPARE } from "./init-run.ts";
 
 export interface Findings {
   readonly given: Given;
   readonly proposal: Proposal;
   readonly requests: number;
+  /** A run could see more than the responses. */
+  readonly seesEffects: boolean;
 }
 
 export interface Trial {
@@ -35,22 +39,23 @@ export interface Trial {
   readonly readyPaths: readonly string[];
 }
 
-/** Throws a `usage` failure if the trial is not described rightly, or is not allowed. */
-export async function askPermission({ given, candidates, options }: Trial, dialog: Dialog): Promise<void> {
+/** Resolves to the most requests that may be sent. Throws a `usage` failure for a wrong or a forbidden trial. */
+export async function askPermission({ given, candidates, options }: Trial, dialog: Dialog): Promise<number> {
   const isStarted = "start" in given.place;
   databaseOf(options, isStarted);
   const { file } = environmentTarget(given, candidates);
   checkHosts(file, options.allowHost ?? []);
   const callers = Object.values(file.callers);
   const most = candidates.reduce(
-    (sum, one) => sum + requestsAtMost(one, callers.length),
-    ALL_REPEATS_MAX + (isStarted ? READY_REQUESTS_MAX + SHARING_REQUESTS_MAX : 0),
+    (sum, one) => sum + requestsAtMost(one, callers.length, RUN_REQUESTS * callers.length),
+    ALL_REPEATS_MAX + RUN_REQUESTS_SPARE + (isStarted ? READY_REQUESTS_MAX + SHARING_REQUESTS_MAX : 0),
   );
   const where = file.urls?.map((url) => new URL(url).origin).join(", ") ?? "the service that it starts";
   const logins = callers.some(({ login }) => login !== undefined) ? " and its logins" : "";
   await dialog.allow(
     withoutEnvironment(`init sends at most ${most} requests${logins} to ${where}, and they really take effect`),
   );
+  return most;
 }
 
 /** A service that cannot run twice is tried again with one replica. */
@@ -93,16 +98,14 @@ function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Fin
     const { DATABASE_URL: _, ...env } = mapIn(given.place, ["start", "env"]);
     const isDropped = isUnused && isAssumed;
     const changes = { ...(isDropped && { env }), ...(isAlone && { replicas: 1 }) };
+    const isEmpty = looked?.on === "postgres" && isUnused;
+    const unseen = withoutGroundTruth("the service made no table in ${postgres}, so init saw no database");
+    const hasSeveral = looked === null && Object.values(running.databases).some((url) => storeAt(url)?.sql);
+    const isNamed = ["effects", "totals", "dependencies"].some((name) => given.own?.[name] !== undefined);
     return {
       given: withStart(known, changes),
-      proposal:
-        isDropped && looked?.on === "postgres"
-          ? {
-              ...proposal,
-              ...withoutGroundTruth("the service made no table in ${postgres}, so init saw no database"),
-              tables: null,
-            }
-          : proposal,
+      proposal: isEmpty ? { ...proposal, ...unseen } : proposal,
+      seesEffects: isNamed || hasSeveral || running.processor !== null || (!isEmpty && !proposal.effects?.isOff),
       requests: traffic.sent,
     };
   });

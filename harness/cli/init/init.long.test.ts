@@ -35,7 +35,9 @@ test.each([
       output,
     ]);
     expect(written.code, written.stderr).toBe(0);
-    expect(await readFile(output, "utf8")).toMatch(/select reference as operation, id, .*amount.* from ledger/);
+    const text = await readFile(output, "utf8");
+    expect(text).toMatch(/^ {2}undecided: inconclusive/m);
+    expect(text).not.toContain("effects:");
     const ran = await idemproof([
       "run",
       output,

@@ -1,26 +1,26 @@
 /**
- * Shows which rows a request wrote. The change stream does so without reading a table. A search of all tables is the
- * fallback for a server without a stream, and for unlogged tables. Nothing is written.
+ * Shows which rows a request wrote. The store's change log does so without reading a table. A search is the fallback
+ * for a database without a log, and for tables that the log leaves out. No row is written.
  */
 import { Failure, messageOf } from "../../core/fail.ts";
+import { grouped } from "../../core/grouped.ts";
 import { QueryFailed } from "../../probes/query-failed.ts";
 import type { Row } from "../../probes/reading.ts";
+import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
 import { sqlAt } from "../../stores/list.ts";
 import type { SqlSyntax } from "../../stores/sql-syntax.ts";
-import type { ChangeStream } from "../../stores/store.ts";
+import type { ChangeLogOptions } from "../../stores/store.ts";
 import { holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
+import { loggedRows, type Table } from "./logged-rows.ts";
 
 /** A table of a database in use can be long, and the machine can be busy. */
 const STATEMENT_MS = 10_000;
 /** The most rows that one request is expected to write to one table. */
 const FOUND_MAX = 20;
-/** The newest rows of the stream that stay in memory. */
+/** The newest rows of the log that stay in memory. */
 const KEPT_MAX = 50_000;
 
-interface Table {
-  readonly table: string;
-  readonly columns: readonly Row[];
-}
+type Ownership = Omit<ChangeLogOptions, "signal">;
 
 export class WatchedDatabase implements AsyncDisposable {
   readonly dialect: SqlSyntax;
@@ -28,7 +28,10 @@ export class WatchedDatabase implements AsyncDisposable {
   readonly unread = new Map<string, string>();
   readonly #url: string;
   readonly #signal: AbortSignal;
-  #stream: ChangeStream | string = "it is read only from PostgreSQL";
+  /** Tables that the log has shown. */
+  readonly #logged = new Set<string>();
+  /** A text says why there is none. */
+  #log: ChangeLog | string = "none was opened";
   #kept: readonly WrittenRow[] = [];
 
   private constructor(url: string, signal: AbortSignal) {
@@ -37,41 +40,46 @@ export class WatchedDatabase implements AsyncDisposable {
     this.#signal = signal;
   }
 
-  /** Throws a `Failure` if the database cannot be read. */
-  static async open(url: string, signal: AbortSignal): Promise<WatchedDatabase> {
+  /** Opens the change log only with `ownership`. Throws a `Failure` if the database cannot be read. */
+  static async open(url: string, signal: AbortSignal, ownership?: Ownership): Promise<WatchedDatabase> {
     const database = new WatchedDatabase(url, signal);
     await database.query("select 1");
-    database.#stream = (await sqlAt(url).changeStream?.(url, signal)) ?? database.#stream;
+    if (ownership)
+      database.#log = (await sqlAt(url).changeLog?.(url, { ...ownership, signal })) ?? "the store has none";
     return database;
   }
 
-  get hasStream(): boolean {
-    return typeof this.#stream !== "string";
+  get hasLog(): boolean {
+    return typeof this.#log !== "string";
   }
 
-  /** How rows are found, for a comment. */
+  /** The log has shown a write to this table, so a run can watch it. */
+  isLogged(table: string): boolean {
+    return this.hasLog && this.#logged.has(table);
+  }
+
+  /** Why rows were searched for, for a comment. */
   get way(): string {
-    return typeof this.#stream === "string"
-      ? `found by a search of all tables (no change stream: ${this.#stream})`
-      : "seen in the change stream";
+    const why = typeof this.#log === "string" ? `no change log: ${this.#log}` : this.#log.omitted.join("; ");
+    return `found by a search of the tables (${why})`;
   }
 
-  /** The rows that were written since the last call. Empty without a stream. */
+  /** The rows that were written or deleted since the last call. Empty without a log. */
   async changes(): Promise<readonly WrittenRow[]> {
-    const rows = typeof this.#stream === "string" ? [] : await this.#stream.read();
-    this.#kept = this.#kept.concat(rows).slice(-KEPT_MAX);
+    const commits = await this.#commits();
+    const rows = commits.length === 0 ? [] : loggedRows(commits, await this.#tables());
+    for (const { table } of rows) this.#logged.add(table);
+    this.#kept = this.#kept.concat(rows.filter(({ isDeleted }) => !isDeleted)).slice(-KEPT_MAX);
     return rows;
   }
 
   /** The rows that hold one of these texts, in the order in which they were written if that is known. */
   async rowsWith(texts: readonly string[]): Promise<readonly WrittenRow[]> {
     await this.changes();
-    const columns = await this.query(this.dialect.columns);
-    const searched = typeof this.#stream === "string" ? columns : await this.query(this.#stream.omittedTables);
-    const tables = [...new Set(searched.map(({ owner }) => String(owner)))]
-      .map((table) => ({ table, columns: columns.filter(({ owner }) => owner === table) }))
-      .filter((one) => one.columns.length > 0 && !this.unread.has(one.table));
-    return [...this.#kept.filter((row) => holds(row, texts)), ...(await this.#search(tables, texts))];
+    const isComplete = typeof this.#log !== "string" && this.#log.omitted.length === 0;
+    const tables = isComplete ? [] : await this.#tables();
+    const searched = tables.filter(({ table }) => !this.isLogged(table) && !this.unread.has(table));
+    return [...this.#kept.filter((row) => holds(row, texts)), ...(await this.#search(searched, texts))];
   }
 
   async query(sql: string): Promise<readonly Row[]> {
@@ -88,6 +96,27 @@ export class WatchedDatabase implements AsyncDisposable {
       this.#signal.throwIfAborted();
       throw new Failure("not-ready", `the database cannot be read: ${messageOf(error)}`, { cause: error });
     }
+  }
+
+  /** After an error the log has a gap, so the search takes over. */
+  async #commits(): Promise<readonly Commit[]> {
+    const log = this.#log;
+    if (typeof log === "string") return [];
+    const batches: (readonly Commit[])[] = [];
+    try {
+      for await (const batch of log.read()) batches.push(batch);
+      return batches.flat();
+    } catch (error) {
+      this.#signal.throwIfAborted();
+      [this.#log, this.#kept] = [messageOf(error), []];
+      await log[Symbol.asyncDispose]();
+      return [];
+    }
+  }
+
+  async #tables(): Promise<readonly Table[]> {
+    const columns = grouped(await this.query(this.dialect.columns), ({ owner }) => String(owner));
+    return [...columns].map(([table, own]) => ({ table, columns: own }));
   }
 
   /** One connection serves all tables. After a failure each table gets its own, which shows the one to leave out. */
@@ -123,7 +152,7 @@ export class WatchedDatabase implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (typeof this.#stream !== "string") await this.#stream[Symbol.asyncDispose]();
+    if (typeof this.#log !== "string") await this.#log[Symbol.asyncDispose]();
   }
 }
 

@@ -5,13 +5,13 @@ import type { Given, Proposal } from "./proposal.ts";
 const NAMED = 3;
 
 /** Returns the three additions that add the most checks. */
-export function additionsTo({ place, own = {} }: Given, { effects, operations, tables }: Proposal): readonly string[] {
+export function additionsTo({ place, own = {} }: Given, { effects, operations }: Proposal): readonly string[] {
   const isStarted = "start" in place;
   const lacks = (...path: readonly string[]): boolean => valueIn(own, path) === undefined;
   const all = [
-    effects.isOff &&
-      own["effects"] === undefined &&
-      `\`effects\`: a run then counts what really happened${tables === null ? ", instead of trusting the responses" : " by a query of yours"}`,
+    effects?.isOff &&
+      lacks("effects") &&
+      "`effects`: a run then counts what really happened, instead of trusting the responses",
     operations.some(({ lines }) => lines["pending"]?.isOff) &&
       "`pending`: a run then waits for the job behind a 202 response",
     operations.some(

@@ -1,4 +1,4 @@
-/** Proposes `effects` and `records` for all operations of a file together. */
+/** Proposes `records` for all operations of a file together, and `effects` if a run cannot watch their tables. */
 import { effectsQuery, type Ledger, totalsQuery } from "../ground-truth/ledger.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import type { Line, Proposal } from "./proposal.ts";
@@ -30,9 +30,15 @@ export async function groundTruthOf(
   database: WatchedDatabase,
   on: string,
 ): Promise<GroundTruthReading & { readonly kept: readonly TriedOperation[] }> {
+  const blank = withoutGroundTruth(whyNoEffects(database), on);
+  const likeliest = operations.flatMap(({ ledgers }) => ledgers.slice(0, 1));
+  // A query counts every row, also one that records a failed attempt. The run's own reading of the tables does not.
+  if (database.hasLog && likeliest.every(({ table }) => database.isLogged(table))) {
+    const found = likeliest.length === operations.length ? recordsOf(likeliest, on) : {};
+    return { records: { ...blank.records, ...found }, kept: operations };
+  }
   let booked: readonly Booked[] = [];
   for (const operation of operations) booked = await withOperation(booked, operation, database);
-  const blank = withoutGroundTruth(whyNoEffects(operations, database), on);
   if (booked.length === 0) return { ...blank, kept: operations };
   const ledgers = booked.map(({ ledger }) => ledger);
   const sql = effectsQuery(ledgers, database.dialect);
@@ -45,7 +51,7 @@ export async function groundTruthOf(
   const seen = `one row for each effect, ${database.way}`;
   return {
     effects: { value: { sql, on }, seen },
-    records: { ...blank.records, ...recordsOf(booked, on) },
+    records: { ...blank.records, ...recordsOf(ledgers, on) },
     ...totalsOf(ledgers, on),
     kept: booked.map(({ operation }) => operation),
   };
@@ -96,17 +102,15 @@ async function countsEachOnce(all: readonly Booked[], database: WatchedDatabase)
   return true;
 }
 
-function whyNoEffects(operations: readonly TriedOperation[], { unread }: WatchedDatabase): string {
-  const tables = [...new Set(operations.flatMap((one) => one.tables.map(({ table }) => table)))];
+function whyNoEffects({ unread }: WatchedDatabase): string {
   return [
     "no table keeps a text of the request once for each effect. Put ${operation} into a field that the service stores",
-    ...(tables.length === 0 ? [] : [`The requests wrote to ${tables.join(", ")}`]),
     ...[...unread].map(([table, why]) => `${table} could not be searched (${why})`),
   ].join(". ");
 }
 
-function recordsOf(booked: readonly Booked[], on: string): Partial<Line> {
-  const all = booked.map(({ ledger }) => ledger.records);
+function recordsOf(ledgers: readonly Ledger[], on: string): Partial<Line> {
+  const all = ledgers.map(({ records }) => records);
   const weakest = all.find(({ isAtomic }) => !isAtomic);
   const queries = all.flatMap(({ query }) => query ?? []);
   const { seen = "" } = weakest ?? all[0] ?? {};

@@ -5,9 +5,10 @@ import { valueIn } from "../../target-file/file-value.ts";
 
 /** Maps that `init` adds keys to. Every other value comes entirely from the user or entirely from `init`. */
 const SHARED =
-  /^(start(\/env)?|callers(\/[^/]+(\/(setup|headers))?)?|operations(\/[^/]+)?|contract(\/(key|scope|replay|inFlight|stored))?)$/;
+  /^(start(\/env)?|callers(\/[^/]+(\/(setup|headers))?)?|operations(\/[^/]+)?|tables|contract(\/(key|scope|replay|inFlight|stored))?)$/;
 /** `init` starts from the user's value here, and may have to change it: it places `${operation}`, for example. */
-const CHANGED = /^(start\/(directory|ready|prepare|command|env\/[^/]+)|operations\/[^/]+\/request)$/;
+const CHANGED =
+  /^(start\/(directory|ready|prepare|command|env\/[^/]+)|operations\/[^/]+\/request|tables\/(count|ignore))$/;
 
 /** `proposed`: a whole target file. */
 export function completedText(own: string, proposed: string): string {

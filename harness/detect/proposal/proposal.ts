@@ -1,4 +1,5 @@
 /** What `init` proposes for a target file. */
+import type { WatchedTables } from "../../model/run/footprint.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { isCredentialHeader, type KeyPlace } from "../key-place.ts";
 import type { Observation } from "../promises/observation.ts";
@@ -21,15 +22,29 @@ export interface ProposedOperation {
   readonly lines: Readonly<Record<string, Line>> & { readonly outcome: Line<Written> };
 }
 
+/** A write that may or may not be an effect. */
+export type Question = WatchedTables["warnings"][number];
+
+export interface ProposedTables {
+  /** The database to watch, if a run would not find it. */
+  readonly on?: string;
+  /** What one operation writes: a line for each table or column. */
+  readonly seen?: readonly string[];
+  /** The user's answers, as names of tables and columns. */
+  readonly count?: readonly string[];
+  readonly ignore?: readonly string[];
+  readonly open?: readonly Question[];
+}
+
 export interface Proposal {
   readonly key: Line<KeyPlace>;
   readonly operations: readonly ProposedOperation[];
   readonly contract: readonly Observation[];
-  readonly effects: Line;
+  /** Left out if a run watches the tables. */
+  readonly effects?: Line | undefined;
   readonly records: Line;
   readonly totals?: Line;
-  /** The database to watch, if a run would not find it, and one line for each table that was written. Null: there is no stream. */
-  readonly tables: { readonly on: string | null; readonly seen: readonly string[] } | null;
+  readonly tables: ProposedTables;
   /** Defects that were seen. */
   readonly findings: readonly string[];
   /** What the user has to know, such as an operation that was left out. */

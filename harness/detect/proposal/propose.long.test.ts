@@ -83,7 +83,10 @@ async function proposalFor(
     onRetry: (one) => write(onRetry, one),
     ignoresKeys: isKeyless,
   });
-  await using database = await WatchedDatabase.open(url.replace("postgres@", `${user}@`), signal);
+  await using database = await WatchedDatabase.open(url.replace("postgres@", `${user}@`), signal, {
+    isOwnDatabase: false,
+    isOwnServer: false,
+  });
   const given = { name, place: { urls: [shop.url] }, caller: {} };
   const candidateAt = (path: string) =>
     givenCandidate({ method: "POST", path, headers: {}, body: JSON.stringify(body) }, null);
@@ -105,21 +108,28 @@ const SALES = "create table sales (id int, buyer text, reference text, amount nu
 const SALE = "insert into sales values (${id}, ${buyer}, ${reference}, ${amount});";
 const OF_SALES = "select reference as operation, id, amount from sales";
 
-describe.concurrent.each([
-  ["postgres", "seen in the change stream"],
-  ["reader", "found by a search"],
-])("as %s", { timeout: 120_000 }, (user, way) => {
+const BUSY: Shape = {
+  tables: `${SALES} create table outbox (like sales); create table calls (like sales); create table seen (token text, phase text, request jsonb)`,
+  writes: {
+    "/orders": `insert into seen values (\${key}, 'begun', \${body}); ${SALE.replace("sales", "outbox")} ${SALE.replace("sales", "calls")} ${SALE} update seen set phase = 'over' where token = \${key}`,
+  },
+  onRetry: SALE.replace("sales", "calls"),
+};
+const RECORDS = { sql: "select token as key, phase as state from seen", completed: ["over"] };
+const UNLOGGED: Shape = {
+  tables: "create table carts (reference text primary key); create unlogged table sales (document jsonb)",
+  writes: {
+    "/orders": "insert into carts values (${reference}) on conflict do nothing; insert into sales values (${body})",
+  },
+};
+const OF_UNLOGGED = "select document #>> array['reference'] as operation from sales";
+const user = "reader";
+
+describe.concurrent("as a user without a change stream", { timeout: 120_000 }, () => {
   test("an outbox, a trail of attempts, and the keys are not the effects", async () => {
-    const { file, effects } = await proposalFor(user, {
-      tables: `${SALES} create table outbox (like sales); create table calls (like sales); create table seen (token text, phase text, request jsonb)`,
-      writes: {
-        "/orders": `insert into seen values (\${key}, 'begun', \${body}); ${SALE.replace("sales", "outbox")} ${SALE.replace("sales", "calls")} ${SALE} update seen set phase = 'over' where token = \${key}`,
-      },
-      onRetry: SALE.replace("sales", "calls"),
-    });
-    expect(effects.seen).toContain(way);
-    expect(file.effects.sql).toBe(OF_SALES);
-    expect(file.records).toMatchObject({ sql: "select token as key, phase as state from seen", completed: ["over"] });
+    const { file, effects } = await proposalFor(user, BUSY);
+    expect(effects?.seen).toContain("found by a search");
+    expect(file).toMatchObject({ effects: { sql: OF_SALES }, records: RECORDS, tables: { undecided: "inconclusive" } });
   });
 
   test("an operation with a setup is found by the id that it acts on, and not by the rows of that setup", async () => {
@@ -155,21 +165,13 @@ describe.concurrent.each([
     expect(records).toMatchObject({ isOff: true, seen: expect.stringContaining("seen has the key only as a hash") });
   });
 
-  test("a table with one row for two effects is not taken, and a marker may be in JSON of an unlogged table", async () => {
-    const { file } = await proposalFor(user, {
-      tables: "create table carts (reference text primary key); create unlogged table sales (document jsonb)",
-      writes: {
-        "/orders": "insert into carts values (${reference}) on conflict do nothing; insert into sales values (${body})",
-      },
-    });
-    expect(file.effects.sql).toBe("select document #>> array['reference'] as operation from sales");
+  test("a table with one row for two effects is not taken, and a marker may be in JSON", async () => {
+    expect((await proposalFor(user, UNLOGGED)).file.effects.sql).toBe(OF_UNLOGGED);
   });
-});
 
-describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
   test("operations share one query, in which no effect counts twice", async () => {
     const [ORDER, REFUND] = ["orders", "refunds"].map((table) => SALE.replace("sales", table));
-    const { file } = await proposalFor("postgres", {
+    const { file } = await proposalFor(user, {
       tables: `${SALES} create table orders (like sales); create table refunds (like sales)`,
       writes: { "/orders": `${ORDER} ${SALE}`, "/tips": SALE, "/refunds": `${REFUND}` },
     });
@@ -178,18 +180,8 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
     expect(file.contract.scope.endpoint).toEqual(["mismatch"]);
   });
 
-  test("a body without a text gets a field that the service stores, and a key beside the effect is no record", async () => {
-    const { file, records } = await proposalFor("postgres", {
-      tables: "create table sales (key text, reference text)",
-      writes: { "/orders": "insert into sales values (${key}, ${reference})" },
-      body: { amount: 5 },
-    });
-    expect(file.operations.orders.request.body).toEqual({ amount: 5, reference: "${operation}" });
-    expect(records.seen).toContain("stored with the effect");
-  });
-
   test("a row that a second effect only raises gets a total", async () => {
-    const { file } = await proposalFor("postgres", {
+    const { file } = await proposalFor(user, {
       tables: "create table items (reference text primary key, quantity int)",
       writes: {
         "/cart":
@@ -201,20 +193,45 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
   });
 
   test("a stored request is never taken for the effect", async () => {
-    const { file, effects, tables } = await proposalFor("postgres", {
-      onRetry: "update seen set request = request where token = ${key}",
+    const { file } = await proposalFor(user, {
       tables: "create table sales (amount int); create table seen (token text, request jsonb)",
       writes: { "/orders": "insert into sales values (${amount}); insert into seen values (${key}, ${body})" },
       body: { amount: 5 },
     });
     expect(file.effects).toBeUndefined();
     expect(file.operations.orders.request.body).toEqual({ amount: 5 });
-    expect(effects.seen).toContain("wrote to sales, seen");
-    expect(file.tables).toEqual({ on: expect.stringMatching(/^postgres/) });
-    expect(tables?.seen).toEqual([
-      "sales: one operation: 1 insert; its retry: nothing",
-      "seen: one operation: 1 insert; its retry: 1 update",
-    ]);
+  });
+});
+
+describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
+  test("the file has no query for the effects, and names the database and the key records", async () => {
+    const { file, effects, totals } = await proposalFor("postgres", BUSY);
+    expect([effects, totals]).toEqual([undefined, undefined]);
+    expect(file.tables).toEqual({ undecided: "inconclusive", on: expect.stringMatching(/^postgres/) });
+    expect(file.records).toMatchObject(RECORDS);
+  });
+
+  test("key records are found in a table with odd names", async () => {
+    const table = '"My Books"."a: ""b"""';
+    const { file } = await proposalFor("postgres", {
+      tables: `${SALES} create schema "My Books"; create table ${table} ("Token" text, state text)`,
+      writes: { "/orders": `insert into ${table} values (\${key}, 'done'); ${SALE}` },
+    });
+    expect(file.records.sql).toBe(`select "Token" as key, state from ${table}`);
+  });
+
+  test("effects in an unlogged table get a query", async () => {
+    expect((await proposalFor("postgres", UNLOGGED)).file.effects.sql).toBe(OF_UNLOGGED);
+  });
+
+  test("a body without a text gets a field that the service stores, and a key beside the effect is no record", async () => {
+    const { file, records } = await proposalFor("postgres", {
+      tables: "create table sales (key text, reference text)",
+      writes: { "/orders": "insert into sales values (${key}, ${reference})" },
+      body: { amount: 5 },
+    });
+    expect(file.operations.orders.request.body).toEqual({ amount: 5, reference: "${operation}" });
+    expect(records.seen).toContain("stored with the effect");
   });
 
   test("an operation that sets a value needs no key, and one that adds to it does", async () => {

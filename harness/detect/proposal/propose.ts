@@ -17,7 +17,7 @@ import { tryOperation } from "./try-operation.ts";
 /** All have their key at one place. */
 export type Candidates = readonly [Candidate, ...Candidate[]];
 
-const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets init find the query";
+const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets a run count the effects";
 
 /** Without operations if none needs a key. Throws if none works. `on` names the database in the file. */
 export async function triedProposal(explored: Explored, candidates: Candidates, on: string): Promise<Proposal> {
@@ -62,16 +62,15 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       (seen) => `${line}: ${seen}`,
     ),
   );
-  const written = kept.flatMap(({ line, tables }) =>
-    tables.map(({ table, seen }) => `${table}: ${kept.length > 1 ? line : "one operation"}: ${seen}`),
-  );
-  const isFound = "start" in explored.given.place || !groundTruth.effects.isOff;
+  // A run watches the databases that it starts, and those of its queries.
+  const isFound =
+    ("start" in explored.given.place && /^[\w.-]+$/.test(on)) || (groundTruth.effects && !groundTruth.effects.isOff);
   return {
     key: { value: tried[0]?.key.placement ?? candidates[0].key, seen: "where the requests had their key" },
     operations: kept,
     contract: contractFrom([...kept.flatMap(({ observations }) => observations), ...shortKeys(tried[0])]),
     ...groundTruth,
-    tables: explored.database?.hasStream ? { on: isFound ? null : on, seen: written } : null,
+    tables: explored.database?.hasLog && !isFound ? { on } : {},
     findings,
     notes: [...notes, ...problems.map((one) => `left out ${one}`)],
   };
@@ -91,7 +90,7 @@ export function untriedProposal(candidates: Candidates): Proposal {
     // Without a database, only equal responses show that a retry was not executed.
     contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
     ...withoutGroundTruth(NO_DATABASE),
-    tables: null,
+    tables: {},
     findings: [],
     notes: [
       "nothing was tried, and `urls` is an example. With --start or --url, init tries its proposals and writes the contract that it sees",

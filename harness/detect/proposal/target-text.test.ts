@@ -44,6 +44,16 @@ test("what was seen does not replace the promises of a profile that the user cho
   }
 });
 
+test("answers join the lists of a partial file, whose own choices stay, and an open question is a comment", () => {
+  const own = "tables: { count: [fees], undecided: warn }\n";
+  const choices = [{ when: "if it is a log", line: "tables.ignore: [a]" }];
+  const open = [{ name: "a", harms: [], message: "a\nname: other", choices }];
+  const tables = { count: ["usage"], ignore: ["visits"], open };
+  const text = targetText({ ...given, own: parse(own) }, { ...untriedProposal([candidate]), tables }, own);
+  expect(parse(text).tables).toEqual({ count: ["fees", "usage"], ignore: ["visits"], undecided: "warn" });
+  expect(text).toContain("# ? a name: other\n#   if it is a log: tables.ignore: [a]\n");
+});
+
 test("only a draft without a line of the user may be replaced", () => {
   const draft = (own: string) => draftText(given, [], null, ["FIX: this"], own);
   expect([draft(""), `${draft("")}# mine\n`, draft("name: mine\n")].map(isUneditedDraft)).toEqual([true, false, false]);

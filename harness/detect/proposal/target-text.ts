@@ -7,6 +7,7 @@ import { UNSEEN } from "../promises/observation.ts";
 import { type Written, writtenRequest } from "../sample.ts";
 import { completedText } from "./partial-text.ts";
 import { callersOf, type Given, type Proposal, type ProposedOperation } from "./proposal.ts";
+import { tableComments, tableLines } from "./table-lines.ts";
 import { below, comment, commented, entries, indented } from "./yaml-lines.ts";
 
 const HEAD = "Written by `idemproof init`. Comments show what was seen. Correct what is wrong.";
@@ -19,18 +20,21 @@ type Operation = Pick<ProposedOperation, "name" | "sample"> & { readonly lines?:
 
 /** `own`: the text of the user's partial file. */
 export function targetText(given: Given, proposal: Proposal, own = ""): string {
-  const { operations, findings, notes, tables } = proposal;
+  const { operations, findings, notes } = proposal;
   const groundTruth = (["effects", "records"] as const).filter((name) => given.own?.[name] === undefined);
   const linesOf = (isOff: boolean): readonly string[] =>
-    groundTruth.flatMap((name) => ((proposal[name].isOff ?? false) === isOff ? commented(name, proposal[name]) : []));
+    groundTruth.flatMap((name) => {
+      const line = proposal[name];
+      return line !== undefined && (line.isOff ?? false) === isOff ? commented(name, line) : [];
+    });
   const body = [
     ...requestLines(given, operations),
     ...below("contract", contractLines(given, proposal)),
     ...linesOf(false),
     ...(proposal.totals ? commented("totals", proposal.totals) : []),
-    ...(tables?.on ? commented("tables", { value: { on: tables.on }, seen: "a run watches all its tables" }) : []),
+    ...tableLines(given, proposal.tables),
   ];
-  const foot = [...linesOf(true), ...tableLines(proposal)];
+  const foot = [...linesOf(true), ...tableComments(proposal.tables)];
   return [
     lined([HEAD, ...findings.map((one) => `FOUND ${one}`), ...notes].map(comment)),
     completed(own, body),
@@ -81,19 +85,6 @@ function requestLines(given: Given, operations: readonly Operation[]): readonly 
     ...entries({ name: given.name, ...given.place }),
     ...below("callers", entries(callersOf(given, setup))),
     ...(all.length === 0 ? [] : below("operations", all)),
-  ];
-}
-
-function tableLines({ tables }: Proposal): readonly string[] {
-  if (tables === null) return [];
-  const seen = "a run watches all tables. List one here to count its writes as effects, or to ignore them";
-  return [
-    ...commented("tables", {
-      value: { ...(tables.on && { on: tables.on }), count: [], ignore: [] },
-      seen,
-      isOff: true,
-    }),
-    ...tables.seen.map((line) => comment(line).replace("# ", "#   ")),
   ];
 }
 

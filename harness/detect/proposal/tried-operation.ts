@@ -2,7 +2,6 @@
 import type { Processor } from "../../environment/dependencies/running-processor.ts";
 import type { Client } from "../client.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
-import type { WrittenTable } from "../ground-truth/written-tables.ts";
 import type { Observation } from "../promises/observation.ts";
 import type { Traffic } from "../traffic.ts";
 import type { KeyForm } from "./draft.ts";
@@ -23,8 +22,6 @@ export interface TriedOperation extends ProposedOperation, Referenced {
   readonly observations: readonly Observation[];
   /** Defects that are about no promise of the contract. */
   readonly findings: readonly string[];
-  /** The tables that it wrote to, if there is a change stream. */
-  readonly tables: readonly WrittenTable[];
   /** Why it needs no key although it takes one. */
   readonly needless: string | null;
   /** Null: it failed before that could be tried. */

@@ -4,7 +4,6 @@ import { withValue } from "../../core/payload-text.ts";
 import type { Exchange } from "../client.ts";
 import { RESOURCE_REQUESTS } from "../ground-truth/resource-ledger.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
-import { TABLE_REQUESTS, writtenTables } from "../ground-truth/written-tables.ts";
 import { Identity } from "../identity.ts";
 import type { Observation } from "../promises/observation.ts";
 import { OBSERVING_REQUESTS_MAX, OPTIONAL_REQUESTS_MAX, observe, PlainRequestFailed } from "../promises/observe.ts";
@@ -27,8 +26,8 @@ const JOB_MARGIN = 2;
 /** The number of requests that this file and `second-operation.ts` send. */
 const OWN_REQUESTS = 5;
 
-/** The most requests that are sent for this operation, not counting logins. */
-export function requestsAtMost(candidate: Candidate, callers = 1): number {
+/** The most requests that are sent for this operation, not counting logins. `further`: sent after its trial. */
+export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): number {
   const { samples, own } = candidate;
   const accepting = samples.reduce(
     (sum, { setup = {} }) => sum + 1 + KEY_FORMS_MAX + callers * SETUP_TRIES * Object.keys(setup).length,
@@ -36,11 +35,11 @@ export function requestsAtMost(candidate: Candidate, callers = 1): number {
   );
   const varying = (sample: Sample): number =>
     REQUESTS_PER_SPOT * spotsIn(sample, candidate).length + 1 + REQUESTS_PER_FIELD * plainFields(sample.body).length;
-  const fixed = JOB_REQUESTS_MAX + OWN_REQUESTS + NEED_REQUESTS + TABLE_REQUESTS + RESOURCE_REQUESTS;
+  const fixed = JOB_REQUESTS_MAX + OWN_REQUESTS + NEED_REQUESTS + RESOURCE_REQUESTS;
   const observing = OBSERVING_REQUESTS_MAX + (own !== undefined || callers > 1 ? OPTIONAL_REQUESTS_MAX : 0);
   const searching = candidate.isKeyAssumed ? KEY_SEARCH_REQUESTS : 0;
   const steps = Math.max(...samples.map(({ ownSetup = {} }) => Object.keys(ownSetup).length));
-  return (1 + steps) * (accepting + Math.max(...samples.map(varying)) + fixed + observing + searching);
+  return (1 + steps) * (accepting + Math.max(...samples.map(varying)) + fixed + observing + searching + further);
 }
 
 /** A text says why the operation needs no key. Throws a `not-ready` failure if a run could not test it. */
@@ -63,7 +62,7 @@ export async function tryOperation(
   const plain: TriedOperation = {
     ...referenced,
     ...{ name: candidate.name, line: candidate.line, isNamed: candidate.isNamed ?? false, client, key: draft.key },
-    ...{ observations: [], findings: [], tables: [], needless: null, isKeyRead: null },
+    ...{ observations: [], findings: [], needless: null, isKeyRead: null },
     lines: {
       success: { value: [...new Set(successes)], seen: "the response to a plain request" },
       ...(job && { pending: job.pending }),
@@ -74,8 +73,7 @@ export async function tryOperation(
   if (next.isError) return failing(plain, next);
   if (!next.isSuccess) return needlessByMethod(client.operation.request) ?? unrepeatable(next.shown);
   try {
-    const tables = await writtenTables(client, database, jobMs);
-    const tried = await withPromises({ ...plain, tables }, draft, candidate, database, earlier);
+    const tried = await withPromises(plain, draft, candidate, database, earlier);
     if (typeof tried === "string") return tried;
     return withSporadicErrors(await withSecondOperation(tried, candidate), traffic);
   } catch (error) {

@@ -20,7 +20,6 @@ export const postgres: Store = {
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readSql(...args),
-    changeStream: async (...args) => (await import("./change-stream.ts")).changeStream(...args),
     changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   },
   counter: async (url) => (await import("./round-trip-counter.ts")).RoundTripCounter.open(url),

@@ -17,3 +17,4 @@ contract:
   extends: neutral
   leaseMs: 1000 # idle_in_transaction_session_timeout
 effects: { sql: "select id, reference as operation, amount from orders", on: postgres }
+tables: { undecided: inconclusive }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../harness/target.schema.json
-# Copy this folder, and replace the command, the request, and the query that reads your orders.
+# Copy this folder, and replace the command and the request.
 name: orders-go
 start:
   prepare: go build -o orders .
@@ -23,4 +23,4 @@ contract:
   mismatchInFlight: [{ status: 422 }]
   stored: { validation: [released], declined: undocumented } # an invalid request leaves the key free
   leaseMs: 1000 # idle_in_transaction_session_timeout
-effects: { sql: "select id, reference as operation, amount, currency from orders", on: postgres }
+tables: { undecided: inconclusive } # a run that cannot tell an effect from a log does not pass

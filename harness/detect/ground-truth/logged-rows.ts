@@ -1,0 +1,40 @@
+/** Turns the commits of a change log into rows whose names can stand in a query. */
+import type { Row } from "../../probes/reading.ts";
+import type { Commit } from "../../probes/tables/change-log.ts";
+import type { WrittenRow } from "../../stores/written-row.ts";
+
+/** A table of the catalogue. Its names are written as SQL needs them. */
+export interface Table {
+  readonly table: string;
+  readonly columns: readonly Row[];
+}
+
+export interface LoggedRow extends WrittenRow {
+  /** Its cells are those before the deletion, as far as they are known. */
+  readonly isDeleted: boolean;
+}
+
+/** Leaves out what no query can read, such as a logical message. */
+export function loggedRows(commits: readonly Commit[], tables: readonly Table[]): readonly LoggedRow[] {
+  const byName = new Map(tables.map((one) => [unquoted(one.table), one]));
+  return commits.flatMap(({ position, isMerged, changes }) =>
+    changes.flatMap(({ table: { name }, kind, before, after }): readonly LoggedRow[] => {
+      // The catalogue leaves out a schema that is in the search path.
+      const found = byName.get(name) ?? byName.get(name.slice(name.indexOf(".") + 1));
+      if (found === undefined) return [];
+      const cells = found.columns.map((column) => ({
+        column: String(column["name"]),
+        type: String(column["type"]),
+        text: (after ?? before)?.[unquoted(String(column["name"]))] ?? null,
+      }));
+      const transaction = isMerged ? null : String(position);
+      return [{ table: found.table, isNew: kind === "insert", isDeleted: kind === "delete", transaction, cells }];
+    }),
+  );
+}
+
+function unquoted(name: string): string {
+  return name.replaceAll(/(["`])((?:\1\1|(?!\1).)*)\1/gs, (_, quote: string, text: string) =>
+    text.replaceAll(quote + quote, quote),
+  );
+}
