@@ -1,11 +1,10 @@
 /** What the last reading of an environment's ground truth showed, by marker and by key, or why it showed nothing. */
 
-import type { Account, Call, Charge } from "../model/run/account.ts";
 import type { Effect, GroundTruthReading, KeyRecord, RunFacts } from "../model/run/event.ts";
-import type { Downstream, GroundTruth, History } from "../model/run/history.ts";
+import type { GroundTruth, History } from "../model/run/history.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { withOutbound } from "./outbound-truth.ts";
+import { callsByMarker } from "./calls-by-marker.ts";
 
 export interface LastReading {
   readonly at: Micros;
@@ -14,14 +13,13 @@ export interface LastReading {
 
 export type Truths = Pick<
   History,
-  "effects" | "totals" | "records" | "endlessKeys" | "downstream" | "outbound" | "lastReadAt"
+  "effects" | "totals" | "records" | "endlessKeys" | "calls" | "outbound" | "lastReadAt"
 >;
 
 export function truthsIn(run: RunFacts, last: LastReading | null, outbound: Outbound | null): Truths {
   const { books } = run;
   const final = last?.books ?? null;
-  const account = final?.account && downstreamByReference(final.account);
-  const processor = groundTruth(books.downstream ?? false, final, "the processor's account", account);
+  const account = groundTruth(books.downstream ?? false, final, "the processor's account", final?.account);
   return {
     lastReadAt: last?.at ?? null,
     effects: groundTruth(books.effects, final, "effects", final?.effects && effectsByReference(final.effects)),
@@ -37,7 +35,7 @@ export function truthsIn(run: RunFacts, last: LastReading | null, outbound: Outb
         isEndless && !run.completedStates.includes(state) ? [key] : [],
       ),
     ),
-    downstream: withOutbound(run, processor, outbound),
+    calls: callsByMarker(run, account, outbound),
     outbound,
   };
 }
@@ -80,24 +78,6 @@ function statesByKey(records: readonly KeyRecord[]): ReadonlyMap<string, readonl
     byKey.set(key, known === undefined ? own : [...known, state]);
   }
   return byKey;
-}
-
-/** A status query may come before every call that names the operation. Calls with the same key show its owner. */
-function downstreamByReference({ calls, charges }: Account): ReadonlyMap<string, Downstream> {
-  const referenceOfKey = new Map<string, string>();
-  for (const { key, reference } of calls) if (key !== null && reference !== null) referenceOfKey.set(key, reference);
-  const byReference = new Map<string, { calls: Call[]; charges: Charge[] }>();
-  const entryFor = (reference: string): { calls: Call[]; charges: Charge[] } => {
-    const known = byReference.get(reference) ?? { calls: [], charges: [] };
-    byReference.set(reference, known);
-    return known;
-  };
-  for (const call of calls) {
-    const reference = call.reference ?? (call.key === null ? undefined : referenceOfKey.get(call.key));
-    if (reference !== undefined) entryFor(reference).calls.push(call);
-  }
-  for (const charge of charges) entryFor(charge.reference).charges.push(charge);
-  return byReference;
 }
 
 export function effectsByReference(effects: readonly Effect[]): ReadonlyMap<string, readonly Effect[]> {

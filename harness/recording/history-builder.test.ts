@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../dev/testing/history-builder.ts";
 import type { Event, GroundTruthReading } from "../model/run/event.ts";
 import type { History } from "../model/run/history.ts";
+import { resultWordOf } from "../model/run/outbound.ts";
 import type { Attempt } from "../model/target/operation.ts";
 import { historyOf } from "./history-builder.ts";
 
@@ -215,7 +216,7 @@ describe("placed faults", () => {
 
 describe("the processor's account", () => {
   test("is arranged by marker, and a query that found nothing belongs to the operation with its key", () => {
-    const { downstream } = new HistorySketch()
+    const { calls } = new HistorySketch()
       .attempt({ endpoint: "charge" }, 0, 20)
       .books([])
       .account([
@@ -225,21 +226,17 @@ describe("the processor's account", () => {
         { result: "unknown", key: "unused" },
       ])
       .build();
-    if (!downstream.known) throw new Error("the account was read");
-    const results = [...downstream.value].map(([reference, { calls, charges }]) => [
-      reference,
-      calls.map(({ result }) => result),
-      charges.length,
-    ]);
+    if (!calls.known) throw new Error("the account was read");
+    const results = [...calls.value].map(([reference, own]) => [reference, own.map(resultWordOf)]);
     expect(results).toEqual([
-      ["op", ["unknown", "charged"], 1],
-      ["other", ["declined"], 1],
+      ["op", ["unknown", "charged"]],
+      ["other", ["declined"]],
     ]);
   });
 
   test("is absent without a processor, and unknown if it was not read", () => {
-    expect(new HistorySketch().books([]).build().downstream).toMatchObject({ known: false, absent: true });
-    expect(new HistorySketch().account([]).build().downstream).toMatchObject({ known: false, absent: false });
+    expect(new HistorySketch().books([]).build().calls).toMatchObject({ known: false, absent: true });
+    expect(new HistorySketch().account([]).build().calls).toMatchObject({ known: false, absent: false });
   });
 });
 

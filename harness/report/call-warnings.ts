@@ -1,7 +1,9 @@
 /** Lists the dependencies that a run watched, and warns where their calls are too weak as evidence for a verdict. */
+
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
-import { callFindings, outboundCallsOf } from "../judge/evidence/call-findings.ts";
+import { callFindings } from "../judge/evidence/call-findings.ts";
+import { dependencyCallsOf } from "../judge/evidence/calls-of.ts";
 import { isServerError } from "../judge/evidence/responses.ts";
 import { untiedCalls } from "../judge/evidence/untied-calls.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
@@ -131,7 +133,7 @@ function retriedDeclines(scenarios: readonly History[]): readonly Warning[] {
     const hasDecline = history.faults.some(({ fault }) => fault === "processor");
     return (hasDecline ? history.operations : []).flatMap(({ reference, attempts }) =>
       attempts.length > 1 && attempts.every(isServerError)
-        ? outboundCallsOf(history, reference).filter(({ result }) => result === "declined")
+        ? dependencyCallsOf(history, reference).filter(({ result }) => result === "declined")
         : [],
     );
   });

@@ -1,5 +1,6 @@
 /** Builds the story of each cause: its requests, their effects in the database, and the faults that hit them. */
 
+import { mainCallsOf } from "../judge/evidence/calls-of.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { FaultWindow, GroundTruth, History, Recorded } from "../model/run/history.ts";
 import { describe } from "../model/target/operation.ts";
@@ -58,8 +59,8 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
     more: history.attempts.filter((one) => subjectOf(one) === subjectOf(last) && !shown.includes(one)).length,
     effects: effectsOf(shownEffects(history, references), thing, requests),
     effectCount: shownEffects(history, references)?.length ?? 0,
-    charges: chargesOf(history.downstream, reference, requests),
-    calls: callsOf(history.downstream, reference),
+    charges: chargesOf(mainCallsOf(history, reference), requests),
+    calls: callsOf(mainCallsOf(history, reference)),
     ...callStoryOf(history, violation, requests),
     records: key === null ? null : (known(history.records)?.get(key) ?? null),
     faults: faultsAround(history, shown).map(faultOf),

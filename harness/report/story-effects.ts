@@ -1,6 +1,6 @@
 /** The stored effects of one operation, and which response names which effect. */
 import type { Effect } from "../model/run/event.ts";
-import type { Downstream, GroundTruth } from "../model/run/history.ts";
+import { type OutboundCall, resultWordOf } from "../model/run/outbound.ts";
 import type { StoryCall, StoryEffect, StoryRequest } from "./story.ts";
 
 /** Further effects are only counted by the page. */
@@ -21,26 +21,23 @@ export function effectsOf(
 }
 
 export function chargesOf(
-  truth: GroundTruth<ReadonlyMap<string, Downstream>>,
-  reference: string,
+  calls: readonly OutboundCall[],
   requests: readonly StoryRequest[],
 ): readonly StoryEffect[] | null {
-  const charges = truth.known ? (truth.value.get(reference)?.charges ?? []) : [];
+  const charges = calls.filter(({ result }) => result === "executed" || result === "declined");
   if (charges.length === 0) return null;
-  return charges.slice(0, EFFECTS_MAX).map(({ id, key, amount, currency, status }, index) => ({
+  return charges.slice(0, EFFECTS_MAX).map(({ id = "", key, amount = "", result }, index) => ({
     name: `charge ${index + 1}`,
     request: namedBy(id, requests),
-    columns: { id, key: key ?? "none", amount: `${amount} ${currency}`, status },
+    columns: { id, key: key ?? "none", amount, status: result === "executed" ? "succeeded" : result },
   }));
 }
 
-export function callsOf(
-  truth: GroundTruth<ReadonlyMap<string, Downstream>>,
-  reference: string,
-): readonly StoryCall[] | null {
-  const calls = truth.known ? (truth.value.get(reference)?.calls ?? []) : [];
+export function callsOf(calls: readonly OutboundCall[]): readonly StoryCall[] | null {
   if (calls.length === 0) return null;
-  return calls.slice(0, EFFECTS_MAX).map(({ kind, key, result }) => ({ kind, key, result }));
+  return calls
+    .slice(0, EFFECTS_MAX)
+    .map((call) => ({ kind: call.result === "read" ? "query" : "charge", key: call.key, result: resultWordOf(call) }));
 }
 
 /** The first column by which the rows can be told apart, usually the id. */

@@ -4,15 +4,9 @@ import { grouped } from "../../core/grouped.ts";
 import { cutsConnections, natureOf } from "../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import {
-  type CallSite,
-  movesMoney,
-  type OutboundCall,
-  siteOf,
-  standingCalls,
-  unitOf,
-} from "../../model/run/outbound.ts";
+import { movesMoney, type OutboundCall, siteOf, standingCalls, unitOf } from "../../model/run/outbound.ts";
 import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
+import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
 import { wasDeclined } from "./declines.ts";
 import { oncePerHistory } from "./once.ts";
 import { type ReferenceUse, rememberedReferences } from "./reference-use.ts";
@@ -52,7 +46,7 @@ export const callFindings = oncePerHistory((history): CallFindings => {
   const findings: CallFinding[] = [];
   let checked = 0;
   for (const use of history.outbound === null ? [] : rememberedReferences(history)) {
-    const all = outboundCallsOf(history, use.reference);
+    const all = dependencyCallsOf(history, use.reference);
     const writes = all.filter(({ result }) => result !== "read" && result !== "undeclared");
     if (writes.length > 0) checked += 1;
     const standing = standingCalls(writes, (call) => usualSiteOf(history, call) !== undefined);
@@ -85,15 +79,6 @@ export function findingOf(
   return callFindings(history).findings.find(
     ({ calls, use }) => siteOf(calls[0]) === siteOf(call) && use.attempts.some(({ attempt }) => attempt.id === id),
   );
-}
-
-export function outboundCallsOf({ downstream }: History, reference: string): readonly OutboundCall[] {
-  return (downstream.known && downstream.value.get(reference)?.outbound) || [];
-}
-
-/** Undefined: a fault-free operation does not make this call. */
-function usualSiteOf({ outbound }: History, call: OutboundCall): CallSite | undefined {
-  return outbound?.footprints[call.tie?.endpoint ?? ""]?.find((site) => siteOf(site) === siteOf(call));
 }
 
 type Subject = Omit<CallFinding, "kind">;

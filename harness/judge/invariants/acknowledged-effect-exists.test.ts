@@ -156,7 +156,7 @@ test("it is skipped without ground truth, and inconclusive if the database never
 
 test("agrees with a brute-force checker", () => {
   agreesWith(acknowledgedEffectExists, (history) => {
-    const { effects, downstream } = history;
+    const { effects, calls } = history;
     if (!effects.known && !effects.absent) return "inconclusive";
     const firsts = history.operations.flatMap(({ attempts }) =>
       attempts.filter((one) => succeeded(one) && one.attempt.payload.kind !== "changed").slice(0, 1),
@@ -173,11 +173,9 @@ test("agrees with a brute-force checker", () => {
       const own = parts.filter((part) => part[0]?.reference === leader);
       const references = new Set(own.flat().map(({ reference }) => reference));
       const found = [...references].flatMap((one) => (effects.known ? (effects.value.get(one) ?? []) : []));
-      const charges = [...references].flatMap((one) =>
-        downstream.known ? (downstream.value.get(one)?.charges ?? []) : [],
-      );
-      const paid = charges.filter(({ status }) => status === "succeeded");
-      const needsCharges = downstream.known && own.every(([first]) => first?.endpoint === "charge");
+      const charges = [...references].flatMap((one) => (calls.known ? (calls.value.get(one) ?? []) : []));
+      const paid = charges.filter(({ result }) => result === "executed");
+      const needsCharges = calls.known && own.every(([first]) => first?.endpoint === "charge");
       if (effects.known || needsCharges) checked += 1;
       if (namesMissingRow(history, leader)) violated += 1;
       if ((effects.known && found.length < own.length) || (needsCharges && paid.length < own.length)) violated += 1;

@@ -325,8 +325,8 @@ test("agrees with a brute-force checker", () => {
           const isCharged = [...references].some(
             (reference) =>
               isLast &&
-              history.downstream.known &&
-              history.downstream.value.get(reference)?.charges.some(({ status }) => status === "succeeded"),
+              history.calls.known &&
+              history.calls.value.get(reference)?.some(({ result }) => result === "executed"),
           );
           const isThereLater =
             history.effects.known &&

@@ -2,9 +2,11 @@
  * White-box check: in every database snapshot, a key has its effect if and only if its record is completed. If only one
  * of the two exists, a crash at that moment loses or duplicates the operation.
  */
+
 import { counted } from "../../core/counted.ts";
 import type { History, KeyGroup } from "../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { chargeCountOf } from "../evidence/calls-of.ts";
 import {
   endedBefore,
   lastReading,
@@ -95,11 +97,8 @@ function cameLater(history: History, { references }: Subject): boolean {
 }
 
 /** If the processor charged, the completed record cannot be a stored refusal. */
-function isCharged({ downstream }: History, { references }: Subject): boolean {
-  if (!downstream.known) return false;
-  return references.some((reference) =>
-    downstream.value.get(reference)?.charges.some(({ status }) => status === "succeeded"),
-  );
+function isCharged(history: History, { references }: Subject): boolean {
+  return references.some((reference) => chargeCountOf(history, reference) > 0);
 }
 
 function accuse(

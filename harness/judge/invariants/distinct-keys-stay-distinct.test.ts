@@ -186,8 +186,8 @@ test("agrees with a brute-force checker", () => {
         checked += 1;
         const { kind } = one.attempt.payload;
         const isDeclined =
-          history.downstream.known &&
-          history.downstream.value.get(one.attempt.reference)?.calls.some(({ result }) => result === "declined");
+          history.calls.known &&
+          history.calls.value.get(one.attempt.reference)?.some(({ result }) => result === "declined");
         const isLone =
           wasUndisturbed(history, one) && group.every((other) => other === one || other.invokedAt > one.completedAt);
         const isForeign = history.attempts.some(

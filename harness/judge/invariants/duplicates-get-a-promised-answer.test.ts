@@ -168,9 +168,9 @@ test("agrees with a brute-force checker", () => {
         const isLone = (one: (typeof attempts)[number], among: typeof attempts) =>
           among.every((other) => other === one || other.invokedAt > one.completedAt);
         if (attempts.some((one) => attempts.some((other) => !sameRequest(contract, one, other)))) continue;
-        const { downstream } = history;
+        const { calls } = history;
         const isDeclined = ({ attempt: { reference } }: (typeof attempts)[number]) =>
-          downstream.known && downstream.value.get(reference)?.calls.some(({ result }) => result === "declined");
+          calls.known && calls.value.get(reference)?.some(({ result }) => result === "declined");
         if (attempts.some(isDeclined)) continue;
         if (!history.attempts.some((one) => one.attempt.endpoint === attempts[0]?.attempt.endpoint && succeeded(one)))
           continue;

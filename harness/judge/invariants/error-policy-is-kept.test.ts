@@ -257,9 +257,9 @@ test("agrees with a brute-force checker", () => {
           }
         }
         const calls = (one: Recorded) =>
-          history.downstream.known ? (history.downstream.value.get(one.attempt.reference)?.calls ?? []) : [];
+          history.calls.known ? (history.calls.value.get(one.attempt.reference) ?? []) : [];
         const isDeclined = all.every(
-          (one) => calls(one).find(({ result }) => ["charged", "declined"].includes(result))?.result === "declined",
+          (one) => calls(one).find(({ result }) => ["executed", "declined"].includes(result))?.result === "declined",
         );
         const decline = earliest(
           attempts.filter(

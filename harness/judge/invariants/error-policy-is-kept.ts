@@ -11,7 +11,7 @@ import {
 } from "../../model/run/invariant.ts";
 import type { Contract, Storage } from "../../model/target/contract.ts";
 import { describe } from "../../model/target/operation.ts";
-import { outboundCallsOf } from "../evidence/call-findings.ts";
+import { dependencyCallsOf, mainCallsOf } from "../evidence/calls-of.ts";
 import { isRefusedAsInvalid } from "../evidence/conflict.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
 import { ownGroups, requestOf } from "../evidence/key-scope.ts";
@@ -110,7 +110,7 @@ const MINOR_DECLINES: Verdict = {
 
 function hasMinorDeclines(history: History): boolean {
   return history.operations.some(({ reference }) =>
-    outboundCallsOf(history, reference).some(({ result }) => result === "declined"),
+    dependencyCallsOf(history, reference).some(({ result }) => result === "declined"),
   );
 }
 
@@ -279,10 +279,9 @@ function afterDecline(history: History, group: KeyGroup, policy: Policy | null):
 }
 
 /** The processor's first decision was to decline. */
-function wasDeclined({ downstream }: History, reference: string): boolean {
-  if (!downstream.known) return false;
-  const calls = downstream.value.get(reference)?.calls ?? [];
-  return calls.find(({ result }) => result === "charged" || result === "declined")?.result === "declined";
+function wasDeclined(history: History, reference: string): boolean {
+  const calls = mainCallsOf(history, reference);
+  return calls.find(({ result }) => result === "executed" || result === "declined")?.result === "declined";
 }
 
 function isDeclineResponse(history: History, one: Recorded): one is RecordedResponse {

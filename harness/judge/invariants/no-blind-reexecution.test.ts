@@ -4,7 +4,7 @@ import { strict } from "../../contracts/strict.ts";
 import { agreesWith, historiesWith, variedContract } from "../../dev/testing/arbitrary-history.ts";
 import { answer, type CallSketch, effect, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import { isForgotten, requestsOf, resultOf } from "../../dev/testing/naive.ts";
-import type { Call } from "../../model/run/account.ts";
+import type { OutboundCall } from "../../model/run/outbound.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { judge } from "../judge.ts";
 import { noBlindReexecution } from "./no-blind-reexecution.ts";
@@ -81,16 +81,16 @@ test("agrees with a brute-force checker", () => {
   agreesWith(
     noBlindReexecution,
     (history) => {
-      if (!history.downstream.known) return history.downstream.absent ? "skip" : "inconclusive";
+      if (!history.calls.known) return history.calls.absent ? "skip" : "inconclusive";
       let checked = 0;
       let violated = 0;
       for (const { reference } of history.operations) {
         if (requestsOf(history, reference) > 1) continue;
         if (isForgotten(history, reference)) continue;
-        const calls = history.downstream.value.get(reference)?.calls ?? [];
+        const calls = history.calls.value.get(reference) ?? [];
         const isOver = JSON.stringify(history.contract.stored.declined) === '["stored"]';
-        const letter = ({ kind, result }: Call) =>
-          kind === "query" ? "q" : result === "declined" && !isOver ? "d" : "c";
+        const letter = ({ result }: OutboundCall) =>
+          result === "read" ? "q" : result === "declined" && !isOver ? "d" : "c";
         const order = calls.map(letter).join("");
         if (!/[cd]/.test(order)) continue;
         checked += 1;

@@ -8,10 +8,12 @@
  * Sending the same key again is safe if the processor honours keys. So this rule applies only if `levels` names it:
  * because the target file asks for it, or because its processor ignores keys.
  */
-import type { Call } from "../../model/run/account.ts";
+
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
+import { type OutboundCall, resultWordOf } from "../../model/run/outbound.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { mainCallsOf } from "../evidence/calls-of.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
 import { nothingRemembered, rememberedReferences } from "../evidence/reference-use.ts";
 import { name } from "../evidence/responses.ts";
@@ -23,7 +25,7 @@ export const noBlindReexecution = {
     "Before the service calls the payment processor again for an operation, it queries the status of the first call",
 
   check(history: History) {
-    if (!history.downstream.known) return withoutGroundTruth(history.downstream);
+    if (!history.calls.known) return withoutGroundTruth(history.calls);
     if (history.contract.levels["no-blind-reexecution"] === undefined) {
       return {
         result: "skip",
@@ -36,8 +38,8 @@ export const noBlindReexecution = {
     for (const { reference, attempts, requests } of rememberedReferences(history)) {
       // If several requests share one marker, each makes its own call.
       if (requests > 1) continue;
-      const calls = history.downstream.value.get(reference)?.calls ?? [];
-      if (!calls.some(({ kind }) => kind === "charge")) continue;
+      const calls = mainCallsOf(history, reference);
+      if (calls.every(({ result }) => result === "read")) continue;
       checked += 1;
       const blind = firstBlind(history.contract, calls);
       if (blind === undefined) continue;
@@ -48,7 +50,7 @@ export const noBlindReexecution = {
             `the processor was called again for ${reference} without a status query for the earlier call: ` +
             `${calls.map(words).join(", ")}; attempts ${attempts.slice(0, 8).map(name).join(", ")}`,
           expected: "a status query before the second call",
-          actual: `a second call, ${blind.result}, after the first`,
+          actual: `a second call, ${resultWordOf(blind)}, after the first`,
         }),
       );
     }
@@ -57,7 +59,7 @@ export const noBlindReexecution = {
 } as const satisfies Invariant;
 
 /** A target that may retry after a decline already knows the outcome of the declined call. */
-function isLeftOpen(contract: Contract, before: Call | undefined): boolean {
+function isLeftOpen(contract: Contract, before: OutboundCall | undefined): boolean {
   return before !== undefined && (before.result !== "declined" || keepsDeclines(contract));
 }
 
@@ -65,11 +67,11 @@ function isLeftOpen(contract: Contract, before: Call | undefined): boolean {
  * The first repeated call without a query of its own. The query need not lie between the two calls: the log records a
  * call when it is decided, and messages on two connections may be read in either order.
  */
-function firstBlind(contract: Contract, calls: readonly Call[]): Call | undefined {
+function firstBlind(contract: Contract, calls: readonly OutboundCall[]): OutboundCall | undefined {
   let questions = 0;
-  let before: Call | undefined;
+  let before: OutboundCall | undefined;
   for (const call of calls) {
-    if (call.kind === "query") {
+    if (call.result === "read") {
       questions += 1;
       continue;
     }
@@ -82,6 +84,6 @@ function firstBlind(contract: Contract, calls: readonly Call[]): Call | undefine
   return undefined;
 }
 
-function words({ kind, result }: Call): string {
-  return kind === "query" ? `query ${result}` : `call ${result}`;
+function words(call: OutboundCall): string {
+  return `${call.result === "read" ? "query" : "call"} ${resultWordOf(call)}`;
 }

@@ -196,7 +196,7 @@ test('"in progress" for a charge is no rejection: the processor may have charged
 
 test("agrees with a brute-force checker", () => {
   agreesWith(noEffectWithoutAcceptance, (history) => {
-    const { effects, downstream } = history;
+    const { effects, calls } = history;
     if (!effects.known && !effects.absent) return "inconclusive";
     let checked = 0;
     let violated = 0;
@@ -220,8 +220,8 @@ test("agrees with a brute-force checker", () => {
         const { declined } = history.contract.stored;
         const mayTryAnew =
           (declined === "undocumented" || declined.includes("released")) &&
-          downstream.known &&
-          downstream.value.get(reference)?.calls.some(({ result }) => result === "declined");
+          calls.known &&
+          calls.value.get(reference)?.some(({ result }) => result === "declined");
         const isOver =
           isJoined &&
           !mayTryAnew &&
@@ -235,14 +235,14 @@ test("agrees with a brute-force checker", () => {
       }
       const own = history.attempts.filter(({ attempt }) => attempt.reference === reference);
       const isCharge =
-        downstream.known &&
+        calls.known &&
         (own.every(({ attempt }) => attempt.endpoint === "charge") ||
-          downstream.value.get(reference)?.charges.some(({ status }) => status === "succeeded"));
+          calls.value.get(reference)?.some(({ result }) => result === "executed"));
       if (rejected.length === 0 || !(effects.known || isCharge)) continue;
       checked += 1;
       const rows = effects.known ? (effects.value.get(reference) ?? []) : [];
-      const charges = isCharge ? (downstream.value.get(reference)?.charges ?? []) : [];
-      const paid = charges.filter(({ status }) => status === "succeeded");
+      const charges = isCharge ? (calls.value.get(reference) ?? []) : [];
+      const paid = charges.filter(({ result }) => result === "executed");
       if (rows.length > allowed || paid.length > allowed) violated += 1;
     }
     return resultOf(violated, checked);

@@ -95,16 +95,16 @@ test("a key that expires while its charge is unresolved leaves a charge without 
 
 test("agrees with a brute-force checker", () => {
   agreesWith(oneDownstreamOperation, (history) => {
-    if (!history.downstream.known) return history.downstream.absent ? "skip" : "inconclusive";
+    if (!history.calls.known) return history.calls.absent ? "skip" : "inconclusive";
     let checked = 0;
     let violated = 0;
-    for (const [reference, { calls, charges }] of history.downstream.value) {
+    for (const [reference, calls] of history.calls.value) {
       const names = history.operations.filter((one) => one.reference === reference);
-      const made = calls.filter(({ kind }) => kind === "charge");
+      const made = calls.filter(({ result }) => result !== "read");
       if (names.length === 0 || made.length === 0) continue;
       if (isForgotten(history, reference)) {
         const last = history.attempts.findLast(({ attempt }) => attempt.reference === reference);
-        const charged = charges.filter(({ status }) => status === "succeeded").length;
+        const charged = calls.filter(({ result }) => result === "executed").length;
         if (last === undefined || !succeeded(last) || !history.effects.known) continue;
         const wasKnown = names.some(({ attempts }) =>
           attempts.some((one) => succeeded(one) && inTime(history, attempts[0] ?? one, one)),
@@ -118,7 +118,7 @@ test("agrees with a brute-force checker", () => {
       const isOver = JSON.stringify(history.contract.stored.declined) === '["stored"]';
       const spent = made.filter(({ result }) => result === "declined" && !isOver).map(({ key }) => key);
       const isRight =
-        charges.filter(({ status }) => status === "succeeded").length <= requestsOf(history, reference) &&
+        calls.filter(({ result }) => result === "executed").length <= requestsOf(history, reference) &&
         made.every(({ key }) => key !== null) &&
         new Set(made.map(({ key }) => key).filter((key) => !spent.includes(key))).size <=
           requestsOf(history, reference);

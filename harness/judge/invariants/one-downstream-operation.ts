@@ -4,16 +4,16 @@
  */
 
 import { counted } from "../../core/counted.ts";
-import type { Call } from "../../model/run/account.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
+import type { OutboundCall } from "../../model/run/outbound.ts";
 import { callFindings } from "../evidence/call-findings.ts";
 import { callViolations } from "../evidence/call-violations.ts";
+import { chargeCountOf, mainWritesOf } from "../evidence/calls-of.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
 import { effectCounter } from "../evidence/effect-counts.ts";
 import { forgottenReferences, nothingRemembered, type ReferenceUse } from "../evidence/reference-use.ts";
 import { endpointOf, firstSuccess, isSuccess, name, withinRetention } from "../evidence/responses.ts";
-import { chargesOf } from "../evidence/took-effect.ts";
 import { isTwice } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 
@@ -23,16 +23,15 @@ export const oneDownstreamOperation = {
   statement: "All calls to the payment processor for one operation use the same key, and charge at most once",
 
   check(history: History) {
-    if (!history.downstream.known) return withoutGroundTruth(history.downstream);
+    if (!history.calls.known) return withoutGroundTruth(history.calls);
     const violations = [...callViolations(history)];
     let { checked } = callFindings(history);
     for (const entry of ledgerOf(history)) {
       const { use } = entry;
       if (!Number.isFinite(entry.may)) continue;
       if (use.attempts.some((one) => endpointOf(history, one).mainCall !== undefined)) continue;
-      const downstream = history.downstream.value.get(use.reference);
-      const calls = downstream?.calls.filter(({ kind }) => kind === "charge") ?? [];
-      if (downstream === undefined || calls.length === 0) continue;
+      const calls = mainWritesOf(history, use.reference);
+      if (calls.length === 0) continue;
       checked += 1;
       const found =
         severalCharges(entry) ?? severalKeys(use, keepsDeclines(history.contract) ? calls : withoutDeclined(calls));
@@ -60,7 +59,7 @@ function chargeWithoutEffect(history: History, use: ReferenceUse): Violation | "
   // The target knew the outcome in time, so what it stores for a second execution is not checked.
   const wasKnown = operations.some((operation) => firstSuccess(history, withinRetention(history.contract, operation)));
   if (wasKnown) return null;
-  const charged = chargesOf(history.downstream.known ? history.downstream.value.get(reference) : undefined);
+  const charged = chargeCountOf(history, reference);
   if (charged <= requests) return null;
   const effects = countOf(reference);
   if (charged <= effects) return "none";
@@ -93,12 +92,15 @@ function severalCharges(entry: Entry): Violation | null {
 }
 
 /** The processor declines a declined key again, so a new try needs a new key. */
-function withoutDeclined(calls: readonly Call[]): readonly Call[] {
+function withoutDeclined(calls: readonly OutboundCall[]): readonly OutboundCall[] {
   const declined = new Set(calls.filter(({ result }) => result === "declined").map(({ key }) => key));
   return calls.filter(({ key }) => key === null || !declined.has(key));
 }
 
-function severalKeys({ reference, attempts, requests }: ReferenceUse, calls: readonly Call[]): Violation | null {
+function severalKeys(
+  { reference, attempts, requests }: ReferenceUse,
+  calls: readonly OutboundCall[],
+): Violation | null {
   const keys = new Set(calls.map(({ key }) => key));
   const isKeyless = keys.has(null);
   if (!isKeyless && keys.size <= requests) return null;

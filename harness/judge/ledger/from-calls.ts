@@ -4,25 +4,43 @@ import { siteOf } from "../../model/run/outbound.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
 import { callFindings } from "../evidence/call-findings.ts";
+import { chargeCountOf, dependencyCallsOf, hasOptionalMainCall, usualSiteOf } from "../evidence/calls-of.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
 import { endpointOf } from "../evidence/responses.ts";
-import { areChargesCertain, chargesOf } from "../evidence/took-effect.ts";
 
 export function fromCalls(history: History, use: ReferenceUse): readonly Tally[] {
-  const { downstream } = history;
-  if (!downstream.known) return [];
+  if (!history.calls.known) return [];
   const { reference, attempts, requests } = use;
   const repeated = repeatedCalls(history).get(reference) ?? [];
-  const count = chargesOf(downstream.value.get(reference));
+  const count = chargeCountOf(history, reference);
   const askers = acknowledgementsByReference(history).get(reference)?.witnesses ?? attempts;
   const isRequired = askers.every((one) => endpointOf(history, one).isDownstream);
-  if (!areChargesCertain(history, attempts, reference) || (!isRequired && count === 0)) return repeated;
+  if (!isCertain(history, use, count) || (!isRequired && count === 0)) return repeated;
   // A fault-free operation may make its main call several times. `repeatedCalls` knows how often.
   const hasMainCall = attempts.some((one) => endpointOf(history, one).mainCall !== undefined);
   const range = { least: hasMainCall ? Math.min(count, requests) : count, most: isRequired ? count : Infinity };
   return [{ source: "call", site: "charges", ...range, isProof: true, isMain: true }, ...repeated];
 }
+
+/**
+ * False if a call without a tie may be its charge, or if it has no charge and needs none. Also false if it used the
+ * provider key of another operation, which is a separate violation.
+ */
+function isCertain(history: History, { reference, attempts }: ReferenceUse, count: number): boolean {
+  if (history.outbound === null) return true;
+  if (callFindings(history).sharingKeys.has(reference) || nearUntiedCalls(history).has(reference)) return false;
+  const calls = dependencyCallsOf(history, reference);
+  // What an unknown API does is not known: an unusual call may take the main one back, or report a decline.
+  const mayBeUndone = calls.some(
+    (call) => call.result === "declined" || (call.result === "executed" && usualSiteOf(history, call) === undefined),
+  );
+  if (mayBeUndone && hasOptionalMainCall(history, calls)) return false;
+  const isOptional = attempts.some((one) => endpointOf(history, one).mainCall?.isRequired === false);
+  return !isOptional || count >= new Set(attempts.map(({ attempt }) => attempt.operation)).size;
+}
+
+const nearUntiedCalls = oncePerHistory(({ outbound }): ReadonlySet<string> => new Set(outbound?.uncertain));
 
 const repeatedCalls = oncePerHistory((history): ReadonlyMap<string, readonly Tally[]> => {
   const tallies = new Map<string, readonly Tally[]>();

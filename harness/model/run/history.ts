@@ -6,7 +6,6 @@
 import type { Contract } from "../target/contract.ts";
 import type { Job } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
-import type { Call, Charge } from "./account.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
 import type { Footprints, WatchedTables } from "./footprint.ts";
 import type { Block } from "./lock-wait.ts";
@@ -75,16 +74,6 @@ export interface FaultWindow {
   readonly blocks?: readonly Block[];
   /** Of writes that are refused one after the other, this is the last that is tried. The operation may make more. */
   readonly isLastTried?: boolean;
-}
-
-/** What the processor did for one operation. */
-export interface Downstream {
-  readonly calls: readonly Call[];
-  readonly charges: readonly Charge[];
-  /** All of its calls to dependencies. The lists above have only its main call. */
-  readonly outbound?: readonly OutboundCall[];
-  /** It may have more or fewer charges than these. */
-  readonly isUncertain?: boolean;
 }
 
 /** A reading of the ground truth during a scenario. */
@@ -180,8 +169,8 @@ export interface History {
   readonly records: GroundTruth<ReadonlyMap<string, readonly string[]>>;
   /** Keys whose record is unfinished and has no expiry, from the same reading. */
   readonly endlessKeys: ReadonlySet<string>;
-  /** What the processor did, by marker, from the same reading. */
-  readonly downstream: GroundTruth<ReadonlyMap<string, Downstream>>;
+  /** The calls to the processor and to dependencies, by marker. */
+  readonly calls: GroundTruth<ReadonlyMap<string, readonly OutboundCall[]>>;
   /** The calls of this environment to dependencies. Null: none were recorded. */
   readonly outbound: Outbound | null;
   /** When that reading was made. Null: never. */

@@ -1,7 +1,7 @@
 /** The calls of a target to its dependencies, as a history keeps them: without their payloads. */
 
 import type { Micros } from "../target/operation.ts";
-import type { Call, CallResult } from "./account.ts";
+import type { CallResult } from "./account.ts";
 
 /**
  * `executed` took effect, and `replayed` repeats an earlier result. `declined` is a final decision against the call, and
@@ -24,6 +24,9 @@ export type OutboundResult =
  */
 export type TiedBy = "name" | "id" | "provider-key" | "flight";
 
+/** The dependency of the calls to `${processor}`. No target file can give a dependency this name. */
+export const PROCESSOR = "${processor}";
+
 export interface Route {
   readonly dependency: string;
   /** Without ids, such as `POST /v1/payment_intents/{id}/capture`. */
@@ -36,6 +39,8 @@ export interface OutboundCall extends Route {
   readonly noun: string;
   readonly key: string | null;
   readonly result: OutboundResult;
+  /** What a status query at the processor was told. */
+  readonly status?: CallResult;
   /** Of what it made or repeated. */
   readonly id?: string;
   readonly amount?: string;
@@ -159,8 +164,7 @@ export const CALL_RESULTS: Readonly<Record<OutboundResult, CallResult>> = {
   undeclared: "failed",
 };
 
-/** As a call to the processor. */
-export function asCall({ key, tie, result, id }: OutboundCall): Call {
-  const kind = result === "read" ? "query" : "charge";
-  return { kind, key, reference: tie?.reference ?? null, result: CALL_RESULTS[result], charge: id ?? null };
+/** The word that reports have for the result of a call. */
+export function resultWordOf({ result, status }: OutboundCall): CallResult {
+  return status ?? CALL_RESULTS[result];
 }

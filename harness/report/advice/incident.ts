@@ -2,12 +2,12 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { findingOf } from "../../judge/evidence/call-findings.ts";
+import { mainWritesOf } from "../../judge/evidence/calls-of.ts";
 import { isSuccess } from "../../judge/evidence/responses.ts";
-import type { Call } from "../../model/run/account.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import { asCall } from "../../model/run/outbound.ts";
+import type { OutboundCall } from "../../model/run/outbound.ts";
 import { shownEffects } from "../shown-effects.ts";
 import type { Controls } from "./controls.ts";
 import { faultsAround } from "./faults.ts";
@@ -30,7 +30,7 @@ export interface Incident {
   /** The effects of the witnesses. Null: unknown. */
   readonly effects: readonly Effect[] | null;
   /** Calls that asked the provider to charge. */
-  readonly calls: readonly Call[];
+  readonly calls: readonly OutboundCall[];
 }
 
 /** Null: the violation names no attempt of its scenario. */
@@ -40,14 +40,12 @@ export type IncidentReader = (invariant: string, violation: Violation) => Incide
 export function incidentReader(history: History, controls: Controls): IncidentReader {
   const byId = new Map(history.attempts.map((one) => [one.attempt.id, one]));
   const byKey = grouped(history.attempts, subjectOf);
-  const { downstream } = history;
   return (invariant, violation) => {
     const witnesses = inOrder(violation.attempts.map((id) => byId.get(id)));
     const last = witnesses.at(-1);
     if (last === undefined) return null;
     const attempts = byKey.get(subjectOf(last)) ?? ([last] as const);
     const references = [...new Set(witnesses.map(({ attempt }) => attempt.reference))];
-    const calls = downstream.known ? references.flatMap((one) => downstream.value.get(one)?.calls ?? []) : [];
     return {
       invariant,
       violation,
@@ -60,15 +58,17 @@ export function incidentReader(history: History, controls: Controls): IncidentRe
       successes: attempts.filter((one) => isSuccess(history, one)),
       faults: faultsAround(history, attempts),
       effects: shownEffects(history, references),
-      calls: violation.call ? keyedCallsOf(history, violation) : calls.filter(({ kind }) => kind === "charge"),
+      calls: violation.call
+        ? keyedCallsOf(history, violation)
+        : references.flatMap((one) => mainWritesOf(history, one)),
     };
   };
 }
 
 /** The repairs for provider keys apply to a dependency only where the keys of one operation differ. */
-function keyedCallsOf(history: History, violation: Violation): readonly Call[] {
+function keyedCallsOf(history: History, violation: Violation): readonly OutboundCall[] {
   const finding = findingOf(history, violation);
-  return finding?.honoursKeys && ["twice", "changed-key"].includes(finding.kind) ? finding.calls.map(asCall) : [];
+  return finding?.honoursKeys && ["twice", "changed-key"].includes(finding.kind) ? finding.calls : [];
 }
 
 export function subjectOf({ attempt: { key, operation } }: Recorded): string {

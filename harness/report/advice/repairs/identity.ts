@@ -1,4 +1,5 @@
 /** Repairs for a service that treats different requests as the same, or the same request as different ones. */
+import { mainWritesOf } from "../../../judge/evidence/calls-of.ts";
 import { isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { excerpt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
@@ -41,10 +42,9 @@ export const compareBeforeTakeover: Repair = {
   text: "The first request may have done a part of its work. Another payload must not continue it.",
   requires:
     "a request called the provider and was interrupted, and another payload got a success for its key without a call",
-  evidence({ attempts, successes, faults, history: { downstream } }) {
-    if (!downstream.known) return null;
-    const hasCalled = ({ attempt }: Recorded): boolean =>
-      downstream.value.get(attempt.reference)?.calls.some(({ kind }) => kind === "charge") ?? false;
+  evidence({ attempts, successes, faults, history }) {
+    if (!history.calls.known) return null;
+    const hasCalled = ({ attempt }: Recorded): boolean => mainWritesOf(history, attempt.reference).length > 0;
     const second = successes.find((one) => !hasCalled(one));
     const first = attempts.find(
       (one) =>

@@ -1,7 +1,9 @@
 /** Repairs for calls to a payment provider. */
 
 import { counted } from "../../../core/counted.ts";
+import { chargeCountOf } from "../../../judge/evidence/calls-of.ts";
 import { isRejected, name } from "../../../judge/evidence/responses.ts";
+import { resultWordOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { isBefore } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
@@ -74,11 +76,10 @@ export const confirmOnlyCharges: Repair = {
       calls,
       first,
       successes: [success],
-      history: { downstream },
+      history,
     } = incident;
-    if (success === undefined || calls.length === 0 || !downstream.known) return null;
-    const charges = downstream.value.get(success.attempt.reference)?.charges ?? [];
-    if (charges.some(({ status }) => status === "succeeded")) return null;
+    if (success === undefined || calls.length === 0) return null;
+    if (!history.calls.known || chargeCountOf(history, success.attempt.reference) > 0) return null;
     return {
       facts: [callsFact(incident), `${name(success)} reported success, and the provider has charged nothing.`],
       attempts: [first, success],
@@ -91,5 +92,5 @@ function hasOneKey({ calls }: Incident): boolean {
 }
 
 function callsFact({ calls }: Incident): string {
-  return `The provider got ${counted(calls.length, "call")} for the operation: ${excerpt(calls.map(({ result }) => result).join(", "))}.`;
+  return `The provider got ${counted(calls.length, "call")} for the operation: ${excerpt(calls.map(resultWordOf).join(", "))}.`;
 }

@@ -1,0 +1,53 @@
+/** Gives all calls one shape, and arranges them by marker: those in the processor's account, and those to dependencies. */
+import { grouped } from "../core/grouped.ts";
+import type { Account, Call, CallResult, Charge } from "../model/run/account.ts";
+import type { RunFacts } from "../model/run/event.ts";
+import type { GroundTruth, History } from "../model/run/history.ts";
+import { type Outbound, type OutboundCall, type OutboundResult, PROCESSOR } from "../model/run/outbound.ts";
+
+export function callsByMarker(
+  run: RunFacts,
+  account: GroundTruth<Account>,
+  outbound: Outbound | null,
+): History["calls"] {
+  if (!account.known && (!account.absent || run.dependencies === undefined)) return account;
+  if (run.dependencies !== undefined && outbound === null)
+    return { known: false, absent: false, reason: "the calls to dependencies were not recorded" };
+  const all = [...(account.known ? callsIn(account.value) : []), ...(outbound?.calls ?? [])];
+  const tied = all.filter(({ tie }) => tie !== undefined);
+  return { known: true, value: grouped(tied, ({ tie }) => tie?.reference ?? "") };
+}
+
+const RESULTS: Readonly<Record<CallResult, OutboundResult>> = {
+  charged: "executed",
+  declined: "declined",
+  replayed: "replayed",
+  failed: "failed",
+  mismatch: "mismatch",
+  "in-flight": "in-flight",
+  found: "read",
+  unknown: "read",
+};
+
+/** A status query may come before every call that names the operation. Calls with the same key show its owner. */
+function callsIn({ calls, charges }: Account): readonly OutboundCall[] {
+  const referenceOfKey = new Map<string | null, string>();
+  for (const { key, reference } of calls) if (key !== null && reference !== null) referenceOfKey.set(key, reference);
+  // The account lists the charges in the order of the calls that made them.
+  const waiting = new Map([...grouped(charges, ({ reference }) => reference)].map(([one, all]) => [one, all.values()]));
+  return calls.flatMap((call) => {
+    const reference = call.reference ?? referenceOfKey.get(call.key);
+    if (reference === undefined) return [];
+    const isDecision = call.result === "charged" || call.result === "declined";
+    return callOf(call, reference, isDecision ? waiting.get(reference)?.next().value : undefined);
+  });
+}
+
+/** The account has neither times nor endpoints. */
+function callOf({ kind, key, result }: Call, reference: string, made: Charge | undefined): OutboundCall {
+  const tie = { reference, endpoint: "", by: "name" } as const;
+  const call = { dependency: PROCESSOR, at: 0, key, tie };
+  if (kind === "query") return { ...call, route: "GET /charges", noun: "read", result: "read", status: result };
+  const charge = made && { id: made.id, amount: `${made.amount} ${made.currency}` };
+  return { ...call, route: "POST /charges", noun: "charge", result: RESULTS[result], ...charge };
+}
