@@ -45,7 +45,7 @@ test("the exit code, the summary, the keys, every format, the matrix, and the re
   fc.assert(
     fc.property(anyRun, (events) => {
       const judgement = judge(historyOf(events), invariants);
-      expect(disagreementsIn(judgement).filter((one) => !one.startsWith("keys: counts losses only"))).toEqual([]);
+      expect(disagreementsIn(judgement)).toEqual([]);
       const { verdict, summary } = reportOf(judgement);
       seen.add(verdict);
       for (const [id, { state, questions }] of Object.entries(summary ?? {}))
