@@ -5,10 +5,9 @@ import { grouped } from "../core/grouped.ts";
 import { callFindings } from "../judge/evidence/call-findings.ts";
 import { dependencyCallsOf } from "../judge/evidence/calls-of.ts";
 import { isServerError } from "../judge/evidence/responses.ts";
-import { untiedCalls } from "../judge/evidence/untied-calls.ts";
+import { callQuestions, HOW_TO_TIE, safeChoices } from "../judge/ledger/call-questions.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import {
-  type DependencyFacts,
   dependencyLine,
   hostLine,
   mayBeSafe,
@@ -16,14 +15,11 @@ import {
   type OutboundCall,
   type Route,
   routeLine,
-  safeLine,
   siteOf,
 } from "../model/run/outbound.ts";
 import type { Report } from "./report.ts";
 
 type Warning = NonNullable<Report["weakEvidence"]>[number];
-
-const HOW_TO_TIE = "Put ${operation} into a field of the request that the service passes on";
 
 export interface WatchedCalls {
   readonly dependencies: readonly string[];
@@ -31,7 +27,8 @@ export interface WatchedCalls {
   readonly warnings: readonly Warning[];
 }
 
-export function watchedCalls({ run, scenarios }: RunHistory): WatchedCalls {
+export function watchedCalls(history: RunHistory): WatchedCalls {
+  const { run, scenarios } = history;
   const processor = run?.books.downstream ? ["processor"] : [];
   if (run?.dependencies === undefined) return { dependencies: processor, omitted: [], warnings: [] };
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
@@ -47,8 +44,7 @@ export function watchedCalls({ run, scenarios }: RunHistory): WatchedCalls {
     warnings: [
       ...refused(environments, calls),
       ...untied(calls, scenarios),
-      ...unbalanced(scenarios),
-      ...identical(run.dependencies, environments),
+      ...callQuestions(history).map((one) => ({ ...one, choices: [...one.choices] })),
       ...repeats(scenarios),
       ...retriedDeclines(scenarios),
     ],
@@ -77,38 +73,9 @@ function untied(calls: readonly OutboundCall[], scenarios: readonly History[]): 
     const operations = scenarios.reduce((sum, history) => sum + history.operations.length, 0);
     return {
       message: `${count} of ${counted(group.length, "call")} to ${siteOf(group[0])} could not be tied to one of the ${operations} operations, so a repeat among them may be missed. ${HOW_TO_TIE}`,
-      choices: safeChoices(group[0]),
+      choices: [...safeChoices(group[0])],
     };
   });
-}
-
-function unbalanced(scenarios: readonly History[]): readonly Warning[] {
-  const found = untiedCalls(scenarios).filter(({ count, may, must }) => count > may || count < must);
-  return [...grouped(found, ({ call }) => siteOf(call)).values()].map(([{ call, count, may, must }]) => ({
-    name: siteOf(call),
-    harms: [count > may ? "twice" : "lost"],
-    message: `${siteOf(call)} executed ${counted(count, "call")} without a known operation, but the operations ${count > may ? `explain at most ${may}` : `need at least ${must}`}. ${HOW_TO_TIE}`,
-    choices: safeChoices(call),
-  }));
-}
-
-/** Only the owner knows whether a call to an API without a preset moves money. */
-function identical(facts: Readonly<Record<string, DependencyFacts>>, environments: readonly Outbound[]): Warning[] {
-  const sites = environments.flatMap(({ footprints }) => Object.values(footprints).flat());
-  const open = sites.filter((site) => site.repeats && mayBeSafe(site) && !facts[site.dependency]?.atMostOnce);
-  return bySite(open).map(([site]) => ({
-    name: siteOf(site),
-    harms: ["twice"],
-    message: `one request without a fault repeats an identical call to ${siteOf(site)}`,
-    choices: [
-      { when: "if it must happen once", line: dependencyLine(site.dependency, "atMostOnce: true") },
-      ...safeChoices(site),
-    ],
-  }));
-}
-
-function safeChoices(call: Route & { readonly noun: string }): Warning["choices"] {
-  return mayBeSafe(call) ? [{ when: "if this call is safe to repeat", line: safeLine(call) }] : [];
 }
 
 function repeats(scenarios: readonly History[]): readonly Warning[] {

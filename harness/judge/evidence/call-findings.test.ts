@@ -7,6 +7,7 @@ import { watchedCalls } from "../../report/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";
 import { oneDownstreamOperation } from "../invariants/one-downstream-operation.ts";
+import { undecidedReasons } from "../ledger/questions.ts";
 import { undeclaredCallReasons } from "../undeclared-calls.ts";
 import { callFindings } from "./call-findings.ts";
 
@@ -124,6 +125,10 @@ test("an identical second call to an unknown API is a question, and `atMostOnce`
   const [calls, sites] = [[mail(10), mail(11)], [{ ...MAIL, ...TWO, repeats: 1 }]];
   expect(judged(retried(), calls, { sites })).toMatchObject({ kinds: [], openHarms: ["twice"] });
   expect(judged(retried(), calls, { sites, atMostOnce: true })).toMatchObject({ kinds: ["twice"], openHarms: [] });
+  const { run, history } = judged(retried(), calls, { sites });
+  expect(undecidedReasons({ ...run, run: { ...history.run, undecided: "inconclusive" } })).toEqual([
+    expect.stringContaining("repeats an identical call"),
+  ]);
 });
 
 test.each<[number, number, string[]]>([

@@ -7,6 +7,7 @@ import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { choicesFor } from "../footprints/summary.ts";
+import { callQuestions } from "./call-questions.ts";
 import { harmsOf } from "./harm.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
 
@@ -71,7 +72,8 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
 }
 
 /** With `tables.undecided: inconclusive`, a pass needs an effect that was watched, and no open question. */
-export function undecidedReasons({ run, scenarios, watchedTables }: RunHistory): readonly string[] {
+export function undecidedReasons(history: RunHistory): readonly string[] {
+  const { run, scenarios, watchedTables } = history;
   if (run?.undecided === undefined || scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
   const { warnings = [], blindSpots = [], footprints = [] } = watchedTables ?? {};
   const hasQuery = run.books.effects || run.books.totals;
@@ -82,6 +84,7 @@ export function undecidedReasons({ run, scenarios, watchedTables }: RunHistory):
     ...(warnings.length > 0
       ? [`it is undecided whether writes to ${names} are effects: add one of the two lines of each question`]
       : []),
+    ...callQuestions(history).map(({ message }) => message),
     ...blindSpots,
     ...(isBlind
       ? ["the run watched no effect: let Idemproof start the database, name it in `tables.on`, or add `effects`"]

@@ -1,0 +1,52 @@
+/** What the calls to dependencies leave undecided. */
+import { counted } from "../../core/counted.ts";
+import { grouped } from "../../core/grouped.ts";
+import type { Question } from "../../model/run/footprint.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import {
+  type DependencyFacts,
+  dependencyLine,
+  mayBeSafe,
+  type Outbound,
+  type Route,
+  safeLine,
+  siteOf,
+} from "../../model/run/outbound.ts";
+import { untiedCalls } from "../evidence/untied-calls.ts";
+
+export const HOW_TO_TIE = "Put ${operation} into a field of the request that the service passes on";
+
+export function callQuestions({ run, scenarios }: RunHistory): readonly Question[] {
+  if (run?.dependencies === undefined) return [];
+  const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
+  return [...unbalanced(scenarios), ...identical(run.dependencies, environments)];
+}
+
+function unbalanced(scenarios: readonly History[]): readonly Question[] {
+  const found = untiedCalls(scenarios).filter(({ count, may, must }) => count > may || count < must);
+  return [...grouped(found, ({ call }) => siteOf(call)).values()].map(([{ call, count, may, must }]) => ({
+    name: siteOf(call),
+    harms: [count > may ? "twice" : "lost"],
+    message: `${siteOf(call)} executed ${counted(count, "call")} without a known operation, but the operations ${count > may ? `explain at most ${may}` : `need at least ${must}`}. ${HOW_TO_TIE}`,
+    choices: safeChoices(call),
+  }));
+}
+
+/** Only the owner knows whether a call to an API without a preset moves money. */
+function identical(facts: Readonly<Record<string, DependencyFacts>>, environments: readonly Outbound[]): Question[] {
+  const sites = environments.flatMap(({ footprints }) => Object.values(footprints).flat());
+  const open = sites.filter((site) => site.repeats && mayBeSafe(site) && !facts[site.dependency]?.atMostOnce);
+  return [...grouped(open, siteOf).values()].map(([site]) => ({
+    name: siteOf(site),
+    harms: ["twice"],
+    message: `one request without a fault repeats an identical call to ${siteOf(site)}`,
+    choices: [
+      { when: "if it must happen once", line: dependencyLine(site.dependency, "atMostOnce: true") },
+      ...safeChoices(site),
+    ],
+  }));
+}
+
+export function safeChoices(call: Route & { readonly noun: string }): Question["choices"] {
+  return mayBeSafe(call) ? [{ when: "if this call is safe to repeat", line: safeLine(call) }] : [];
+}
