@@ -42,7 +42,9 @@ function judged(
     endpoint: "create",
     kind,
     request: '/orders {"reference":""}',
-    writes: footprint.map((one) => (kind === "retried" && one.isPerAttempt ? { ...one, net: 2 * one.net, commits: 2 } : one)),
+    writes: footprint.map((one) =>
+      kind === "retried" && one.isPerAttempt ? { ...one, net: 2 * one.net, commits: 2 } : one,
+    ),
   });
   const reading: TableReading = {
     written: [{ references: ["op"], writes }],
@@ -112,7 +114,10 @@ test("a key table with any name is no effect when it expires", () => {
 test("half a footprint fails, and raises a question if the missing write comes from a background job", () => {
   const footprint = (...traits: Trait[]) => [ORDERS, learned("shipments", ["link", ...traits], { transactions: [1] })];
   expect(judged(crashed(), footprint(), [rows("orders")]).failed).toEqual(["totals-count-once"]);
-  expect(judged(crashed(), footprint("late"), [rows("orders")])).toMatchObject({ failed: [], warnings: ["tables.count: [shipments]"] });
+  expect(judged(crashed(), footprint("late"), [rows("orders")])).toMatchObject({
+    failed: [],
+    warnings: ["tables.count: [shipments]"],
+  });
 });
 
 test("a failed or reversed order is no second order, and neither are its lines", () => {

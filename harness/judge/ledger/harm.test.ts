@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import type { Tally } from "../../model/run/tally.ts";
+import { harmsOf, type Told } from "./harm.ts";
+
+function tally(count: number, isProof = true): Tally {
+  return { source: "table", site: "orders", least: count, most: count, isProof, isMain: true };
+}
+
+function worstOf(told: Told, tallies: readonly Tally[]) {
+  return harmsOf({ told, must: told.startsWith("success") ? 1 : 0, may: 1, accepted: 0, tallies })[0] ?? "fine";
+}
+
+/** No effect, a part of one, one, and more. */
+const WORLDS = [
+  [0, 0],
+  [1, 0],
+  [1, 1],
+  [1, 2],
+];
+
+test.each<[Told, readonly string[]]>([
+  ["success", ["lost", "lost", "fine", "twice"]],
+  ["success-and-refusal", ["lost", "lost", "wrong-answer", "twice"]],
+  ["refusal", ["fine", "fails-for-good", "wrong-answer", "twice"]],
+  ["refusal-after-failure", ["fails-for-good", "fails-for-good", "wrong-answer", "twice"]],
+  ["rejection", ["fine", "wrong-answer", "wrong-answer", "twice"]],
+  ["open", ["fine", "fine", "fine", "twice"]],
+])("after %s, no effect, a part, one, and two are %j", (told, harms) => {
+  expect(
+    WORLDS.map((counts) =>
+      worstOf(
+        told,
+        counts.map((count) => tally(count)),
+      ),
+    ),
+  ).toEqual(harms);
+});
+
+test("a count without proof, or a range that allows one execution, is no harm", () => {
+  expect(worstOf("success", [tally(1), tally(2, false), tally(0, false)])).toBe("fine");
+  expect(worstOf("success", [{ ...tally(0), most: Infinity }])).toBe("fine");
+});
