@@ -123,6 +123,6 @@ test("every format names each store that was not watched, and the writes that we
   const report = reportOf(withTables({ omitted, footprints }));
   for (const text of [printed(report), markdownReport(report), htmlReport(report, []), junitReport(report)]) {
     for (const line of omitted) expect(text).toContain(line);
-    expect(text).toContain("not judged: jobs (also written while idle); views (not the same for each request)");
+    expect(text).toContain("not judged: jobs (requests do not explain it); views (not the same for each request)");
   }
 });

@@ -55,8 +55,10 @@ function factsOfOne(
   const isTied = !traits.has("untied") && (traits.size > 0 || uses.some(({ writes }) => writeOf(given, writes)));
   const measure = bookings === null && isTied && isLeftOut(given, all, uses) ? { ...given, isOptional: true } : given;
   const isExcess = (use: WrittenUse): boolean =>
-    use.isComparable &&
-    (provedExecutions(measure, writeOf(measure, use.writes)) > 1 || Boolean(bookings?.get(use)?.surplus));
+    use.isComparable && provedExecutions(measure, writeOf(measure, use.writes)) > 1;
+  // A job may write now and then while an operation is retried. The first operation of a caller may create its account.
+  const isExceeded = (own: readonly WrittenUse[]): boolean =>
+    own.filter((use) => bookings?.has(use)).length > callers || own.some((use) => isExcess(use) && !isFirst(use, own));
   const results = all.filter((one) => one.traits.has("in-response") || one.traits.has("marker"));
   const isCleanRefusal = ({ allowed, isDisturbed, writes }: WrittenUse): boolean =>
     allowed === 0 && !isDisturbed && results.every((one) => unusualRowsOf(one, writeOf(one, writes)) === 0);
@@ -64,16 +66,21 @@ function factsOfOne(
   return {
     ...measure,
     bookings,
+    isRestless: isLate && !isQuiet && !given.isOptional && !isOfOwnRows(measure, all),
     isBackground: (hasWindows && bookings === null && !isTied) || (isJobsOwn && !measure.isPerAttempt),
     isWrittenByRefused: uses.some(
       (use) => isCleanRefusal(use) && (amountOf(measure, writeOf(measure, use.writes)) !== 0 || bookings?.has(use)),
     ),
-    // The first operation of each caller may write more, such as the row of its account.
-    isExceeded:
-      measure.isOptional &&
-      measure.kind !== "state" &&
-      environments.some((own) => own.filter(isExcess).length > callers),
+    isExceeded: measure.isOptional && measure.kind !== "state" && environments.some(isExceeded),
   };
+}
+
+/** No other operation of its caller had been acknowledged when it began. */
+function isFirst({ attempts: [first] }: WrittenUse, all: readonly WrittenUse[]): boolean {
+  return !all.some(
+    ({ attempts: [other], due: [span] }) =>
+      other?.attempt.caller === first?.attempt.caller && span !== undefined && span.until < (first?.invokedAt ?? 0),
+  );
 }
 
 /** A control that left nothing at all may be lost, so it does not show that a write is optional. */

@@ -18,6 +18,11 @@ export function isLikelyMain(measure: Guessed, all: readonly Measure[]): boolean
   return isUnprotected && !isLogLike && !isWrittenByRefused && (traits.has("marker") || traits.has("link"));
 }
 
+/** A row that holds the key may be the order itself. */
+export function isLikelyOrder(measure: Measure): boolean {
+  return mayBeGuessed(measure) && measure.traits.has("marker") && measure.traits.has("quantity");
+}
+
 export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boolean {
   const { traits, table, column = "", kind, isPerAttempt, isTransient } = measure;
   const sense = senseOfTable(table);

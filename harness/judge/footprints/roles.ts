@@ -3,7 +3,7 @@
  * only evidence or the target file decides. Without either, the write is `unclear`, and a deviation raises a question.
  */
 import { baseNameOf, isListed, type TableRules } from "../../model/run/writes.ts";
-import { isLikelyEffect, isLikelyMain } from "./guesses.ts";
+import { isLikelyEffect, isLikelyMain, isLikelyOrder } from "./guesses.ts";
 import { areTogether, isOfOwnRows, type Measure } from "./measures.ts";
 import { senseOfColumn } from "./usual-names.ts";
 import type { Bookings } from "./windows.ts";
@@ -16,9 +16,11 @@ export interface Facts extends Measure {
   readonly bookings: Bookings | null;
   /** It moves without requests, or after them without end. */
   readonly isBackground: boolean;
+  /** Every operation writes it after its response, and that had not stopped at the last reading. */
+  readonly isRestless: boolean;
   /** An operation that was refused, without any fault, wrote it too. */
   readonly isWrittenByRefused: boolean;
-  /** Of an optional write: several operations with a retry or a fault wrote it more often than any clean one. */
+  /** Of an optional write: an operation with a retry or a fault wrote it more often than any clean one. */
   readonly isExceeded: boolean;
 }
 
@@ -38,7 +40,7 @@ export interface Footprint {
 export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: boolean): Footprint {
   const isCounted = (one: Facts): boolean => countsAsEffect(one, rules);
   const isQueried = ({ kind, table }: Measure): boolean => kind !== "sum" && rules.queried.includes(baseNameOf(table));
-  const excluded = new Map(all.map((one) => [one, exclusionOf(one, all, rules)]));
+  const excluded = new Map(all.map((one) => [one, exclusionOf(one, all, rules, mayGuess)]));
   const left = all.filter((one) => excluded.get(one) === null);
   const candidates = left.filter((one) => !one.isOptional && !isOfOwnRows(one, all));
   const hasKeyRecord = [...excluded.values()].includes("key record");
@@ -69,7 +71,7 @@ function countsAsEffect(measure: Facts, { count }: TableRules): boolean {
 }
 
 /** Null: it may be an effect. */
-function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules): Role | null {
+function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules, mayGuess: boolean): Role | null {
   const isCounted = countsAsEffect(measure, rules);
   const isColumnCounted = isCounted && measure.column !== undefined && !isListed(rules.count, { table: measure.table });
   if (!isColumnCounted && isListed(rules.ignore, measure)) return "ignored";
@@ -78,7 +80,7 @@ function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules): 
   if (!isCounted && !rules.queried.includes(baseNameOf(rows.table))) {
     if (rules.records.includes(baseNameOf(rows.table)) && !isResult(rows)) return "key record";
     if (isLog(rows)) return "log";
-    if (isKeyRecord(rows)) return "key record";
+    if (isKeyRecord(rows) && !(mayGuess && isLikelyOrder(rows))) return "key record";
   }
   if (!isCounted && (measure.isOverwritten || isLog(measure))) return "log";
   if (measure.isBackground) return "background";
@@ -99,11 +101,10 @@ function isLog(measure: Facts): boolean {
   return traits.has("request") && (isPerAttempt || !(traits.has("with-key") || traits.has("marker")));
 }
 
-/** It holds the key or the response, and no value of the operation in a column of its own. A lock comes with each attempt. */
+/** It holds the key or the response, and no value of the operation in a column of its own. */
 function isKeyRecord(measure: Measure): boolean {
-  const { traits, kind, isPerAttempt, isTransient } = measure;
-  if (kind !== "rows" || !traits.has("key") || isResult(measure) || traits.has("amount")) return false;
-  return isPerAttempt ? isTransient && !traits.has("named") : !(traits.has("marker") && traits.has("quantity"));
+  const { traits, kind, isPerAttempt } = measure;
+  return kind === "rows" && !isPerAttempt && traits.has("key") && !traits.has("amount") && !isResult(measure);
 }
 
 function canBeMain(measure: Facts, all: readonly Facts[], hasKeyRecord: boolean): boolean {

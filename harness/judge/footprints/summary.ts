@@ -52,7 +52,7 @@ function noEffectOf(endpoints: readonly string[]): string {
 }
 
 function seenOf(part: Part): string {
-  if (part.role === "background") return "it changes without a request";
+  if (part.role === "background") return "changes that requests do not explain";
   if (part.isOptional) return part.isPerAttempt ? "a change for each retry" : "a change for some operations";
   return `${amountInWords(part)} for each ${part.isPerAttempt ? "attempt" : "operation"}`;
 }
@@ -84,6 +84,12 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
     return ask(
       ["twice", "lost"],
       `each request changes ${name}, and so does something else, so its changes could not be counted`,
+    );
+  }
+  if (role === "background" && part.isRestless && !part.isCounted) {
+    return ask(
+      ["twice", "lost"],
+      `operations write ${name} after their response, and those writes had not stopped at the end of the run`,
     );
   }
   const mayBeEffect = role === "unclear" || (role === "key record" && part.kind === "rows" && part.traits.has("named"));

@@ -94,14 +94,9 @@ function besideMain(
     return { least: hasMore || range.least < 2 ? 0 : range.least, most: Infinity };
   }
   if (part.role === "key record") {
-    // A claim that is released is inserted again, and any record may expire.
-    const least = isWithMain
-      ? range.least
-      : Math.min(range.least, settledAmountOf({ ...part, isTransient: false }, write));
-    return {
-      least: least < 2 ? 0 : least,
-      most: write === undefined && !isWithMain && use.hasOwnKey && use.isDisturbed ? range.most : Infinity,
-    };
+    // A record may expire. Without a fault, a missing one only shows that its key ties no row.
+    const isMissing = write === undefined && !isWithMain && use.hasOwnKey && use.isDisturbed;
+    return { least: range.least < 2 ? 0 : range.least, most: isMissing ? range.most : Infinity };
   }
   // Each row of the main write has its own lines, also if it failed or if the query leaves it out.
   const all = main?.kind === "rows" && part !== main ? Math.ceil(amountOf(main, ofMain) / (main.unit ?? Infinity)) : 0;

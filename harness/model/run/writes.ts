@@ -141,10 +141,14 @@ export function writeOf<One extends Site>({ table, column, kind }: Site, writes:
 
 /** Did every retry after a success write it again? `samples`: those of one operation. */
 export function isRepeatedByRetries(site: Site, samples: readonly Sample[]): boolean {
-  const commitsIn = (kind: Sample["kind"]): number[] =>
-    samples.flatMap((one) => (one.kind === kind ? (writeOf(site, one.writes)?.commits ?? 0) : []));
-  const retried = commitsIn("retried");
+  const timesIn = (kind: Sample["kind"]): number[] =>
+    samples.flatMap((one) => {
+      const { commits = 0, net = 0, deleted = 0 } = writeOf(site, one.writes) ?? {};
+      // A log may commit the lines of several requests together.
+      return one.kind === kind ? Math.max(commits, site.kind === "rows" ? net + deleted : 0) : [];
+    });
+  const retried = timesIn("retried");
   // A background job can add to any sample, but hardly to most.
-  const once = commitsIn("once").sort((one, other) => one - other);
+  const once = timesIn("once").sort((one, other) => one - other);
   return retried.length > 0 && Math.min(...retried) > (once[once.length >> 1] ?? 0);
 }

@@ -66,8 +66,15 @@ function describesRequest(texts: readonly (string | null)[], { request }: Attemp
   if (!path.startsWith("/")) return false;
   const hasMethod = words.some((word) => word.toUpperCase() === request.method);
   if (words.includes(path)) return hasMethod || path.length > 1;
-  const steps = path.split("/").filter((step) => step !== "");
-  return hasMethod && words.some((word) => word.includes("/") && word.split("/").some((step) => steps.includes(step)));
+  return hasMethod && words.some((word) => word.includes("/") && isRouteOf(path, word));
+}
+
+/** A router may leave out the prefix under which it is mounted. */
+function isRouteOf(path: string, route: string): boolean {
+  const stepsIn = (text: string): string[] => text.split("/").filter(Boolean).reverse();
+  const [steps, wanted] = [stepsIn(path), stepsIn(route)];
+  const fits = wanted.every((step, index) => step === steps[index] || (index < steps.length && /^[:{<[*]/.test(step)));
+  return fits && wanted.some((step, index) => step === steps[index]);
 }
 
 /** Different tables often have the same short ids, so a short id is evidence only in a row that also has the marker. */

@@ -104,6 +104,8 @@ async function send({ stage, builder, names }: Parts, plan: AttemptPlan): Promis
   if (isThrottled(outcome) || isToldToWait(target.contract, outcome)) {
     await sleep(Math.min(retryAfterMs(outcome), WAIT_MS_MAX), undefined, { signal });
   }
-  if (response.kind !== "responded" || !isAcknowledged(target, attempt, outcome)) return null;
+  // Only the amount differs, so the marker is still that of the effect.
+  const asPlain = { ...attempt, payload: { kind: "original" } } as const;
+  if (response.kind !== "responded" || !isAcknowledged(target, asPlain, outcome)) return null;
   return (await failureOfJob(stage, attempt, outcome)) === null ? { attempt, response } : null;
 }

@@ -78,18 +78,19 @@ export class TableWatch {
   async settle(): Promise<void> {
     const { stage, first } = this.#parts;
     await this.#use(async (probe) => {
-      const from = performance.now();
+      let writtenAt = performance.now();
       const [lessons] = await Promise.all([(first ?? this).#lastLessons(), first && probe.collect()]);
+      // The first reading can take long, and that is not the service's delay.
+      const until = performance.now() + QUIET_WITHIN_MS;
       const late = lessons?.lateness;
       // Without a query, nothing else waits for an effect that a worker writes.
       const leastMs = late?.kinds.size && !stage.target.file.effects ? EFFECT_WITHIN_MS : QUIET_MS;
       const quietMs = Math.min(Math.max(leastMs, 1.5 * (late?.ms ?? 0)), QUIET_MS_MAX);
-      let writtenAt = from;
       do {
         await sleep(Math.max(0, writtenAt + quietMs - performance.now()), undefined, { signal: stage.signal });
         this.#isQuiet = ![...(await probe.collect())].some((kind) => late?.kinds.has(kind));
         writtenAt = performance.now();
-      } while (!this.#isQuiet && writtenAt < from + QUIET_WITHIN_MS);
+      } while (!this.#isQuiet && writtenAt < until);
     });
   }
 
