@@ -129,6 +129,30 @@ test("a failed or reversed order is no second order, and neither are its lines",
   }
 });
 
+test("the row of a failed attempt does not excuse a write that the successful one lacks", () => {
+  const footprint = [ORDERS, learned("shipments", ["link"], { transactions: [1] })];
+  const orders = rows("orders", 2, { states: { usual: 1, failed: 1 } });
+  expect(judged(crashed(), footprint, [orders]).failed).toEqual(["totals-count-once"]);
+});
+
+test("a row that was seen to record a failure reverses no second order", () => {
+  const other = { operation: "other", key: KEY.replace("01", "02") };
+  const sketch = crashed().attempt(other, 4, 5, lost).attempt(other, 6, 7);
+  const written = [
+    { references: ["op"], writes: [rows("orders", 3, { states: { usual: 2, failed: 1 } })] },
+    { references: ["other"], writes: [rows("orders", 2, { states: { usual: 1, failed: 1 } })] },
+  ];
+  expect(judged(sketch, [ORDERS], [], { written }).failed).toEqual(["at-most-one-effect"]);
+});
+
+test("a success whose id is in no row is lost, unless that table is a log", () => {
+  const footprint = [ORDERS, learned("traffic", ["request"], { isPerAttempt: true })];
+  const at = (table: string) =>
+    judged(retried(), footprint, [rows("orders")], { unstored: [{ attempt: "a1", tables: [table] }] });
+  expect(at("orders").failed).toEqual(["acknowledged-effect-exists"]);
+  expect(at("traffic")).toMatchObject(CLEAN);
+});
+
 test("more rows in one transaction are no second execution", () => {
   expect(judged(retried(), [ORDERS], [rows("orders", 2, { commits: 1 })])).toMatchObject(CLEAN);
 });

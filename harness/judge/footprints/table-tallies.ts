@@ -104,7 +104,8 @@ function besideMain(
   const least = part.kind === "rows" || range.least < 2 ? Math.max(0, range.least - others) : range.least;
   // A transaction cannot commit in part, so the service chose to write less.
   const isChosen = isWithMain && write?.deleted === undefined;
-  if (!use.hasOwnKey || isChosen || (main && unusualRowsOf(main, ofMain) > 0)) return { least, most: Infinity };
+  const hasOnlyFailed = main && unusualRowsOf(main, ofMain) > 0 && provedExecutions(main, ofMain) === 0;
+  if (!use.hasOwnKey || isChosen || hasOnlyFailed) return { least, most: Infinity };
   const isPartial =
     part.kind === "rows" && write && write.commits < part.commits && amountOf(part, write) < (part.unit ?? 0);
   return { least, most: isPartial && part.bookings === null ? 0 : range.most };
