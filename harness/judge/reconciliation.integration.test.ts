@@ -51,13 +51,13 @@ describe("a key is", () => {
     ],
     ["lost", "acknowledged, and not in the books", told().books([], { records: completed })],
     [
-      "lost",
+      "unresolved-unknown",
       "charged and completed, without an effect",
       toldOfCharge(lost).books([], { records: completed }).account(charged),
     ],
     ["lost", "acknowledged, and not charged", toldOfCharge().books(one, { records: completed }).account([])],
     ["ghost", "refused, and in the books", told(answer(400)).books(one)],
-    ["ghost", "refused, and charged", toldOfCharge(answer(402)).books([]).account(charged)],
+    ["failed-for-good", "refused, and charged without its order", toldOfCharge(answer(402)).books([]).account(charged)],
     ["refused", "refused, and not in the books", told(answer(400)).books([], { records: completed })],
     [
       "refused",
@@ -183,6 +183,15 @@ test("what is duplicated, lost or a ghost is always a violation too, and the oth
     seed: 20261201,
   });
   expect([...seen].sort()).toEqual(
-    ["duplicated", "exactly-once", "ghost", "lost", "refused", "resolved-unknown", "unresolved-unknown"].sort(),
+    [
+      "duplicated",
+      "exactly-once",
+      "failed-for-good",
+      "ghost",
+      "lost",
+      "refused",
+      "resolved-unknown",
+      "unresolved-unknown",
+    ].sort(),
   );
 });

@@ -12,16 +12,18 @@ export interface SentSample {
   readonly response: Responded;
 }
 
+type WithChanges = SentSample & { readonly changes: readonly OwnedChange[] };
+
 /** Only guesses use these names (`judge/footprints/guesses.ts`). */
 const KEY_COLUMN = /fingerprint|(request|payload|body|params)_?(hash|digest)|^response|recovery_?point|lease|^locked/i;
 const NO_QUANTITY =
   /(^|_)id$|[a-z]Id$|status|code|ms$|millis|duration|latency|elapsed|bytes|size|length|attempt|version|time|_at$|pid|^port|replica|token/i;
 
-export function traitsOf(changes: readonly OwnedChange[], sample: SentSample, names: OperationNames): Trait[] {
+export function traitsOf(changes: readonly OwnedChange[], sample: WithChanges, names: OperationNames): Trait[] {
   return [...new Set(changes.flatMap((one) => traitsOfRow(one, sample, names)))];
 }
 
-function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: SentSample, names: OperationNames): Trait[] {
+function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChanges, names: OperationNames): Trait[] {
   const { table, after } = change;
   const { reference, key } = sample.attempt;
   const cells = Object.entries(after ?? {}).flatMap(([column, text]) => (text === null ? [] : [{ column, text }]));
@@ -30,6 +32,13 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: SentSamp
   const isOwnId = (id: string): boolean => !hasKey(id) && names.ownerOf(id) === reference;
   const isKeyRow = (one: RowChange): boolean =>
     Object.values(one.after ?? {}).some((text) => text !== null && (hasKey(text) || isResponse(text, sample.response)));
+  // A key may have the path in front of it. A line of a log has the method too, and no other table has that line.
+  const isScopedKey = (text: string): boolean =>
+    hasKey(text) &&
+    (!text.includes(sample.attempt.request.method) ||
+      sample.changes.some(
+        ({ change: one }) => one.table.name !== table.name && Object.values(one.after ?? {}).includes(text),
+      ));
   const isQuantity = ({ column, text }: (typeof cells)[number]): boolean =>
     table.columns[column] === "number" &&
     !table.primaryKey.includes(column) &&
@@ -45,7 +54,10 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: SentSamp
     "with-key": !commit.isMerged && commit.changes.some(isKeyRow),
     "key-columns": Object.keys(table.columns).some((column) => KEY_COLUMN.test(column)),
     "in-response": !hasKey(id) && !id.includes(reference) && isInResponse(id, sample.response, hasMarker),
-    request: describesRequest([...cellsOf(after ?? {}).values()], sample.attempt),
+    request: describesRequest(
+      [...cellsOf(after ?? {}).values()].filter((text) => !isScopedKey(text ?? "")),
+      sample.attempt,
+    ),
     link: isLinked,
     quantity: cells.some(isQuantity),
   };

@@ -50,15 +50,15 @@ test("logs, counters, sessions, jobs, and failed orders fail no run, also across
     orders: "effect",
     order_lines: "effect",
     "accounts.balance": "effect",
-    "accounts.version": "log",
     traffic: "log",
-    sessions: "log",
+    sessions: "unclear",
   });
-  // A counter that grows with every request could be a bill too.
-  expect(report.weakEvidence?.map(({ choices }) => choices.map(({ line }) => line))).toEqual([
+  // A counter or a session that comes with every request could be a bill too.
+  expect(report.weakEvidence?.map(({ choices }) => choices.map(({ line }) => line)).sort()).toEqual([
     ["tables.count: [quotas.used]", "tables.ignore: [quotas.used]"],
+    ["tables.count: [sessions]", "tables.ignore: [sessions]"],
   ]);
-  expect(report.reconciliation.counts["exactly-once"]).toBeGreaterThan(10);
+  expect(report.reconciliation.counts.undecided).toBeGreaterThan(10);
 
   expect(await readFile(join(directory, "out", "history.ndjson"), "utf8")).not.toContain(CARD);
   const checked = await idemproof(["check", "out/history.ndjson", "--json"], { directory });
@@ -67,12 +67,24 @@ test("logs, counters, sessions, jobs, and failed orders fail no run, also across
 });
 
 test("a second order and a balance that changes twice are found without a query", async () => {
-  const tables = { ignore: ["quotas"] };
+  const tables = { ignore: ["quotas", "sessions", "accounts.version"] };
   const { report } = await runAt(["ignores-keys", "credits-retries"], "retry-after-answer", { tables });
   expect(failuresIn(report)).toEqual(expect.arrayContaining(["at-most-one-effect", "totals-count-once"]));
   expect(JSON.stringify(report.invariants)).toContain("the change to accounts.balance");
   expect(report.reconciliation.counts["exactly-once"]).toBe(0);
   expect(report.weakEvidence).toBeUndefined();
+});
+
+test("with tables.undecided, a run passes only when its questions are answered", async () => {
+  const verdictWith = async (more: object) => {
+    const { report } = await runAt(["orders"], "retry-after-answer", {
+      tables: { undecided: "inconclusive", ...more },
+    });
+    return [report.verdict, report.summary?.twice.state];
+  };
+  expect(await verdictWith({})).toEqual(["inconclusive", "inconclusive"]);
+  const answers = { ignore: ["quotas.used", "sessions"], count: ["accounts.balance", "traffic.body/amount"] };
+  expect(await verdictWith(answers)).toEqual(["pass", "held"]);
 });
 
 test("tables.count turns a warning into a failure", async () => {

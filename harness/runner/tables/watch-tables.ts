@@ -87,7 +87,8 @@ function checkCounted({ name: target, tables }: TargetFile, logs: readonly Chang
   const exists = (name: string): boolean =>
     name.startsWith(MESSAGE_TABLE) ||
     shapes.some(({ name: table, columns }) =>
-      Object.keys(columns).some((column) => isListed([name], { table, column })),
+      // The catalogue does not have the places within a JSON column.
+      Object.keys(columns).some((column) => isListed([name, name.replace(/\/.*/, "")], { table, column })),
     );
   const unknown = tables?.count?.find((name) => !exists(name));
   if (unknown === undefined) return;
