@@ -49,7 +49,7 @@ export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
       // After the retention of its key, a retry may execute again.
       may: remembered.has(use) ? use.requests : Infinity,
       accepted: refusal === null ? allowed : 0,
-      tallies: references === undefined || references.size === 1 ? own : shared(own, references, counted),
+      tallies: references === undefined || references.size === 1 ? own : shared(history, own, references, counted),
     } as const;
     const isAcknowledged = acknowledged.has(use.reference);
     return { ...account, use, witnesses, isAcknowledged, rejections, allowed, refusal, harms: harmsOf(account) };
@@ -67,14 +67,17 @@ function talliesOf(history: History, use: ReferenceUse, isRemembered: boolean): 
 
 /** Requests that the target may take for one have their effect under any of their markers. */
 function shared(
+  { outbound }: History,
   own: readonly Tally[],
   references: ReadonlySet<string>,
   counted: ReadonlyMap<string, readonly Tally[]>,
 ): readonly Tally[] {
   return own.map((tally) => {
+    // The processor knows the marker of every charge, so a marker without its tally has none.
+    const otherwise = tally.source === "call" && outbound === null ? 0 : Infinity;
     const mostOf = (reference: string): number =>
       counted.get(reference)?.find(({ source, site }) => source === tally.source && site === tally.site)?.most ??
-      Infinity;
+      otherwise;
     return { ...tally, most: [...references].reduce((sum, reference) => sum + mostOf(reference), 0) };
   });
 }
