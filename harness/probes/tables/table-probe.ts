@@ -121,6 +121,9 @@ export class TableProbe {
     const transactions = divisions
       .flatMap(({ untied }) => [...grouped(untied, ({ commit }) => commit)])
       .map(([commit, changes]) => ({ commit, writes: writesOf(changes) }));
+    const owners = divisions
+      .flatMap(({ tied }) => [...tied])
+      .flatMap(([reference, own]) => own.map(({ change }) => [change, reference] as const));
     const given = references.flatMap((reference) => [...(successes.get(reference)?.values() ?? [])]);
     return {
       written: byWrites(operations).map((same) => ({
@@ -135,7 +138,7 @@ export class TableProbe {
         }),
       ),
       setups: this.#setups.map((setup) => spanOf(...setup)),
-      unstored: unstoredIn(given, idPlaces, commits),
+      unstored: unstoredIn(given, idPlaces, commits, new Map(owners)),
       samples: samplesOf(samples, summed, names),
     };
   }

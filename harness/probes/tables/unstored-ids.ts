@@ -19,7 +19,10 @@ export interface Success {
   readonly attempt: string;
   readonly operation: string;
   readonly endpoint: string;
+  readonly reference: string;
   readonly body: string;
+  /** When it arrived, by `Date.now()`. */
+  readonly atMs: number;
 }
 
 export function idPlacesIn(samples: readonly SeenSample[]): readonly IdPlace[] {
@@ -36,23 +39,32 @@ export function idPlacesIn(samples: readonly SeenSample[]): readonly IdPlace[] {
   });
 }
 
+/** `owners`: the marker of each change that names an operation. */
 export function unstoredIn(
   all: readonly Success[],
   places: readonly IdPlace[],
   commits: readonly Commit[],
+  owners: ReadonlyMap<RowChange, string>,
 ): NonNullable<TableReading["unstored"]> {
-  const changes = commits.flatMap((commit) => commit.changes);
   return places.flatMap(({ endpoint, place, tables }) => {
-    const stored = new Set(changes.flatMap((change) => (tables.includes(change.table.name) && idOf(change)) || []));
+    const changes = commits.flatMap(({ changes: own, fromMs }) =>
+      own.flatMap((change) => (tables.includes(change.table.name) ? { change, fromMs } : [])),
+    );
+    const byId = grouped(changes, ({ change }) => idOf(change));
     return [...grouped(all, ({ operation }) => operation).values()].flatMap((successes) => {
-      const ids = successes.flatMap(({ attempt, ...one }) => {
+      const ids = successes.flatMap(({ attempt, reference, atMs, ...one }) => {
         const id = one.endpoint === endpoint && cellsOf({ body: one.body }).get(place);
-        return id ? { attempt, id } : [];
+        if (!id) return [];
+        // After a rollback, a later operation can get the same id.
+        const isStored = byId
+          .get(id)
+          ?.some(({ change, fromMs }) => (owners.get(change) ?? reference) === reference || fromMs <= atMs);
+        return { attempt, id, isStored };
       });
       // A short number may have been equal to an id by chance. Then a retry would not have got another one.
-      const hasOther = ids.some(({ id }) => stored.has(id));
-      return ids.flatMap(({ attempt, id }) =>
-        !stored.has(id) && (hasOther || idsIn(id).length > 0) ? { attempt, tables } : [],
+      const hasOther = ids.some(({ isStored }) => isStored);
+      return ids.flatMap(({ attempt, id, isStored }) =>
+        !isStored && (hasOther || idsIn(id).length > 0) ? { attempt, tables } : [],
       );
     });
   });

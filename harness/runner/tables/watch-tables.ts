@@ -67,7 +67,8 @@ function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcom
   const { id, operation, reference, endpoint } = attempt;
   const body = outcome.body.text;
   const bodies = successes.get(reference) ?? new Map();
-  if (!bodies.has(body)) successes.set(reference, bodies.set(body, { attempt: id, operation, endpoint, body }));
+  if (!bodies.has(body))
+    successes.set(reference, bodies.set(body, { attempt: id, operation, reference, endpoint, body, atMs: Date.now() }));
 }
 
 function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {
