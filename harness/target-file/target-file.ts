@@ -10,6 +10,7 @@ import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { PARTS, type Part, partOf } from "./deliveries.ts";
+import { withDottedKeys } from "./dotted-keys.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
@@ -71,7 +72,7 @@ function check(
   if (other !== null) return { mistakes: [{ path: [], problem: other }] };
   const templated = withTemplates(input, directory);
   if (templated.mistakes.length > 0) return { mistakes: templated.mistakes };
-  const filled = withEnvironment(withLongContract(templated.value), process.env);
+  const filled = withEnvironment(withDottedKeys(withLongContract(templated.value)), process.env);
   const { secrets, mistakes: missing } = filled;
   const value = withForms(filled.value);
   keepSecret(secrets);

@@ -29,6 +29,8 @@ export function gapsOf({ scenarios, invariants, watched }: Checks): Gaps {
   );
   const idle = invariants.filter(({ verdict }) => verdict === "skip");
   const found = new Set<string | undefined>([...skipped, ...idle].map(({ skipKind }) => skipKind));
+  // Watched tables show effects and sums without a query.
+  if (watched?.tables.length) for (const kind of ["no-effects", "no-totals"]) found.delete(kind);
   const topics = Object.entries(GAP_TOPICS)
     .flatMap(([kind, topic]) => (found.has(kind) ? topic : []))
     .map(({ topic, fix }) => ({

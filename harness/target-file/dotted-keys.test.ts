@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { parseTarget } from "./target-file.ts";
+
+function parsed(lines: object) {
+  const operations = {
+    order: { request: { method: "POST", path: "/orders", body: { a: "${operation}" } }, success: [201] },
+  };
+  const file = { name: "shop", urls: ["http://127.0.0.1:1"], operations, contract: "neutral", ...lines };
+  return parseTarget(file, ".", (mistakes) => {
+    throw new Error(mistakes.map(({ message }) => message).join("\n"));
+  });
+}
+
+test("a line that a report prints can be pasted beside the nested form", () => {
+  const { file, contract } = parsed({
+    tables: { undecided: "inconclusive", count: ["fees"] },
+    "tables.count": ["fees", "users.points"],
+    "contract.scope.caller": ["shared"],
+  });
+  expect(file.tables).toEqual({ undecided: "inconclusive", count: ["fees", "users.points"] });
+  expect([file.contract.extends, contract.scope.caller]).toEqual(["neutral", ["shared"]]);
+});
+
+test("a misspelt key in such a line is refused", () => {
+  expect(() => parsed({ "tables.cuont": ["fees"] })).toThrow(/cuont/);
+});
