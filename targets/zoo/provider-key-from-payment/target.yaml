@@ -35,3 +35,4 @@ contract:
   stored: { validation: [released], declined: [stored] }
   leaseMs: 1000 # idle_in_transaction_session_timeout
 effects: { sql: "select id, reference as operation, amount from ledger", on: postgres }
+tables: { undecided: inconclusive }
