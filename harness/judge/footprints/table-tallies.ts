@@ -22,9 +22,8 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
   const [footprint] = footprints;
   if (footprint === undefined) return [];
   if (!use.isPlain) return context.effects === null ? ofOtherPayloads(use, footprints) : [];
-  return footprint.parts.flatMap((part) => {
+  const tallies = footprint.parts.flatMap((part): Tally | [] => {
     const isMain = part === footprint.main && context.effects === null;
-    const unstored = unstoredAt(part, use, context);
     // An outbox row with the key looks like a key record, unless `records` says what that is.
     const isKeyRecord =
       part.role === "key record" &&
@@ -32,9 +31,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       !part.isPerAttempt &&
       !context.rules.records.includes(baseNameOf(part.table));
     const isJudged = part.role === "effect" || part.role === "unclear" || (isKeyRecord && use.allowed > 0);
-    if (!isMain && !(isJudged && use.isComparable)) {
-      return unstored.length === 0 ? [] : { ...siteOf(part, true), least: 0, most: Infinity, isProof: true, unstored };
-    }
+    if (!isMain && !(isJudged && use.isComparable)) return [];
     const counted = executionsAt(part, use);
     const range = isMain ? counted : besideMain(counted, part, use, footprint, context);
     const booking = part.bookings?.get(use);
@@ -45,19 +42,23 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       isProof: part.isCounted || ((isMain || part.role === "effect") && !isDoubtful),
       amounts: amountsOf(part, use, counted),
       ...(booking && { window: booking.window }),
-      ...(unstored.length > 0 && { unstored }),
       ...(!isMain && { permit: lineFor("ignore", context.rules, part.name) }),
     };
   });
+  return [...tallies, ...footprint.parts.flatMap((part) => unstoredAt(part, use, context)).slice(0, 1)];
 }
 
 function siteOf({ name }: Part, isMain: boolean): Pick<Tally, "source" | "site" | "isMain"> {
   return { source: "table", site: name, isMain };
 }
 
-function unstoredAt({ role, kind, table }: Part, { attempts }: WrittenUse, { unstored }: Context): readonly string[] {
-  if (unstored.size === 0 || kind !== "rows" || (role !== "effect" && role !== "query")) return [];
-  return attempts.flatMap(({ attempt: { id } }) => (unstored.get(id)?.includes(table) ? id : []));
+/** A log may give its id to a response too. */
+function unstoredAt(part: Part, { attempts }: WrittenUse, { unstored }: Context): readonly Tally[] {
+  const { role, table, isPerAttempt, isOptional } = part;
+  const isResult = role === "effect" || role === "query" || (role === "unclear" && !isPerAttempt && !isOptional);
+  if (unstored.size === 0 || !isResult) return [];
+  const ids = attempts.flatMap(({ attempt: { id } }) => (unstored.get(id)?.includes(table) ? id : []));
+  return ids.length === 0 ? [] : [{ ...siteOf(part, true), least: 0, most: Infinity, isProof: true, unstored: ids }];
 }
 
 /** By the changes that name the operation, and by its window. */

@@ -46,27 +46,33 @@ export function unstoredIn(
   commits: readonly Commit[],
   owners: ReadonlyMap<RowChange, string>,
 ): NonNullable<TableReading["unstored"]> {
-  return places.flatMap(({ endpoint, place, tables }) => {
-    const changes = commits.flatMap(({ changes: own, fromMs }) =>
-      own.flatMap((change) => (tables.includes(change.table.name) ? { change, fromMs } : [])),
-    );
-    const byId = grouped(changes, ({ change }) => idOf(change));
-    return [...grouped(all, ({ operation }) => operation).values()].flatMap((successes) => {
-      const ids = successes.flatMap(({ attempt, reference, atMs, ...one }) => {
-        const id = one.endpoint === endpoint && cellsOf({ body: one.body }).get(place);
-        if (!id) return [];
-        // After a rollback, a later operation can get the same id.
-        const isStored = byId
-          .get(id)
-          ?.some(({ change, fromMs }) => (owners.get(change) ?? reference) === reference || fromMs <= atMs);
-        return { attempt, id, isStored };
-      });
-      // A short number may have been equal to an id by chance. Then a retry would not have got another one.
-      const hasOther = ids.some(({ isStored }) => isStored);
-      return ids.flatMap(({ attempt, id, isStored }) =>
-        !isStored && (hasOther || idsIn(id).length > 0) ? { attempt, tables } : [],
-      );
+  const changes = commits.flatMap(({ changes: own, fromMs }) =>
+    own.map((change) => ({ table: change.table.name, id: idOf(change), owner: owners.get(change), fromMs })),
+  );
+  const byId = grouped(changes, ({ id }) => id);
+  return places.flatMap(({ endpoint, place, tables: candidates }) => {
+    const told = all.flatMap((success) => {
+      const id = success.endpoint === endpoint && cellsOf({ body: success.body }).get(place);
+      return id ? { ...success, id, rows: byId.get(id) ?? [] } : [];
     });
+    // Tables that counted in step during the samples part at the first rollback.
+    const hitsIn = (name: string): number =>
+      told.filter(({ rows, reference }) =>
+        rows.some(({ table, owner = reference }) => table === name && owner === reference),
+      ).length;
+    const most = Math.max(...candidates.map(hitsIn));
+    const tables = candidates.filter((name) => hitsIn(name) === most);
+    // After a rollback, a later operation can get the same id.
+    const isStored = ({ rows, reference, atMs }: (typeof told)[number]): boolean =>
+      rows.some(
+        ({ table, owner = reference, fromMs }) => tables.includes(table) && (owner === reference || fromMs <= atMs),
+      );
+    return [...grouped(told, ({ operation }) => operation).values()].flatMap((own) =>
+      // A short number may have been equal to an id by chance. Then a retry would not have got another one.
+      own.flatMap((one) =>
+        !isStored(one) && (own.some(isStored) || idsIn(one.id).length > 0) ? { attempt: one.attempt, tables } : [],
+      ),
+    );
   });
 }
 
