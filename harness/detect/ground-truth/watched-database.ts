@@ -30,7 +30,7 @@ export class WatchedDatabase implements AsyncDisposable {
   readonly #signal: AbortSignal;
   /** Tables that the log has shown. */
   readonly #logged = new Set<string>();
-  /** A text says why there is none. */
+  /** A text is the reason why it is missing. */
   #log: ChangeLog | string = "none was opened";
   #kept: readonly WrittenRow[] = [];
 

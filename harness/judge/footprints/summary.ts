@@ -2,7 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import type { Question, WatchedTables } from "../../model/run/footprint.ts";
-import { isListed, lineFor, type TableReading, type TableRules } from "../../model/run/writes.ts";
+import { choicesFor, isListed, type TableReading, type TableRules } from "../../model/run/writes.ts";
 import type { Footprint, Part } from "./roles.ts";
 
 const JUDGED = ["effect", "unclear", "query"];
@@ -96,11 +96,4 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
   return isBlind && mayBeEffect && !isOptional
     ? ask(["twice", "lost"], `each operation writes ${name}, and nothing shows that this is its effect`)
     : null;
-}
-
-export function choicesFor(name: string, rules: TableRules): Question["choices"] {
-  return [
-    { when: "if it is an effect", line: lineFor("count", rules, name) },
-    { when: "if it is a log", line: lineFor("ignore", rules, name) },
-  ];
 }

@@ -104,7 +104,7 @@ test("a job with another step neither causes nor hides a duplicate", () => {
   expect(judged(doubled, { rules: { count: ["x1.x2"] } }).harms).toEqual(["twice a2,a3"]);
 });
 
-test("a job with the same step accuses nobody, and the run cannot pass", () => {
+test("a job with the same step causes no violation, and the run cannot pass", () => {
   expect(judged({ 50: [2, 3, 12, 22, 42, 9002, 9003, 20_000] })).toEqual(ASKS);
 });
 

@@ -12,7 +12,7 @@ import type { Told } from "./harm.ts";
 export interface Refusal {
   readonly told: Exclude<Told, "success" | "rejection" | "open">;
   readonly refusal: RecordedResponse;
-  /** The attempt that succeeded or failed before. Null: there is none. */
+  /** The attempt that succeeded or failed before. Null: no attempt did. */
   readonly earlier: Recorded | null;
 }
 

@@ -128,6 +128,17 @@ export function lineFor(list: "count" | "ignore", rules: TableRules, name: strin
   return `tables.${list}: [${names.map((one) => (/^[\w.]+$/.test(one) ? one : JSON.stringify(one))).join(", ")}]`;
 }
 
+/** The two lines that answer a question about a write. */
+export function choicesFor(
+  name: string,
+  rules: TableRules,
+): readonly { readonly when: string; readonly line: string }[] {
+  return [
+    { when: "if it is an effect", line: lineFor("count", rules, name) },
+    { when: "if it is a log", line: lineFor("ignore", rules, name) },
+  ];
+}
+
 /** Without its schema, as the tables of a query are known. */
 export function baseNameOf(table: string): string {
   return table.slice(table.lastIndexOf(".") + 1).toLowerCase();

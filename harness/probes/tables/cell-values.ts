@@ -39,7 +39,7 @@ export function numberOf(text: string | null): number | null {
   return text === null ? null : stepBetween("0", text);
 }
 
-/** In milliseconds since 1970. A number is a time only within a day of `nowMs`. Null: it is none. */
+/** In milliseconds since 1970. A number is a time only within a day of `nowMs`. Null: it is not a time. */
 export function timeOf(text: string, nowMs: number): number | null {
   if (DATE.test(text)) return Date.parse(text) || null;
   const value = text.length < 10 ? Number.NaN : Number(text);

@@ -60,7 +60,7 @@ class Pass {
     return this.#owned;
   }
 
-  /** A delete takes back an insert, whoever makes it. If no operation inserted the row, its transaction decides. */
+  /** A delete belongs to the operation that inserted the row, or else to the operation of its transaction. */
   #ownerOf(change: RowChange, ofAll: string | undefined): string | undefined {
     if (change.kind !== "delete") return ofAll ?? winnerOf([this.#votesOf(change)]);
     return this.#owners.get(identityOf(change.table, change.before ?? {})) ?? ofAll;
