@@ -3,7 +3,6 @@
  * would cost a load too much memory and slow its database down.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { MeasuredOperation } from "../bench/measured-operation.ts";
 import { effectsQuery, ledgersIn } from "../detect/ground-truth/ledger.ts";
 import { WatchedDatabase } from "../detect/ground-truth/watched-database.ts";
 import { senseOfTable } from "../judge/footprints/usual-names.ts";
@@ -14,13 +13,17 @@ import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import { sendAttempt } from "../runner/sending/send-attempt.ts";
 import type { Stage } from "../runner/stage.ts";
 import { mainDatabases } from "../stores/list.ts";
+import type { OperationMix } from "./traffic/operation-mix.ts";
 
 const LOOK_EVERY_MS = 250;
 
 export type FoundEffects = Extract<TargetFile["effects"], { sql: string }>;
 
 /** Null: the file names its own, or no table gets a row with the marker. */
-export async function foundEffects({ name, caller }: MeasuredOperation, stage: Stage): Promise<FoundEffects | null> {
+export async function foundEffects(
+  { operations: [{ name }], caller }: OperationMix,
+  stage: Stage,
+): Promise<FoundEffects | null> {
   const { effects, totals, tables } = stage.target.file;
   const databases = mainDatabases(stage.running.databases).filter(({ store }) => store.sql !== undefined);
   const [main] = databases;

@@ -7,7 +7,6 @@
  * 4. judge the last windows, and conclude
  */
 
-import type { MeasuredOperation } from "../bench/measured-operation.ts";
 import { Sender } from "../bench/sender/sender.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { randomOf } from "../core/random.ts";
@@ -27,14 +26,15 @@ import type { RunningLoad } from "./shapes/running-load.ts";
 import { runSearch } from "./shapes/search.ts";
 import { runStages } from "./shapes/stages.ts";
 import { Clients } from "./traffic/clients.ts";
+import type { OperationMix } from "./traffic/operation-mix.ts";
 import { Requests } from "./traffic/requests.ts";
 import { directTransport } from "./traffic/transport.ts";
 import { Windows } from "./traffic/windows.ts";
 
 /** Throws a `Failure` if the load cannot begin. Whatever happens later is in the report. */
-export async function runLoad(operation: MeasuredOperation, options: LoadOptions): Promise<LoadReport> {
+export async function runLoad(mix: OperationMix, options: LoadOptions): Promise<LoadReport> {
   const { plan, directory, signal, progress } = options;
-  await using ready = await readyTarget(operation, options);
+  await using ready = await readyTarget(mix, options);
   using sender = new Sender(plan.timeoutMs);
   using patientSender = new Sender(ready.stage.timeoutMs);
   const stop = new AbortController();

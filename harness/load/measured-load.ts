@@ -1,6 +1,5 @@
 /** Collects what a load has measured and found. */
 import { machineFacts } from "../bench/machine-facts.ts";
-import type { MeasuredOperation } from "../bench/measured-operation.ts";
 import type { LoadReport, LoadViolation } from "../report/load-report.ts";
 import { countText } from "../report/reporters/load-words.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
@@ -9,6 +8,7 @@ import type { Findings } from "./judging/findings.ts";
 import type { Mix } from "./load-plan.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
 import type { RunningLoad } from "./shapes/running-load.ts";
+import type { OperationMix } from "./traffic/operation-mix.ts";
 
 export type LoadEnd = Pick<LoadReport, "ending" | "endingMessage">;
 
@@ -18,8 +18,8 @@ interface Outcome extends LoadEnd {
 }
 
 /** Without mismatches, if the target promises nothing about them. */
-export function mixFor({ whyNotMeasured }: MeasuredOperation, mix: Mix): Mix {
-  return whyNotMeasured.mismatch === undefined ? mix : { ...mix, mismatches: 0 };
+export function mixFor({ operations }: OperationMix, mix: Mix): Mix {
+  return operations.some(({ changedField }) => changedField !== null) ? mix : { ...mix, mismatches: 0 };
 }
 
 export function measuredLoad(
@@ -40,7 +40,7 @@ export function measuredLoad(
     format: 1,
     notes: notesOf(load, ready, options, { findings, hasGroundTruth }),
     target: facts.target,
-    operation: measured.name,
+    operation: measured.operations.map(({ name }) => name).join(", "),
     contract: facts.contract.id,
     version: options.version,
     command: options.command,
@@ -108,13 +108,13 @@ function notesOf(
   { plan }: LoadOptions,
   { findings, hasGroundTruth }: { readonly findings: Findings; readonly hasGroundTruth: boolean },
 ): string[] {
-  const { mismatch } = measured.whyNotMeasured;
+  const mismatch = measured.operations[0].whyNoMismatch;
   const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id)) : [];
   const notes = [
     !hasGroundTruth && "only the responses were checked: add `effects` to the target file, to check the database too",
     measured.target.file.dependencies !== undefined &&
       "calls to `dependencies` are not checked under load: `run` checks them",
-    plan.mix.mismatches > 0 && mismatch !== undefined && `no mismatch was sent: ${mismatch}`,
+    plan.mix.mismatches > 0 && mismatch !== null && `no mismatch was sent: ${mismatch}`,
     plan.shape.mode === "connections" &&
       measured.baseline === null &&
       "add `baseline` to the operation, to see the throughput without keys too",

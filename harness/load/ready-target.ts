@@ -1,7 +1,6 @@
 /** Starts the target of a load, and checks with plain requests that it works. */
 import { devNull } from "node:os";
 import { join } from "node:path";
-import type { MeasuredOperation } from "../bench/measured-operation.ts";
 import { Failure } from "../core/fail.ts";
 import { type Backends, urlOf } from "../environment/backend.ts";
 import { Environment } from "../environment/environment.ts";
@@ -22,6 +21,7 @@ import { FAULT_IDS, type FaultId, usesToxiproxy, waysOf } from "./fault-list.ts"
 import { foundEffects } from "./found-effects.ts";
 import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.ts";
 import type { LoadPlan } from "./load-plan.ts";
+import { isInMix, type OperationMix } from "./traffic/operation-mix.ts";
 
 /** For requests before and after the load. */
 export const PLAIN_TIMEOUT_MS = 10_000;
@@ -38,7 +38,7 @@ export interface LoadOptions {
 }
 
 export interface ReadyTarget extends AsyncDisposable {
-  readonly measured: MeasuredOperation;
+  readonly measured: OperationMix;
   /** Its URLs are those of the replicas, then those of the baseline. */
   readonly stage: Stage;
   readonly facts: RunFacts;
@@ -48,7 +48,7 @@ export interface ReadyTarget extends AsyncDisposable {
   readonly origin: number;
 }
 
-export async function readyTarget(given: MeasuredOperation, options: LoadOptions): Promise<ReadyTarget> {
+export async function readyTarget(given: OperationMix, options: LoadOptions): Promise<ReadyTarget> {
   const { plan, backends, directory, signal, progress } = options;
   const logs = join(directory, "logs");
   await makeLogs(logs);
@@ -112,16 +112,15 @@ async function narrowedStage(parts: Parameters<typeof openStage>[0]): Promise<St
 }
 
 async function checkedTarget(
-  given: MeasuredOperation,
+  given: OperationMix,
   opened: Stage,
   { plan, version, command }: LoadOptions,
 ): Promise<Pick<ReadyTarget, "measured" | "stage" | "facts">> {
   const {
-    name,
     caller,
     target: { file },
   } = given;
-  const operations = Object.fromEntries(Object.entries(file.operations).filter(([one]) => one === name));
+  const operations = Object.fromEntries(Object.entries(file.operations).filter(([one]) => isInMix(given, one)));
   const alone = { ...opened, target: { ...opened.target, file: { ...opened.target.file, operations } } };
   await using found = await calibrate([alone]);
   const { contract } = found.stages[0].target;
@@ -156,7 +155,8 @@ async function checkedTarget(
     });
     endpoints[baseline] = { ...endpoint, isBaseline: true };
   }
-  const downstream = stage.running.processor !== null && all.endpoints[name]?.isDownstream === true;
+  const downstream =
+    stage.running.processor !== null && given.operations.some(({ name }) => all.endpoints[name]?.isDownstream);
   return { measured, stage, facts: { ...all, endpoints, books: { ...all.books, records: false, downstream } } };
 }
 

@@ -1,9 +1,9 @@
 /** What `idemproof load` and `load()` do: check the choices, run the load, and save its reports. */
 import { resolve } from "node:path";
-import { measuredOperationOf } from "../../bench/measured-operation.ts";
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { runLoad } from "../../load/load.ts";
+import { operationMixOf } from "../../load/traffic/operation-mix.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
 import type { LoadReport } from "../../report/load-report.ts";
@@ -31,8 +31,8 @@ export async function loadTarget(
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);
-  const operation = measuredOperationOf(startedForLoad(target), { operation: choices.operation, again: false });
-  checkTarget(target, operation.name, plan.shard.count);
+  const mix = operationMixOf(startedForLoad(target), choices.operation);
+  checkTarget(target, mix.operations[0].name, plan.shard.count);
   const directory = resolve(choices.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await checkWindowsAreOurs(directory);
@@ -48,7 +48,7 @@ export async function loadTarget(
   );
   await emptyOf(directory, LOAD_FILES);
   const command = [ownCommand("load"), ...[...words, ...argumentsOf(choices, plan.seed)].map(shellWord)].join(" ");
-  const found = await runLoad(operation, {
+  const found = await runLoad(mix, {
     plan,
     backends: backendsOf(choices),
     directory,

@@ -1,5 +1,5 @@
 /** One operation of a load: it sends and records each of its requests, and counts them. */
-import type { MeasuredOperation } from "../../bench/measured-operation.ts";
+
 import type { Micros, Outcome } from "../../model/target/operation.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
 import { refusesToken } from "../../runner/sending/caller-sessions.ts";
@@ -8,13 +8,14 @@ import type { Stage } from "../../runner/stage.ts";
 import type { Meter } from "../figures/meter.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import { namesOf } from "./markers.ts";
+import type { OperationMix } from "./operation-mix.ts";
 import { type RequestResult, resultOf } from "./request-result.ts";
 import type { RequestKind, Requests } from "./requests.ts";
 import type { Transport } from "./transport.ts";
 import type { Window, Windows } from "./windows.ts";
 
 export interface TrafficParts {
-  readonly measured: MeasuredOperation;
+  readonly measured: OperationMix;
   readonly stage: Stage;
   readonly requests: Requests;
   readonly windows: Windows;

@@ -1,9 +1,10 @@
 /** What the outcome of a request means for its client and for the figures. */
-import type { MeasuredOperation } from "../../bench/measured-operation.ts";
+
 import { isToldToWait } from "../../model/run/retry-policy.ts";
 import { isShed } from "../../model/run/shed-load.ts";
 import { meaningOf } from "../../model/target/meaning.ts";
 import type { Outcome } from "../../model/target/operation.ts";
+import type { OperationMix } from "./operation-mix.ts";
 
 export type RequestResult =
   | "success"
@@ -18,7 +19,11 @@ export type RequestResult =
   | "aborted";
 
 /** `isAlone`: no other request has used its key, so a conflict can only mean that the service has too much to do. */
-export function resultOf({ target, name }: MeasuredOperation, outcome: Outcome, isAlone: boolean): RequestResult {
+export function resultOf(
+  { target, operations: [{ name }] }: OperationMix,
+  outcome: Outcome,
+  isAlone: boolean,
+): RequestResult {
   if (outcome.kind === "responded") {
     const rules = target.file.operations[name];
     if (rules !== undefined && meaningOf(target.contract, rules, outcome).success) return "success";

@@ -1,5 +1,5 @@
 /** Writes the requests of a load from templates. It remembers nothing about an operation, so a soak needs no more memory. */
-import type { MeasuredOperation } from "../../bench/measured-operation.ts";
+
 import { type LoadAttempt, RequestTemplate } from "../../bench/request-template.ts";
 import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { signatureOf } from "../../model/target/delivery.ts";
@@ -7,6 +7,7 @@ import { signAsRead } from "../../runner/calibration/signing-secret.ts";
 import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
+import type { OperationMix } from "./operation-mix.ts";
 
 /** `patient`: a retry after the load, which goes on until its key resolves. */
 export type RequestKind = "plain" | "patient" | "mismatch" | "baseline";
@@ -17,12 +18,12 @@ export class Requests {
   readonly builder: AttemptBuilder;
   /** A key of the form that the contract asks for. */
   readonly key: string;
-  readonly #operation: MeasuredOperation;
+  readonly #operation: OperationMix;
   readonly #sessions: Stage["sessions"];
   readonly #templates = new Map<string, RequestTemplate>();
   #version = 0;
 
-  constructor(operation: MeasuredOperation, stage: Stage) {
+  constructor(operation: OperationMix, stage: Stage) {
     this.builder = new AttemptBuilder(stage, LOAD_SCENARIO);
     this.key = this.builder.namesOf("key").uuid;
     this.#operation = operation;
@@ -46,7 +47,11 @@ export class Requests {
   }
 
   planOf(kind: RequestKind, replica: number): AttemptPlan {
-    const { name, caller, baseline, changedField } = this.#operation;
+    const {
+      operations: [{ name, changedField }],
+      caller,
+      baseline,
+    } = this.#operation;
     const plan = { operation: TEMPLATE, endpoint: name, caller, replica };
     if (kind === "baseline" && baseline !== null) return { ...plan, endpoint: baseline, key: null };
     if (kind === "mismatch" && changedField !== null)
@@ -56,7 +61,10 @@ export class Requests {
 
   /** A signature covers the names and the time, so the template's is of no use. */
   #signed(attempt: LoadAttempt): LoadAttempt {
-    const { target, name } = this.#operation;
+    const {
+      target,
+      operations: [{ name }],
+    } = this.#operation;
     const sign = target.file.operations[name]?.sign;
     if (sign === undefined) return attempt;
     const { key, request } = attempt;

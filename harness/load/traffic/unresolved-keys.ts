@@ -54,7 +54,7 @@ export class UnresolvedKeys {
     operation.step = null;
     return askUntilFinal({
       contract,
-      slowMs: file.operations[this.#parts.measured.name]?.slow?.ms ?? null,
+      slowMs: file.operations[this.#parts.measured.operations[0].name]?.slow?.ms ?? null,
       patienceMs: file.patienceMs,
       ...(!isWaitKnown && { limitMs: RETRY_MS_MAX }),
       now,
