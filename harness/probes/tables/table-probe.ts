@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import type { Span, TableReading, Untied, Write } from "../../model/run/writes.ts";
+import { bytesIn, checkChanges } from "./change-limits.ts";
 import type { ChangeLog, OwnedChange } from "./change-log.ts";
 import { kindOfWork, type Lateness, latenessOf } from "./lateness.ts";
 import type { OperationNames } from "./operation-names.ts";
@@ -12,8 +13,6 @@ import { addChangedColumns, summedWrites } from "./summed-writes.ts";
 import { type IdPlace, idPlacesIn, type Success, unstoredIn } from "./unstored-ids.ts";
 import { type FinishedSetup, WatchedDatabase } from "./watched-database.ts";
 
-/** The changes stay in memory until the run ends. A default run of the reference service makes a tenth of this. */
-const CHANGES_MAX = 500_000;
 /** A handler may write its log just after the response. */
 const AFTER_RESPONSE_MS = 10;
 
@@ -45,6 +44,7 @@ export class TableProbe {
   readonly #samples: NotedSample[] = [];
   readonly #setups: (readonly [fromMs: number, untilMs: number])[] = [];
   #changes = 0;
+  #bytes = 0;
 
   constructor(logs: readonly ChangeLog[], shared: SharedNames) {
     this.#databases = logs.map((log) => new WatchedDatabase(log));
@@ -82,9 +82,10 @@ export class TableProbe {
         for (const commit of batch) {
           commits.push(commit);
           this.#changes += commit.changes.length;
+          for (const { before, after } of commit.changes) this.#bytes += bytesIn(after ?? before);
           for (const change of commit.changes) if (change.kind !== "delete") written.add(kindOfWork(change));
         }
-        if (this.#changes > CHANGES_MAX) throw new Error(`found more than ${CHANGES_MAX} changed rows`);
+        checkChanges(this.#changes, this.#bytes);
       }
     }
     return written;

@@ -12,6 +12,7 @@ import { decodedChange } from "./decoded-change.ts";
 import { isLoneMessage, LogicalMessages } from "./logical-messages.ts";
 import { RowMemory } from "./row-memory.ts";
 import { DatabaseError, PostgresSession, statementLimit } from "./session.ts";
+import { BATCH_LINES, slotLines } from "./slot-lines.ts";
 import { type StoredTable, storedTables } from "./table-shapes.ts";
 
 /** A new slot waits for all open transactions that have written. */
@@ -19,15 +20,10 @@ const SLOT_MS = 5_000;
 /** The target must not wait long behind a lock that we wait for. */
 const LOCK_MS = 200;
 const READ_MS = 60_000;
-const BATCH_LINES = 20_000;
 
 const POSITION = "pg_current_wal_insert_lsn() - '0/0'";
 const IS_FLUSHED = "pg_current_wal_flush_lsn() >= pg_current_wal_insert_lsn()";
 const CLOCK_MS = "extract(epoch from clock_timestamp()) * 1000";
-/** With empty transactions: older servers take one that only emits a message for empty. */
-const CHANGES = `
-  select (lsn - '0/0')::text as position, data
-  from pg_logical_slot_get_changes($1, null, ${BATCH_LINES}, 'include-timestamp', '1')`;
 
 /** A text says why the server has no log for this user. */
 export async function openChangeLog(url: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
@@ -95,7 +91,7 @@ class SlotLog implements ChangeLog {
     const session = await this.#connected();
     if (this.#options.isOwnDatabase && (await this.#value(IS_FLUSHED)) === "false") await flush(session);
     for (let isFull = true; isFull; ) {
-      const { rows } = await session.query<{ position: string; data: string }>(CHANGES, [this.#slot]);
+      const rows = await slotLines(session, this.#slot);
       const readMs = Date.now();
       isFull = rows.length >= BATCH_LINES / 2;
       const commits: Commit[] = [];
