@@ -1,25 +1,39 @@
-/** Ends the scenarios of a run early enough for the whole command to keep `--budget`. */
+/** Ends the scenarios of a run early enough for the whole command to keep `--budget`, or at once for `--bail`. */
 import type { InvariantId } from "../model/run/invariant.ts";
 import type { Scenario } from "../model/run/scenario.ts";
+import type { Skip } from "../model/run/skip-kind.ts";
 import type { Stage } from "./stage.ts";
 
 /** After the last scenario, a run reads the ground truth, stops the target, and writes its reports. */
 const WIND_DOWN_MS = 1_500;
 const LOOK_EVERY_MS = 50;
 
+const NO_TIME = { skip: "left out, because the time of --budget was over", kind: "no-time" } as const;
+const BAILED = { skip: "left out, because --bail ended the run at its first failure", kind: "bail" } as const;
+
 export class Budget {
   readonly #endsAt: number;
   readonly #spent = new AbortController();
   #restartMs = 0;
+  #skip: Required<Skip> = NO_TIME;
 
-  /** `endsAt`: by the clock of `performance.now`. */
-  constructor(endsAt = Infinity) {
+  /** `endsAt`: by the clock of `performance.now`. `bail`: aborted when a failure ends the run. */
+  constructor(endsAt = Infinity, bail?: AbortSignal) {
     this.#endsAt = endsAt;
     if (endsAt !== Infinity) this.#look();
+    bail?.addEventListener("abort", () => {
+      if (!this.signal.aborted) this.#skip = BAILED;
+      this.#spent.abort();
+    });
   }
 
   get signal(): AbortSignal {
     return this.#spent.signal;
+  }
+
+  /** Why scenarios are left out, once the signal is aborted. */
+  get skip(): Required<Skip> {
+    return this.#skip;
   }
 
   /** A scenario that is stopped still restarts the replica that it has killed. So the budget reserves that time. */

@@ -81,3 +81,8 @@ export function urgencyOf(scenario: Scenario, isCore: boolean): number {
   if (scenario.usesStoreProxy) return 0;
   return 1 + 2 * harmRankOf(scenario) + (isCore ? 0 : 1);
 }
+
+/** Among scenarios of one rank, those that find most defects come first. The others keep the order of their names. */
+export function byYield(one: Scenario, other: Scenario): number {
+  return (other.yield ?? 0) - (one.yield ?? 0);
+}

@@ -9,7 +9,7 @@ import { Failure } from "../core/fail.ts";
 import type { Plan, Scenario } from "../model/run/scenario.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { Budget, harmRankOf } from "./budget.ts";
-import { FaultyQueue, rankOf, type Turn, urgencyOf } from "./faulty-queue.ts";
+import { byYield, FaultyQueue, rankOf, type Turn, urgencyOf } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
@@ -26,7 +26,6 @@ interface Setting {
 }
 
 const ENDED_EARLY = "left out, because the run ended early";
-const BUDGET_SPENT = "left out, because the time of --budget was over";
 
 /** Throws the first error, which also stops all other scenarios. The history names every scenario, even then. */
 export async function runAll(
@@ -35,12 +34,13 @@ export async function runAll(
   given: RunSize,
   progress: Progress,
   isOwn: (scenario: Scenario) => boolean = () => true,
+  bail?: AbortSignal,
 ): Promise<void> {
   // A shard runs only its own scenarios, at the size of the whole run.
   const size = sizeFor(scenarios, given);
   for (const { background, timeoutMs } of stages) background.fit(size.takesTurns ?? false, timeoutMs);
   const waiting = new Set(scenarios.filter(isOwn));
-  const budget = new Budget(size.scenariosUntil);
+  const budget = new Budget(size.scenariosUntil, bail);
   try {
     await runWaiting(stages, waiting, { size, budget, progress });
   } finally {
@@ -53,7 +53,7 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
   const hasBudget = size.scenariosUntil !== undefined;
   const byHarm = (all: readonly Scenario[]) =>
     all.toSorted((one, other) => (hasBudget ? harmRankOf(one) - harmRankOf(other) : 0));
-  const scenarios = [...waiting];
+  const scenarios = [...waiting].sort(byYield);
   const calm = stages.find(({ name }) => name === "calm") ?? stages[0];
   const faulty = stages.filter(({ name }) => name !== "calm");
   const planFor = ({ stage, scenario }: Turn): Plan =>
@@ -63,8 +63,7 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
     for await (const { stage: on, scenario } of turns) {
       waiting.delete(scenario);
       const planned = planFor({ stage: on, scenario });
-      const plan =
-        budget.signal.aborted && !("skip" in planned) ? { skip: BUDGET_SPENT, kind: "no-time" as const } : planned;
+      const plan = budget.signal.aborted && !("skip" in planned) ? budget.skip : planned;
       if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
       const missed = await runOne(
         budget.timingRestarts(on),
@@ -76,7 +75,7 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
     }
     if (again.length > AGAIN_MAX) return;
     // The machine is less busy by now.
-    for (const runAgain of again) await runAgain();
+    for (const runAgain of again) if (!budget.signal.aborted) await runAgain();
   };
   const isCore = (scenario: Scenario): boolean =>
     !scenario.isLong || (scenario.isCore?.(planContextOf(calm.target, calm.running, size, scenario)) ?? false);
@@ -131,7 +130,7 @@ async function orSkip<Value>(
     return played;
   } catch (error) {
     if (budget.signal.aborted)
-      return skip(stage, scenario, { reason: BUDGET_SPENT, kind: "no-time", isCutShort: true });
+      return skip(stage, scenario, { reason: budget.skip.skip, kind: budget.skip.kind, isCutShort: true });
     if (!(error instanceof Failure && error.code === "unavailable")) throw error;
     return skip(stage, scenario, { reason: error.message, kind: "other" });
   }

@@ -42,6 +42,8 @@ export interface Scenario {
   readonly usesLinks?: boolean;
   /** It holds statements at the store proxy. Only for scenarios that are `faulty`. */
   readonly usesStoreProxy?: boolean;
+  /** Scenarios with a higher yield run earlier: about how many defects of the zoo it adds in ten seconds. Default: 0. */
+  readonly yield?: number;
   /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
   readonly needs?: readonly Need[];
   /** Only for `fuzz`: the generated sequences that the plan is made of. */

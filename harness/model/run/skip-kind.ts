@@ -40,6 +40,7 @@ export const SKIP_KINDS = [
   "no-failover",
   "no-proxied-store",
   "left-out",
+  "bail",
   "other",
 ] as const;
 

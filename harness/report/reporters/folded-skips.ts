@@ -6,7 +6,7 @@ import { receiverEntry } from "./receiver-entries.ts";
 
 const ENTRIES_MAX = 3;
 /** The run left these out, and the target file cannot change that. */
-const LEFT_OUT: readonly SkipKind[] = ["quick", "no-time", "left-out"];
+const LEFT_OUT: readonly SkipKind[] = ["quick", "no-time", "left-out", "bail"];
 
 export function foldedSkips({ scenarios, starts, watched }: Report): readonly string[] {
   const skipped = scenarios.filter(({ verdict }) => verdict === "skip");
