@@ -47,6 +47,8 @@ export interface Preset {
   /** `text` is the body. Null: the preset has no such route. */
   handlerFor(request: Incoming, text: string): Handler | null;
   errorReply(problem: Problem, noun: string | null): Reply;
+  /** As `StandIn.forgetBefore`, for a preset that keeps objects. */
+  forgetBefore?(time: number): void;
 }
 
 export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, message: string]>> = {

@@ -35,7 +35,7 @@ export class StandIn {
   readonly #preset: Preset;
   readonly #keys = new KeyStore<Executed>();
   /** The last PUT or DELETE of each URL. To repeat it changes nothing (RFC 9110 section 9.2.2). */
-  readonly #lastWrites = new Map<string, string>();
+  readonly #lastWrites = new Map<string, { readonly payload: string; readonly at: number }>();
   readonly #log: CallLog;
   readonly #faults: CallFaults;
 
@@ -77,6 +77,21 @@ export class StandIn {
     } finally {
       this.#log.end(call);
     }
+  }
+
+  /**
+   * Frees the memory of a long load. It forgets the provider keys, the preset's objects, and the last PUT or DELETE of
+   * each URL that were last used before `time`, by the clock of `performance.now` (as `SeenCall.at`). A replay or a
+   * retrieval is a use. Keys in flight stay, and so do objects from seed data and objects that a remaining object names.
+   *
+   * A later call with a forgotten key takes effect again, and would look like a duplicate. So pass a time before the
+   * start of every operation that can still be retried. The work grows with what is kept, so call it once for each
+   * window and not for each call. It leaves the `CallLog` alone.
+   */
+  forgetBefore(time: number): void {
+    this.#keys.forgetBefore(time);
+    this.#preset.forgetBefore?.(time);
+    for (const [url, { at }] of this.#lastWrites) if (at < time) this.#lastWrites.delete(url);
   }
 
   async #read(call: SeenCall, handler: Handler): Promise<Reply> {
@@ -159,7 +174,7 @@ export class StandIn {
 
   #noteWrite(call: SeenCall, url: string, payload: string): void {
     call.isGuarded = true;
-    if (this.#lastWrites.get(url) === payload) call.result = "replayed";
-    this.#lastWrites.set(url, payload);
+    if (this.#lastWrites.get(url)?.payload === payload) call.result = "replayed";
+    this.#lastWrites.set(url, { payload, at: performance.now() });
   }
 }

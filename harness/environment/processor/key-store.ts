@@ -16,7 +16,7 @@ export interface Claim<Result> {
 }
 
 export class KeyStore<Result> {
-  readonly #uses = new Map<string, KeyUse<Result> & { readonly until: number }>();
+  readonly #uses = new Map<string, KeyUse<Result> & { readonly until: number; usedAt: number }>();
   readonly #retentionMs: number;
 
   constructor(retentionMs = Infinity) {
@@ -25,7 +25,9 @@ export class KeyStore<Result> {
 
   get(key: string): KeyUse<Result> | undefined {
     const use = this.#uses.get(key);
-    return use !== undefined && (use.result === null || performance.now() < use.until) ? use : undefined;
+    if (use === undefined) return undefined;
+    use.usedAt = performance.now();
+    return use.result === null || use.usedAt < use.until ? use : undefined;
   }
 
   claim(key: string, request: string): Claim<Result> {
@@ -33,11 +35,13 @@ export class KeyStore<Result> {
     const settled = new Promise<void>((resolve) => {
       settle = resolve;
     });
-    const use = { request, result: null as Result | null, settled, until: performance.now() + this.#retentionMs };
+    const usedAt = performance.now();
+    const use = { request, result: null as Result | null, settled, usedAt, until: usedAt + this.#retentionMs };
     this.#uses.set(key, use);
     return {
       complete: (result) => {
         use.result = result;
+        use.usedAt = performance.now();
         settle();
       },
       release: () => {
@@ -45,5 +49,10 @@ export class KeyStore<Result> {
         settle();
       },
     };
+  }
+
+  /** Forgets the keys that were last used before this time of `performance.now`. A key in flight stays. */
+  forgetBefore(time: number): void {
+    for (const [key, { result, usedAt }] of this.#uses) if (result !== null && usedAt < time) this.#uses.delete(key);
   }
 }

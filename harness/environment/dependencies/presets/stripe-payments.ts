@@ -36,7 +36,7 @@ export class StripePayments {
     const isManual = (params["capture_method"] ?? intent["capture_method"]) === "manual";
     intent["status"] = "requires_payment_method";
     const charge = this.createCharge({ ...intent, capture: !isManual }).object;
-    charge["payment_intent"] = id;
+    this.#objects.update(Object.assign(charge, { payment_intent: id }), {});
     const state = isManual
       ? { status: "requires_capture", amount_capturable: intent["amount"] }
       : { status: "succeeded", amount_received: intent["amount"] };

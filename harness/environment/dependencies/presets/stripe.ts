@@ -20,6 +20,7 @@ export function stripePreset(): Preset {
     key: { header: "idempotency-key" },
     replayHeader: "idempotent-replayed",
     errorReply,
+    forgetBefore: (time) => objects.forgetBefore(time),
     handlerFor({ method, path, query }, text) {
       const [, kind, id, verb] = PATH.exec(path) ?? [];
       if (kind === undefined) return null;

@@ -1,0 +1,51 @@
+/** Finds items by terms such as `charge customer=cus_1`, so that a page of a list does not read all earlier items. */
+
+interface Numbered {
+  /** Grows with the time of creation. */
+  readonly number: number;
+}
+
+/** It gives candidates, which the caller must test: an item keeps the terms that it once had. */
+export class TermIndex<Item extends Numbered> {
+  /** Oldest first. */
+  readonly #byTerm = new Map<string, Item[]>();
+
+  add(item: Item, terms: readonly string[]): void {
+    for (const term of terms) {
+      const items = this.#byTerm.get(term) ?? [];
+      const place = placeOf(items, item.number);
+      if (items.length === 0) this.#byTerm.set(term, [item]);
+      else if (items[place] !== item) items.splice(place, 0, item);
+    }
+  }
+
+  /** The items of the rarest of these terms, with a number below the given one. */
+  *newestFirst(terms: readonly string[], below = Infinity): Generator<Item> {
+    const items = this.#rarest(terms);
+    for (let place = placeOf(items, below) - 1; place >= 0; place -= 1) yield items[place] as Item;
+  }
+
+  keepOnly(kept: ReadonlySet<Item>): void {
+    for (const [term, items] of this.#byTerm) {
+      const left = items.filter((item) => kept.has(item));
+      if (left.length === 0) this.#byTerm.delete(term);
+      else this.#byTerm.set(term, left);
+    }
+  }
+
+  #rarest(terms: readonly string[]): readonly Item[] {
+    const lists = terms.map((term) => this.#byTerm.get(term) ?? []);
+    return lists.reduce((rarest, items) => (items.length < rarest.length ? items : rarest));
+  }
+}
+
+/** How many items have a lower number. */
+function placeOf(items: readonly Numbered[], number: number): number {
+  let [from, to] = [0, items.length];
+  while (from < to) {
+    const middle = (from + to) >> 1;
+    if ((items[middle] as Numbered).number < number) from = middle + 1;
+    else to = middle;
+  }
+  return from;
+}
