@@ -1,12 +1,12 @@
 import { execFile } from "node:child_process";
 import { createServer as createHttp } from "node:http";
 import { createServer as createHttps } from "node:https";
-import type { AddressInfo, Server, Socket } from "node:net";
+import type { AddressInfo, Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { selfSigned } from "../dev/testing/certificate.ts";
-import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../dev/testing/raw-responses.ts";
+import { CREATED, created, indeterminate, REQUEST } from "../dev/testing/raw-responses.ts";
 import { countOf, isWhole, RawServer, untilNothingIsOpen } from "../dev/testing/raw-server.ts";
 import type { Outcome } from "../model/target/operation.ts";
 import { type Exchange, openExchange } from "./exchange.ts";
@@ -16,37 +16,6 @@ const SHORT_MS = 300;
 
 const certificate = selfSigned();
 afterAll(() => certificate[Symbol.dispose]());
-
-const ofOurs: readonly [name: string, reply: (socket: Socket) => unknown, outcome: object][] = [
-  [
-    "interim responses before the final one",
-    (socket) => socket.write(`HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n${CREATED}`),
-    created,
-  ],
-];
-
-test.each([...answers, ...ofOurs])("%s", async (_, reply, expected) => {
-  await using server = await RawServer.start(({ socket, received }) => {
-    if (isWhole(received())) reply(socket);
-  });
-  expect(await fired(server.url, LONG_MS)).toMatchObject(expected);
-  await untilNothingIsOpen(server);
-});
-
-test.each<[string, (socket: Socket) => unknown]>([
-  ["nothing", () => undefined],
-  ["headers that never end", (socket) => dribble(socket, "HTTP/1.1 200 OK\r\n", "x: y\r\n")],
-  ["a body that stalls", (socket) => socket.write("HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nhalf")],
-  ["interim responses only", (socket) => dribble(socket, "", "HTTP/1.1 102 Processing\r\n\r\n")],
-])("%s until the limit is a timeout", async (_, reply) => {
-  await using server = await RawServer.start(({ socket, received }) => {
-    if (isWhole(received())) reply(socket);
-  });
-  const start = performance.now();
-  expect(await fired(server.url, SHORT_MS)).toEqual(indeterminate("timeout"));
-  expect(performance.now() - start).toBeGreaterThanOrEqual(SHORT_MS - 1);
-  await untilNothingIsOpen(server);
-});
 
 test("the limit counts from the release", async () => {
   await using server = await RawServer.start(({ socket, received }) => isWhole(received()) && socket.write(CREATED));

@@ -4,10 +4,12 @@ import type { Outcome } from "../../model/target/operation.ts";
 import { Connection, type ConnectionOwner } from "./connection.ts";
 import { type LoadRequest, requestText } from "./load-request.ts";
 import { PendingRequest } from "./pending-request.ts";
+import type { Sockets } from "./sockets.ts";
 
 export class ConnectionPool implements ConnectionOwner, Disposable {
   readonly #base: URL;
   readonly #path: string;
+  readonly #sockets: Sockets;
   readonly #open = new Set<Connection>();
   /** The connection used last is used next: a few stay warm, and the others may go cold. */
   readonly #free: Connection[] = [];
@@ -16,7 +18,8 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
   /** The target closes every connection after its first response. */
   #closesAfterResponse = false;
 
-  constructor(base: URL) {
+  constructor(base: URL, sockets: Sockets) {
+    this.#sockets = sockets;
     this.#base = base;
     this.#path = joinPath(base, "");
   }
@@ -38,7 +41,7 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
       if (free.isWithinIdleLimit) return free;
       free.close();
     }
-    const opened = new Connection(this.#base, this);
+    const opened = new Connection(this.#base, this, this.#sockets);
     this.#open.add(opened);
     return opened;
   }

@@ -3,19 +3,17 @@
  * to the end. Any failure before that closes the connection, because late bytes could be taken for the next response.
  */
 import type { Socket } from "node:net";
-import { CONNECT_MS, connectTo } from "../../burst/connection.ts";
+import { CONNECT_MS } from "../../burst/connection.ts";
 import { lossOf } from "../../burst/lost-response.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import type { PendingRequest } from "./pending-request.ts";
-import { READ_BYTES, ResponseParser } from "./response-parser.ts";
+import { ResponseParser } from "./response-parser.ts";
+import type { Sockets } from "./sockets.ts";
 
 /** How long a connection may be idle if the target names no limit: half of the shortest limit of common servers. */
 const IDLE_MS = 1_000;
 /** Share of the limit that the target names. Later, the target may close while the next request is on its way. */
 const IDLE_SHARE = 0.5;
-
-/** All connections read into this buffer, one after another. */
-const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
 
 export interface ConnectionOwner {
   /** The connection can send another request. `answers`: how many it has read so far. */
@@ -29,6 +27,7 @@ export interface ConnectionOwner {
 
 export class Connection {
   readonly #owner: ConnectionOwner;
+  readonly #sockets: Sockets;
   readonly #socket: Socket;
   readonly #parser = new ResponseParser();
   #pending: PendingRequest | null = null;
@@ -42,9 +41,10 @@ export class Connection {
   #keepAlive: string | undefined;
   #idleMs = IDLE_MS;
 
-  constructor(base: URL, owner: ConnectionOwner) {
+  constructor(base: URL, owner: ConnectionOwner, sockets: Sockets) {
     this.#owner = owner;
-    this.#socket = connectTo(base, { buffer, callback: (bytes) => this.#read(bytes) });
+    this.#sockets = sockets;
+    this.#socket = sockets.open(base, (bytes, buffer) => this.#read(bytes, buffer));
     const limit = setTimeout(
       () => this.closeWith({ kind: "refused", reason: `no connection within ${CONNECT_MS} ms` }),
       CONNECT_MS,
@@ -94,11 +94,11 @@ export class Connection {
     if (pending === null) return;
     pending.isWritten = true;
     this.#parser.start(pending.method);
-    this.#socket.write(pending.text, "latin1");
+    this.#sockets.write(this.#socket, pending.text);
   }
 
   /** Returns true to read on. */
-  #read(bytes: number): boolean {
+  #read(bytes: number, buffer: Buffer): boolean {
     // No request asked for these bytes.
     if (this.#pending?.isWritten !== true) this.#fail(new Error("closed"));
     if (this.#isClosed) return false;

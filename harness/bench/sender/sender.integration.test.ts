@@ -1,61 +1,11 @@
-import type { Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { keepAliveServer, requestsAt, requestsOn, untilClosed } from "../../dev/testing/keep-alive-server.ts";
-import { answers, CREATED, created, dribble, indeterminate, REQUEST } from "../../dev/testing/raw-responses.ts";
+import { keepAliveServer, requestsOn, untilClosed } from "../../dev/testing/keep-alive-server.ts";
+import { CREATED, created, indeterminate, REQUEST } from "../../dev/testing/raw-responses.ts";
 import { RawServer, until } from "../../dev/testing/raw-server.ts";
 import { Sender } from "./sender.ts";
 
 const LONG_MS = 60_000;
 const SHORT_MS = 300;
-
-/** Answers that only this client must read, or that decide whether it reuses the connection. */
-const respondsToSender: readonly [name: string, reply: (socket: Socket) => unknown, outcome: object][] = [
-  [
-    "a body that is not text",
-    (socket) => socket.write(Buffer.from("HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n\xff\xfe", "latin1")),
-    { body: { text: "\ufffd\ufffd", bytes: 2, digest: expect.stringMatching(/^[0-9a-f]{64}$/) } },
-  ],
-  [
-    "an interim answer before the final one",
-    (socket) => socket.write(`HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n${CREATED}`),
-    created,
-  ],
-  [
-    "an end before the promised length, after a Connection: close",
-    (socket) => socket.end("HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 9\r\n\r\nhalf"),
-    indeterminate("truncated"),
-  ],
-  [
-    "an end within a chunk, after a Connection: close",
-    (socket) => socket.end("HTTP/1.1 200 OK\r\nconnection: close\r\ntransfer-encoding: chunked\r\n\r\n9\r\n{}"),
-    indeterminate("truncated"),
-  ],
-  [
-    "headers without a value",
-    (socket) => socket.write("HTTP/1.1 200 OK\r\nx-a:\r\nx-b: \r\nx-c: 1\r\ncontent-length: 0\r\n\r\n"),
-    { headers: { "x-a": "", "x-b": "", "x-c": "1" } },
-  ],
-  [
-    "a 100 Continue that the request did not ask for",
-    (socket) => socket.write(`HTTP/1.1 100 Continue\r\n\r\n${CREATED}`),
-    created,
-  ],
-];
-
-test.each([...answers, ...respondsToSender])(
-  "%s gives its outcome, and the request is sent once",
-  async (_, reply, expected) => {
-    await using server = await keepAliveServer(({ socket }) => reply(socket));
-    using sender = new Sender(LONG_MS);
-    expect(await sender.send(server.url, REQUEST)).toMatchObject(expected);
-    await sleep(20);
-    expect(requestsAt(server)).toBe(1);
-    // Nothing of the first answer may be taken for the second.
-    expect(await sender.send(server.url, REQUEST)).toMatchObject(expected);
-    expect(requestsAt(server)).toBe(2);
-  },
-);
 
 test("an answer that no request asked for closes the connection, and the next request gets its own answer", async () => {
   await using server = await keepAliveServer(({ socket }) => socket.write(CREATED));
@@ -65,22 +15,6 @@ test("an answer that no request asked for closes the connection, and the next re
   await untilClosed(server);
   expect(await sender.send(server.url, REQUEST)).toMatchObject(created);
   expect(server.connections.map(requestsOn)).toEqual([1, 1]);
-});
-
-test.each<[string, (socket: Socket) => unknown]>([
-  ["no answer", () => undefined],
-  ["headers that never end", (socket) => dribble(socket, "HTTP/1.1 200 OK\r\n", "x: y\r\n")],
-  ["a body that stalls", (socket) => socket.write("HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nhalf")],
-  ["interim answers only", (socket) => dribble(socket, "", "HTTP/1.1 102 Processing\r\n\r\n")],
-])("%s until the time limit is a timeout, and closes the connection", async (_, reply) => {
-  await using server = await keepAliveServer(({ socket }) => reply(socket));
-  using sender = new Sender(SHORT_MS);
-  const start = performance.now();
-  expect(await sender.send(server.url, REQUEST)).toEqual(indeterminate("timeout"));
-  expect(performance.now() - start).toBeGreaterThanOrEqual(SHORT_MS - 1);
-  await untilClosed(server);
-  await sleep(20);
-  expect(requestsAt(server)).toBe(1);
 });
 
 test("an answer that arrived in time is read even if the process was busy until the time limit", async () => {

@@ -5,13 +5,19 @@
 import type { Outcome } from "../../model/target/operation.ts";
 import { ConnectionPool } from "./connection-pool.ts";
 import type { LoadRequest } from "./load-request.ts";
+import { OWN_SOCKETS, type Sockets } from "./sockets.ts";
+
+export { READ_BYTES } from "./response-parser.ts";
+export type { Sockets };
 
 export class Sender implements Disposable {
   readonly #pools = new Map<string, ConnectionPool>();
   readonly #timeoutMs: number;
+  readonly #sockets: Sockets;
 
   /** `timeoutMs`: from the call of `send` to the end of the response. */
-  constructor(timeoutMs: number) {
+  constructor(timeoutMs: number, sockets = OWN_SOCKETS) {
+    this.#sockets = sockets;
     this.#timeoutMs = timeoutMs;
   }
 
@@ -19,7 +25,7 @@ export class Sender implements Disposable {
   send(base: URL, request: LoadRequest): Promise<Outcome> {
     let pool = this.#pools.get(base.href);
     if (pool === undefined) {
-      pool = new ConnectionPool(base);
+      pool = new ConnectionPool(base, this.#sockets);
       this.#pools.set(base.href, pool);
     }
     return pool.send(request, this.#timeoutMs);

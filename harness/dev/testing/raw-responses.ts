@@ -1,4 +1,5 @@
 /** How servers may react to a whole request, and the outcome that every client of Idemproof must report. */
+import { createHash } from "node:crypto";
 import type { Socket } from "node:net";
 import { gzipSync } from "node:zlib";
 import type { HttpRequest } from "../../model/target/operation.ts";
@@ -15,7 +16,14 @@ export const CHUNKED = "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n";
 export const created = { kind: "responded", status: 201, body: { text: "{}", bytes: 2 } };
 export const indeterminate = (reason: string) => ({ kind: "indeterminate", reason });
 
-export const answers: readonly [name: string, reply: (socket: Socket) => unknown, outcome: object][] = [
+/** `method`: of the request, if it is not that of `REQUEST`. */
+type Answer = readonly [name: string, reply: (socket: Socket) => unknown, outcome: object, method?: string];
+
+const EURO = Buffer.from("HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\n€");
+const ZIPPED = gzipSync("{}");
+const LONG_TEXT = "€".repeat(100_000);
+
+export const answers: readonly Answer[] = [
   ["a response on a connection that stays open", (socket) => socket.write(CREATED), created],
   ["a response and an end", (socket) => socket.end(CREATED), created],
   ["a response byte by byte", (socket) => byteByByte(socket, CREATED), created],
@@ -50,6 +58,63 @@ export const answers: readonly [name: string, reply: (socket: Socket) => unknown
       ),
     created,
   ],
+  [
+    "a compressed response in chunks",
+    (socket) =>
+      socket.write(
+        `HTTP/1.1 201 Created\r\ncontent-encoding: gzip\r\ntransfer-encoding: chunked\r\n\r\n${[...ZIPPED].map((byte) => `1\r\n${String.fromCharCode(byte)}\r\n`).join("")}0\r\n\r\n`,
+        "latin1",
+      ),
+    created,
+  ],
+  [
+    "a character that lies across two packets",
+    (socket) => socket.write(EURO.subarray(0, -1), () => setTimeout(() => socket.write(EURO.subarray(-1)), 10)),
+    { body: { text: "€", bytes: 3 } },
+  ],
+  [
+    "a body that takes many reads",
+    (socket) => socket.write(`HTTP/1.1 200 OK\r\ncontent-length: 300000\r\n\r\n${LONG_TEXT}`),
+    { body: { bytes: 300_000, digest: createHash("sha256").update(LONG_TEXT).digest("hex") } },
+  ],
+  [
+    "a body that is not text",
+    (socket) => socket.write("HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n\xff\xfe", "latin1"),
+    { body: { text: "\ufffd\ufffd", digest: createHash("sha256").update("\xff\xfe", "latin1").digest("hex") } },
+  ],
+  [
+    "a Connection: close, and an end that comes later",
+    (socket) =>
+      socket.write(CREATED.replace("\r\n", "\r\nconnection: close\r\n"), () => socket.removeAllListeners("data")),
+    created,
+  ],
+  [
+    "HTTP/1.0 with a length, and an end that comes later",
+    (socket) => socket.write(CREATED.replace("1.1", "1.0"), () => socket.removeAllListeners("data")),
+    created,
+  ],
+  [
+    "interim responses before the final one",
+    (socket) => socket.write(`HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n${CREATED}`),
+    created,
+  ],
+  [
+    "a length in the response to a HEAD",
+    (socket) => socket.write("HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\n"),
+    { status: 200, body: { text: "", bytes: 0 } },
+    "HEAD",
+  ],
+  [
+    "a length in a 304",
+    (socket) => socket.write("HTTP/1.1 304 Not Modified\r\ncontent-length: 9\r\n\r\n"),
+    { status: 304, body: { text: "", bytes: 0 } },
+  ],
+  [
+    "headers without a value",
+    (socket) => socket.write("HTTP/1.1 200 OK\r\nx-a:\r\nx-b: \r\nx-c: 1\r\ncontent-length: 0\r\n\r\n"),
+    { headers: { "x-a": "", "x-b": "", "x-c": "1" } },
+  ],
+  ["a second response that no request asked for", (socket) => socket.write(`${CREATED}${CHUNKED}0\r\n\r\n`), created],
   ["garbage after the response", (socket) => socket.write(`${CREATED}garbage`), created],
   [
     "repeated headers",
@@ -85,6 +150,21 @@ export const answers: readonly [name: string, reply: (socket: Socket) => unknown
   ],
   ["an end before the last chunk", (socket) => socket.end(`${CHUNKED}2\r\n{}\r\n`), indeterminate("truncated")],
   ["an end within a chunk", (socket) => socket.end(`${CHUNKED}9\r\n{}`), indeterminate("truncated")],
+  [
+    "an end before the promised length, after a Connection: close",
+    (socket) => socket.end("HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 9\r\n\r\nhalf"),
+    indeterminate("truncated"),
+  ],
+  [
+    "an end within a chunk, after a Connection: close",
+    (socket) => socket.end("HTTP/1.1 200 OK\r\nconnection: close\r\ntransfer-encoding: chunked\r\n\r\n9\r\n{}"),
+    indeterminate("truncated"),
+  ],
+  [
+    "an endless body",
+    (socket) => endless(socket, CHUNKED, `10000\r\n${"y".repeat(0x10000)}\r\n`),
+    indeterminate("oversized"),
+  ],
   ["something that is not HTTP", (socket) => socket.write("SSH-2.0-OpenSSH_9.2\r\n"), indeterminate("malformed")],
   [
     "a chunk with an invalid length",
@@ -103,14 +183,22 @@ export const answers: readonly [name: string, reply: (socket: Socket) => unknown
   ],
 ];
 
-export function byteByByte(socket: Socket, text: string): void {
+/** Each of these ends in a timeout. */
+export const stalls: readonly (readonly [name: string, reply: (socket: Socket) => unknown])[] = [
+  ["no response", () => undefined],
+  ["headers that never end", (socket) => dribble(socket, "HTTP/1.1 200 OK\r\n", "x: y\r\n")],
+  ["a body that stalls", (socket) => socket.write("HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nhalf")],
+  ["interim responses only", (socket) => dribble(socket, "", "HTTP/1.1 102 Processing\r\n\r\n")],
+];
+
+function byteByByte(socket: Socket, text: string): void {
   const [first, rest] = [text.slice(0, 1), text.slice(1)];
   socket.write(first);
   if (rest !== "") setTimeout(() => byteByByte(socket, rest), 1);
 }
 
 /** Writes `more` again and again, as fast as the client reads. */
-export function endless(socket: Socket, start: string, more: string): void {
+function endless(socket: Socket, start: string, more: string): void {
   socket.write(start);
   const repeat = (error?: Error | null): void => {
     if (!error) socket.write(more, repeat);
@@ -119,7 +207,7 @@ export function endless(socket: Socket, start: string, more: string): void {
 }
 
 /** Writes `more` again and again, slowly. */
-export function dribble(socket: Socket, start: string, more: string): void {
+function dribble(socket: Socket, start: string, more: string): void {
   socket.write(start);
   const timer = setInterval(() => socket.write(more), 20);
   socket.on("close", () => clearInterval(timer));

@@ -1,14 +1,13 @@
 /**
- * Sends requests with autocannon. A connection asks for its next request when it is free: it gets a retry or a duplicate
- * that waits, or else the first request of a new operation.
+ * Sends requests over the connections of autocannon. A connection takes its next request when it is free: a retry or a
+ * duplicate that waits, or else the first request of a new operation.
  */
-import type { IncomingHttpHeaders } from "node:http";
-import type { Socket } from "node:net";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import autocannon from "autocannon";
 import type { LoadRequest } from "../../bench/sender/load-request.ts";
-import { joinPath } from "../../burst/connection.ts";
-import { ResponseReader } from "../../burst/response-reader.ts";
+import { Sender } from "../../bench/sender/sender.ts";
 import type { Outcome } from "../../model/target/operation.ts";
+import { socketsOf } from "./autocannon-sockets.ts";
 import type { Replicas, Transport } from "./transport.ts";
 
 export interface AutocannonOptions {
@@ -17,8 +16,11 @@ export interface AutocannonOptions {
   readonly durationMs: number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /** Must give the transport at least one request before it returns. */
-  readonly startOperation: (transport: Transport) => void;
+  /**
+   * Gives the transport the first request of a new operation. If it cannot do so at once, it returns a promise that
+   * resolves when the operation is over. The connection then waits for that, or for a request.
+   */
+  readonly startOperation: (transport: Transport) => unknown;
   /** Takes the requests that come when autocannon has ended. */
   readonly afterwards: Transport;
 }
@@ -31,28 +33,24 @@ interface Waiting {
 
 /** autocannon ends at its next sample. */
 const SAMPLE_MS = 20;
+/** The sender has the timeout of a request. That of autocannon must never fire. */
+const NEVER_SECONDS = 7 * 24 * 3600;
 
 export async function runAutocannon(options: AutocannonOptions): Promise<void> {
-  const { replicas, connections, durationMs, timeoutMs, signal, startOperation, afterwards } = options;
-  const queue: Waiting[] = [];
-  const lanes: Lane[] = [];
-  let isOver = false;
-  const transport: Transport = (turn, write) =>
-    isOver ? afterwards(turn, write) : new Promise((settle) => queue.push({ turn, write, settle }));
-  const next = (): Waiting | undefined => {
-    if (queue.length === 0) startOperation(transport);
-    return queue.shift();
-  };
+  const { replicas, connections, durationMs, timeoutMs, signal } = options;
+  const queue = new RequestQueue(options);
+  let count = 0;
   const settings = {
     // autocannon gives its connections these URLs in turn.
     url: replicas.map(({ url }) => url.origin) as unknown as string,
     connections,
     duration: durationMs / 1000,
-    timeout: timeoutMs / 1000,
+    timeout: NEVER_SECONDS,
     sampleInt: SAMPLE_MS,
+    skipAggregateResult: true,
     setupClient: (client: autocannon.Client) => {
-      const replica = replicas[lanes.length % replicas.length];
-      if (replica !== undefined) lanes.push(new Lane(client, replica, next, timeoutMs));
+      const replica = replicas[count++ % replicas.length];
+      if (replica !== undefined) keepBusy(client, replica, queue, timeoutMs);
     },
   };
   await new Promise<void>((resolve, reject) => {
@@ -64,93 +62,76 @@ export async function runAutocannon(options: AutocannonOptions): Promise<void> {
     });
     signal.addEventListener("abort", stop);
   });
-  isOver = true;
-  for (const lane of lanes) lane.settle({ kind: "indeterminate", reason: "aborted" });
-  for (const { turn, write, settle } of queue) settle(Promise.resolve().then(() => afterwards(turn, write)));
 }
 
-/** What autocannon's types leave out. */
-type Client = autocannon.Client & { readonly conn?: Socket };
+/** Sends one request after another, until autocannon ends the client. */
+function keepBusy(client: autocannon.Client, replica: Replicas[number], queue: RequestQueue, timeoutMs: number): void {
+  const sender = new Sender(timeoutMs, socketsOf(client, sendAll));
+  let inFlight: Waiting | undefined;
+  (client as NodeJS.EventEmitter).on("done", () => {
+    queue.end();
+    inFlight?.settle({ kind: "indeterminate", reason: "aborted" });
+    sender[Symbol.dispose]();
+  });
 
-/** One client of autocannon, with the request that it has in flight. */
-class Lane {
-  readonly #client: Client;
-  #settle: Waiting["settle"] | null = null;
-  #socket: Socket | undefined;
-  #sentAt = 0;
-  #refusal: string | null = null;
+  async function sendAll(): Promise<void> {
+    while (!queue.isOver) {
+      const waiting = queue.take();
+      if (waiting instanceof Promise) {
+        await waiting;
+        continue;
+      }
+      inFlight = waiting;
+      let outcome: Outcome | null = null;
+      try {
+        outcome = await sender.send(replica.url, waiting.write(replica.number));
+        waiting.settle(outcome);
+      } catch (error) {
+        waiting.settle(Promise.reject(error));
+      }
+      // A request can fail without any I/O. Timers must still run.
+      if (outcome?.kind !== "responded") await nextTurn();
+    }
+  }
+}
 
-  constructor(client: Client, { number, url }: Replicas[number], next: () => Waiting | undefined, timeoutMs: number) {
-    this.#client = client;
-    const base = joinPath(url, "");
-    client.addListener("connError", (error: NodeJS.ErrnoException) => {
-      if (error.syscall === "connect") this.#refusal = error.code ?? error.message;
+/** The requests that wait for a free connection, and the connections that wait for a request. */
+class RequestQueue {
+  isOver = false;
+  readonly #options: AutocannonOptions;
+  readonly #requests: Waiting[] = [];
+  readonly #idle = new Set<() => void>();
+
+  constructor(options: AutocannonOptions) {
+    this.#options = options;
+  }
+
+  readonly #transport: Transport = (turn, write) => {
+    if (this.isOver) return this.#options.afterwards(turn, write);
+    if (this.#idle.size > 0) this.#idle.values().next().value?.();
+    return new Promise((settle) => this.#requests.push({ turn, write, settle }));
+  };
+
+  /** A promise: ask again when it resolves. */
+  take(): Waiting | Promise<void> {
+    const operation = this.#requests.length === 0 ? this.#options.startOperation(this.#transport) : null;
+    return this.#requests.shift() ?? this.#untilRequestOr(operation);
+  }
+
+  end(): void {
+    this.isOver = true;
+    for (const { turn, write, settle } of this.#requests.splice(0))
+      settle(Promise.resolve().then(() => this.#options.afterwards(turn, write)));
+  }
+
+  #untilRequestOr(operation: unknown): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        this.#idle.delete(wake);
+        resolve();
+      };
+      this.#idle.add(wake);
+      if (operation instanceof Promise) void operation.then(() => setImmediate(wake));
     });
-    client.setRequests([
-      {
-        setupRequest: (request) => {
-          this.#abandon(timeoutMs);
-          const waiting = next();
-          if (waiting === undefined) return request;
-          try {
-            const { method, path, headers, body } = waiting.write(number);
-            this.#settle = waiting.settle;
-            this.#sentAt = performance.now();
-            return Object.assign(request, { method, path: base + path, headers: headersOf(headers), body });
-          } catch (error) {
-            waiting.settle(Promise.reject(error));
-            return request;
-          }
-        },
-        onResponse: (status: number, body: string, _: object, headers: IncomingHttpHeaders = {}) => {
-          this.#socket = client.conn;
-          this.settle(outcomeOf(status, body, headers));
-        },
-      },
-    ]);
-    queueMicrotask(() => {
-      this.#socket = client.conn;
-    });
   }
-
-  settle(outcome: Outcome): void {
-    this.#settle?.(outcome);
-    this.#settle = null;
-  }
-
-  /** autocannon asks for a request without a response to the last one when it has opened another connection. */
-  #abandon(timeoutMs: number): void {
-    const isTimeout = performance.now() - this.#sentAt >= timeoutMs * 0.99;
-    const reason = this.#refusal;
-    this.settle(
-      reason === null
-        ? { kind: "indeterminate", reason: isTimeout ? "timeout" : "closed" }
-        : { kind: "refused", reason },
-    );
-    this.#refusal = null;
-    const { conn } = this.#client;
-    // After `end`, autocannon still listens to the old connection. Its responses would count for the next request.
-    if (this.#socket !== conn)
-      this.#socket
-        ?.removeAllListeners()
-        .on("error", () => undefined)
-        .destroy();
-    this.#socket = conn;
-  }
-}
-
-function headersOf(headers: LoadRequest["headers"]): Record<string, string> {
-  if (!Array.isArray(headers)) return { ...(headers as Record<string, string>) };
-  const named: Record<string, string> = {};
-  for (let index = 0; index < headers.length; index += 2) named[headers[index]] = headers[index + 1];
-  return named;
-}
-
-function outcomeOf(status: number, body: string, given: IncomingHttpHeaders): Outcome {
-  const headers: Record<string, string> = {};
-  for (const name in given) headers[name.toLowerCase()] = [given[name]].flat().join(", ");
-  const reader = new ResponseReader();
-  return reader.add(Buffer.from(body))
-    ? reader.outcome(status, headers)
-    : { kind: "indeterminate", reason: "oversized" };
 }
