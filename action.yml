@@ -33,7 +33,7 @@ runs:
         IDEMPROOF_REPOSITORY: ${{ steps.before.outputs.repository }}
         IDEMPROOF_JOB_PATH: ${{ steps.before.outputs.path }}
     - if: always()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact }}
         path: ${{ runner.temp }}/idemproof/reports

@@ -17,13 +17,14 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - run: npm ci
-      - run: npx idemproof run target.yaml --shard "$SHARD" --run-name "$GITHUB_RUN_ID" --report-dir reports/shard
+      - name: Run the shard
+        run: npx idemproof run target.yaml --shard "$SHARD" --run-name "$GITHUB_RUN_ID" --report-dir reports/shard
         env:
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
-          # A job that is run again adds an artifact, so the merge still sees the earlier result.
+          # "Re-run failed jobs" adds an artifact, so the merge still sees the earlier result.
           name: idemproof-shard-${{ matrix.shard }}-attempt-${{ github.run_attempt }}
           path: reports/shard
   merge:
@@ -32,16 +33,31 @@ jobs:
     if: always()
     runs-on: ubuntu-latest
     timeout-minutes: 15
+    permissions: { contents: read, actions: read }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - run: npm ci
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { pattern: idemproof-shard-*, path: reports/shards }
       - run: npx idemproof merge reports/shards --report-dir reports/merged
+      # "Re-run all jobs" removes the earlier artifacts. A race that showed once must not pass at the second try.
+      - name: Check that no earlier failure is lost
+        if: github.run_attempt != '1'
+        shell: bash
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          failed='.jobs[] | select(any(.steps[]?; .name == "Run the shard" and .conclusion == "failure")) | .run_attempt'
+          jobs="repos/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID/jobs?filter=all"
+          first=$(gh api --paginate "$jobs" --jq "$failed" | sort -n | sed -n 1p)
+          if [ -n "$first" ] && ! compgen -G "reports/shards/*-attempt-$first" >/dev/null; then
+            echo "::error::A shard did not pass in attempt $first, and its results are gone. Read its log, and start a new run."
+            exit 1
+          fi
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: idemproof-report-attempt-${{ github.run_attempt }}
           path: reports/merged
