@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { changesIn, expectBounds } from "../../dev/testing/change-logs.ts";
+import { changesIn, commitsIn, expectBounds } from "../../dev/testing/change-logs.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { openChangeLog } from "./change-log.ts";
@@ -42,7 +42,7 @@ test("on a user's server the log survives the end of all sessions, and leaves no
     await server.controls?.endSessions?.();
     await run("update stock set items = 8");
     expect(await changesIn(log)).toEqual([
-      ["stock", null, { id: "1", items: "9" }],
+      ["stock", { id: "1", items: "10" }, { id: "1", items: "9" }],
       ["stock", { id: "1", items: "9" }, { id: "1", items: "8" }],
     ]);
   }
@@ -99,6 +99,62 @@ test("the times of a commit are by our clock, although the server's clock is an 
   using _ = vi.spyOn(Date, "now").mockImplementation(() => now() + 3_600_000);
   await using log = await opened(true);
   await expectBounds(log, () => run("insert into ticks values (1)"));
+});
+
+test.each([
+  ["a generated column", "for table generated", "generated", ", is_low bool generated always as (n < 5) stored)"],
+  ["a column list", "for table listed (id, n)", "listed", ", note text)"],
+  [
+    "partitions",
+    "for table divided (id, n) with (publish_via_partition_root)",
+    "divided",
+    ", note text) partition by hash (id); create table divided_0 partition of divided for values with (modulus 1, remainder 0)",
+  ],
+])("a published table with %s stays writable, and its first update has the old values", async (_, what, name, rest) => {
+  await run(`create table ${name} (id int primary key, n int${rest}; insert into ${name} values (1, 10);
+    create publication of_${name} ${what}`);
+  await using log = await opened(true);
+  await run(`update ${name} set n = 9`);
+  expect(await changesIn(log)).toMatchObject([[name, { n: "10" }, { n: "9" }]]);
+});
+
+test("a row that was read at the start has the same texts as in the stream", async () => {
+  await run(String.raw`create domain flag as bool; create table kinds (id int primary key, "Is ""on""" bool, flag flag,
+      bits bit(3), address inet, code char(5), at timestamptz, doc jsonb, bytes bytea, rate float8, cash money,
+      flags bool[], span interval, nothing text);
+    insert into kinds values (1, true, false, '101', '127.0.0.1', 'a', now(), '{"a": 1.0}', '\x00ff', 0.1, 5, '{t}', '1 day')`);
+  await using log = await opened(false);
+  await run("update kinds set id = id");
+  const [change] = (await commitsIn(log)).flatMap(({ changes }) => changes);
+  expect(change?.before).toEqual(change?.after);
+});
+
+test("a column that is added during the run has its kind and its default", async () => {
+  await using log = await opened(true);
+  await run("create table grown (id int primary key); insert into grown values (1)");
+  await changesIn(log);
+  await run("alter table grown add cash money default 7, add is_on bool default true; update grown set cash = 5");
+  const same = { id: "1", is_on: "true" };
+  expect(await changesIn(log)).toEqual([["grown", { ...same, cash: "7.00" }, { ...same, cash: "5.00" }]]);
+  expect(log.tables().find(({ name }) => name === "grown")?.columns).toMatchObject({ cash: "number" });
+});
+
+test("a table is named if an update of it has no old values", async () => {
+  await run("create table keyless (n int); insert into keyless values (1)");
+  await using log = await opened(false);
+  await run("update keyless set n = 2");
+  await changesIn(log);
+  expect(log.omitted).toContainEqual(expect.stringMatching(/^some updates were not judged.*: keyless$/));
+});
+
+test("the log fires no event trigger of the service", async () => {
+  await run(`create table ddl (tag text); create function note() returns event_trigger language plpgsql
+    as $$ begin insert into ddl values (tg_tag); end $$; create event trigger noted on ddl_command_end execute function note()`);
+  await using log = await opened(true);
+  await run("select pg_logical_emit_message(false, 'audit', 'not yet on the disk')");
+  await changesIn(log);
+  expect(await run("select * from ddl")).toEqual([]);
+  await run("drop event trigger noted");
 });
 
 test("a user without the right to replicate is told why there is no log", async () => {

@@ -8,18 +8,21 @@ import { messageOf } from "../../core/fail.ts";
 import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
 import { ServerClock } from "../server-clock.ts";
 import type { ChangeLogOptions } from "../store.ts";
-import { decodedChange } from "./decoded-change.ts";
+import type { Cell } from "../written-row.ts";
+import { type DecodedChange, decodedChange } from "./decoded-change.ts";
 import { isLoneMessage, LogicalMessages } from "./logical-messages.ts";
-import { RowMemory } from "./row-memory.ts";
+import { presentRows, WITHOUT_EVENT_TRIGGERS, withFullIdentity } from "./old-rows.ts";
+import { columnOf, RowMemory } from "./row-memory.ts";
 import { DatabaseError, PostgresSession, statementLimit } from "./session.ts";
 import { BATCH_LINES, slotLines } from "./slot-lines.ts";
 import { type StoredTable, storedTables } from "./table-shapes.ts";
 
 /** A new slot waits for all open transactions that have written. */
 const SLOT_MS = 5_000;
-/** The target must not wait long behind a lock that we wait for. */
-const LOCK_MS = 200;
 const READ_MS = 60_000;
+
+const UNKNOWN_ROWS =
+  "some updates were not judged, because the old values of their rows are unknown in these tables without `replica identity full`";
 
 const POSITION = "pg_current_wal_insert_lsn() - '0/0'";
 const IS_FLUSHED = "pg_current_wal_flush_lsn() >= pg_current_wal_insert_lsn()";
@@ -50,8 +53,8 @@ class SlotLog implements ChangeLog {
   #session: Promise<PostgresSession> | null = null;
   #turn: Promise<unknown> = Promise.resolve();
   #tables: ReadonlyMap<string, StoredTable> = new Map();
-  /** Tables of the log that the database no longer has. */
-  readonly #gone = new Set<string>();
+  /** The forms of row that were compared with the catalogue. */
+  readonly #seen = new Set<string>();
   /** After a crash the slot repeats commits that it has returned already. */
   #readUntil = 0n;
 
@@ -62,7 +65,11 @@ class SlotLog implements ChangeLog {
 
   get omitted(): readonly string[] {
     const unlogged = [...this.#tables.values()].flatMap(({ isUnlogged, shape }) => (isUnlogged ? shape.name : []));
-    return unlogged.length === 0 ? [] : [`unlogged tables have no change stream: ${unlogged.join(", ")}`];
+    const unknown = [...this.#memory.unknown].sort().join(", ");
+    return [
+      ...(unlogged.length === 0 ? [] : [`unlogged tables have no change stream: ${unlogged.join(", ")}`]),
+      ...(unknown === "" ? [] : [`${UNKNOWN_ROWS}: ${unknown}`]),
+    ];
   }
 
   async start(): Promise<void> {
@@ -74,7 +81,8 @@ class SlotLog implements ChangeLog {
       `${statementLimit(SLOT_MS)}; select pg_create_logical_replication_slot('${this.#slot}', 'test_decoding', ${!isOwnServer})`,
     );
     this.#tables = await storedTables(session);
-    if (isOwnDatabase) this.#tables = await withOldRows(session, this.#tables);
+    if (isOwnDatabase) this.#tables = await withFullIdentity(session, this.#tables);
+    for await (const [table, cells] of presentRows(session, this.#tables)) this.#memory.remember(table, cells);
   }
 
   tables() {
@@ -120,14 +128,24 @@ class SlotLog implements ChangeLog {
       if (message !== null) changes.push(message);
       const decoded = decodedChange(line);
       if (decoded === null) continue;
-      if (!this.#tables.has(decoded.table) && !this.#gone.has(decoded.table)) {
-        this.#tables = new Map([...(await storedTables(session)), ...this.#tables]);
-      }
-      const table = this.#tables.get(decoded.table);
-      if (table === undefined) this.#gone.add(decoded.table);
-      else changes.push(this.#memory.completed(table, decoded));
+      const table = await this.#tableOf(decoded, session);
+      if (table !== undefined) changes.push(this.#memory.completed(table, decoded));
     }
     return changes;
+  }
+
+  /** The service may add tables and columns during the run. Undefined: the database no longer has the table. */
+  async #tableOf({ table: name, after }: DecodedChange, session: PostgresSession): Promise<StoredTable | undefined> {
+    const known = this.#tables.get(name);
+    const form = `${name} ${after?.length} ${after?.at(-1)?.column}`;
+    const isKnown = (cell: Cell): boolean => known?.shape.columns[columnOf(cell)] !== undefined;
+    if (this.#seen.has(form)) return known;
+    this.#seen.add(form);
+    if (known !== undefined && (after ?? []).every(isKnown)) return known;
+    const tables = await storedTables(session);
+    const table = tables.get(name);
+    this.#tables = new Map([...tables, ...this.#tables, ...(table === undefined ? [] : [[name, table] as const])]);
+    return table ?? known;
   }
 
   async #value(expression: string): Promise<string> {
@@ -175,7 +193,9 @@ function timeIn(line: string): number {
  */
 async function flush(session: PostgresSession): Promise<void> {
   try {
-    await session.query("set local synchronous_commit = local; create temporary table idemproof () on commit drop");
+    await session.query(
+      `${WITHOUT_EVENT_TRIGGERS}; set local synchronous_commit = local; create temporary table idemproof () on commit drop`,
+    );
   } catch (error) {
     // A fault may refuse all writes. A later reading then has the rest.
     if (!(error instanceof DatabaseError)) throw error;
@@ -190,23 +210,4 @@ async function checkDirect(session: PostgresSession): Promise<void> {
   const { rows } = await session.query<{ pid: number }>("select pg_backend_pid() as pid");
   if (rows[0]?.pid === (session as { readonly processID?: number }).processID) return;
   throw new Error("the URL leads to a connection pooler, which would keep the replication slot after the run");
-}
-
-/** Only for a database that ends with the run, because the setting stays. */
-async function withOldRows(
-  session: PostgresSession,
-  tables: ReadonlyMap<string, StoredTable>,
-): Promise<ReadonlyMap<string, StoredTable>> {
-  const changed = new Map(tables);
-  for (const [name, table] of tables) {
-    if (!table.needsOldRows || table.logsOldRows || table.isUnlogged) continue;
-    try {
-      await session.query(`set local lock_timeout = ${LOCK_MS}; alter table ${name} replica identity full`);
-      changed.set(name, { ...table, logsOldRows: true });
-    } catch (error) {
-      // A table that is in use stays as it is. The first update of each of its rows then has no known amount.
-      if (!(error instanceof DatabaseError)) throw error;
-    }
-  }
-  return changed;
 }

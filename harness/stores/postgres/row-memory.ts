@@ -8,8 +8,16 @@ import type { StoredTable } from "./table-shapes.ts";
 export class RowMemory {
   /** The last values of every row that the log has shown, by its identity. */
   readonly #rows = new Map<string, Values>();
+  /** The tables in which a row was updated whose old values are unknown. */
+  readonly unknown = new Set<string>();
 
-  completed({ shape: table, forms, logsOldRows }: StoredTable, decoded: DecodedChange): RowChange {
+  /** For a row that was there before the log began. */
+  remember({ shape, forms }: StoredTable, cells: readonly Cell[]): void {
+    const values = valuesOf(cells, forms);
+    this.#rows.set(identityOf(shape, values), values);
+  }
+
+  completed({ shape: table, forms, logsOldRows, added }: StoredTable, decoded: DecodedChange): RowChange {
     const { kind } = decoded;
     const [logged = null, written = null] = [decoded.before, decoded.after].map(
       (cells) => cells && valuesOf(cells, forms),
@@ -17,8 +25,10 @@ export class RowMemory {
     const hasKey = table.primaryKey.length > 0;
     const identity = hasKey ? identityOf(table, logged ?? written ?? {}) : "";
     const whole = logsOldRows && logged !== null ? { ...nullsOf(table.columns), ...logged } : undefined;
-    const before =
-      kind === "insert" ? null : (whole ?? this.#rows.get(identity) ?? (kind === "delete" ? logged : null));
+    const last = this.#rows.get(identity);
+    const remembered = last && added.length > 0 ? { ...last, ...lackedBy(last, valuesOf(added, forms)) } : last;
+    const before = kind === "insert" ? null : (whole ?? remembered ?? (kind === "delete" ? logged : null));
+    if (kind === "update" && before === null) this.unknown.add(table.name);
     const after = written && (before === null ? written : { ...before, ...written });
     if (hasKey && after === null) this.#rows.delete(identity);
     if (hasKey && after !== null) this.#rows.set(identityOf(table, after), after);
@@ -26,10 +36,19 @@ export class RowMemory {
   }
 }
 
+/** Without quotes. */
+export function columnOf({ column }: Cell): string {
+  return column.startsWith('"') ? column.slice(1, -1).replaceAll('""', '"') : column;
+}
+
+function lackedBy(row: Values, values: Values): Values {
+  return Object.fromEntries(Object.entries(values).filter(([column]) => !(column in row)));
+}
+
 function valuesOf(cells: readonly Cell[], forms: StoredTable["forms"]): Values {
   const values: Record<string, string | null> = {};
-  for (const { column, text } of cells) {
-    const name = column.startsWith('"') ? column.slice(1, -1).replaceAll('""', '"') : column;
+  for (const cell of cells) {
+    const [name, { text }] = [columnOf(cell), cell];
     const form = forms.get(name);
     values[name] = text === null || form === undefined ? text : plainValue(text, form);
   }

@@ -1,6 +1,7 @@
 /** The columns, keys, and references of the target's tables. */
 import type { TableShape } from "../../probes/tables/change-log.ts";
 import { withGuessedReferences } from "../guessed-references.ts";
+import type { Cell } from "../written-row.ts";
 import type { ValueForm } from "./plain-values.ts";
 import type { PostgresSession } from "./session.ts";
 
@@ -14,6 +15,9 @@ export interface StoredTable {
   readonly logsOldRows: boolean;
   /** Its old values cannot be known from the log alone: it has rows already, or no primary key. */
   readonly needsOldRows: boolean;
+  readonly bytes: number;
+  /** The values that `add column … default` gave the rows that were there. */
+  readonly added: readonly Cell[];
 }
 
 const SHOWN_NAME = "case nspname when 'public' then relname::text else nspname || '.' || relname end";
@@ -23,6 +27,10 @@ const nameOf = (oid: string): string =>
 const TABLES = `
   select format('%I.%I', nspname, relname) as stored, ${nameOf("coalesce(pg_partition_root(t.oid), t.oid)")} as name,
     relpersistence = 'u' as is_unlogged, relreplident = 'f' as is_full, pg_relation_size(t.oid) > 0 as has_rows,
+    pg_table_size(t.oid)::float8 as bytes,
+    (select json_agg(json_build_object('column', quote_ident(attname), 'type', '', 'text', case when atttypid = 'bool'::regtype
+        then (attmissingval::text::bool[])[1]::text else (attmissingval::text::text[])[1] end))
+      from pg_attribute where attrelid = t.oid and atthasmissing and not attisdropped) as added,
     (select json_object_agg(attname, typcategory order by attnum) from pg_attribute join pg_type on pg_type.oid = atttypid
       where attrelid = t.oid and attnum > 0 and not attisdropped) as columns,
     (select json_object_agg(attname, json_build_object('isArray', own.typcategory = 'A', 'isNumber', part.typcategory = 'N',
@@ -44,6 +52,8 @@ interface Row {
   readonly is_unlogged: boolean;
   readonly is_full: boolean;
   readonly has_rows: boolean | null;
+  readonly bytes: number | null;
+  readonly added: readonly Cell[] | null;
   readonly columns: Readonly<Record<string, string>> | null;
   readonly forms: Readonly<Record<string, ValueForm>> | null;
   readonly primary_key: readonly string[] | null;
@@ -69,7 +79,8 @@ export async function storedTables(session: PostgresSession): Promise<ReadonlyMa
       const shape = withGuessedReferences(declared, names);
       const forms = new Map(Object.entries(row.forms ?? {}));
       const needsOldRows = row.primary_key === null || row.has_rows === true;
-      return [row.stored, { shape, forms, isUnlogged: row.is_unlogged, logsOldRows: row.is_full, needsOldRows }];
+      const facts = { isUnlogged: row.is_unlogged, logsOldRows: row.is_full, bytes: row.bytes ?? 0 };
+      return [row.stored, { shape, forms, needsOldRows, added: row.added ?? [], ...facts }];
     }),
   );
 }

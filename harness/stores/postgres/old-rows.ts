@@ -1,0 +1,102 @@
+/** How a log learns the values that a row had before its first update. By default the change stream lacks them. */
+import type { Cell } from "../written-row.ts";
+import { DatabaseError, type PostgresSession, statementLimit } from "./session.ts";
+import type { StoredTable } from "./table-shapes.ts";
+
+/** The target must not wait long behind a lock that we wait for. */
+const LOCK_MS = 200;
+const READ_MS = 5_000;
+/** For all tables that are read, of one database. Their rows stay in memory. */
+const READ_BYTES_MAX = 2 ** 24;
+const READ_ROWS_MAX = 50_000;
+
+/** Our own DDL must not fire the event triggers of the service. Only superusers may prevent that. */
+export const WITHOUT_EVENT_TRIGGERS =
+  "select set_config('session_replication_role', 'replica', true) where current_setting('is_superuser') = 'on'";
+
+/**
+ * Tables whose changes the service itself may consume. Another replica identity would change its messages, and PostgreSQL
+ * refuses every update if a publication lacks a column of the identity.
+ */
+const REPLICATED = `
+  select format('%I.%I', nspname, relname) as name
+  from pg_class t join pg_namespace on pg_namespace.oid = relnamespace
+  where relkind = 'r' and (
+    exists (select from pg_replication_slots
+      where database = current_database() and plugin <> 'pgoutput' and slot_name !~ '^idemproof_[0-9a-f]{16}$')
+    or exists (select from pg_publication_tables p, pg_class c join pg_namespace n on n.oid = c.relnamespace
+      where (p.schemaname, p.tablename) = (n.nspname, c.relname)
+        and (c.oid = t.oid or c.oid in (select relid from pg_partition_ancestors(t.oid)))))`;
+
+/** SQL for the columns of a table, as `test_decoding` prints them. It has no value for a virtual column. */
+const COLUMNS = `
+  select string_agg(format(case when atttypid = 'bool'::regtype then '%1$I::text as %1$I'
+    when atttypid in ('bit'::regtype, 'varbit'::regtype) then $$'B''' || %1$I::text || '''' as %1$I$$
+    else '%I' end, attname), ', ' order by attnum) as list
+  from pg_attribute where attrelid = $1::regclass and attnum > 0 and not attisdropped and attgenerated <> 'v'`;
+
+const AS_TEXTS = { getTypeParser: () => (text: string) => text };
+
+/** Only for a database that ends with the run, because the setting stays. Resolves to the tables as they then are. */
+export async function withFullIdentity(
+  session: PostgresSession,
+  tables: ReadonlyMap<string, StoredTable>,
+): Promise<ReadonlyMap<string, StoredTable>> {
+  const replicated = new Set((await session.query<{ name: string }>(REPLICATED)).rows.map(({ name }) => name));
+  const changed = new Map(tables);
+  for (const [name, table] of tables) {
+    if (!lacksOldRows(table) || replicated.has(name)) continue;
+    const alter = `alter table ${name} replica identity full`;
+    const done = await unlessRefused(
+      session.query(`${WITHOUT_EVENT_TRIGGERS}; set local lock_timeout = ${LOCK_MS}; ${alter}`),
+    );
+    if (done !== null) changed.set(name, { ...table, logsOldRows: true });
+  }
+  return changed;
+}
+
+/**
+ * The rows of the tables whose old values the stream still lacks, smallest first. Call it when the slot exists: the stream
+ * then corrects a row that changes meanwhile.
+ */
+export async function* presentRows(
+  session: PostgresSession,
+  tables: ReadonlyMap<string, StoredTable>,
+): AsyncIterable<readonly [StoredTable, readonly Cell[]]> {
+  const wanted = [...tables].filter(([, table]) => lacksOldRows(table) && table.shape.primaryKey.length > 0);
+  let [bytesLeft, rowsLeft] = [READ_BYTES_MAX, READ_ROWS_MAX];
+  for (const [name, table] of wanted.sort(([, one], [, other]) => one.bytes - other.bytes)) {
+    bytesLeft -= table.bytes;
+    if (bytesLeft < 0) return;
+    const rows = (await unlessRefused(rowsOf(session, name, rowsLeft))) ?? [];
+    rowsLeft -= rows.length;
+    for (const row of rows) yield [table, Object.entries(row).map(([column, text]) => cellOf(column, text))];
+  }
+}
+
+function lacksOldRows({ needsOldRows, logsOldRows, isUnlogged }: StoredTable): boolean {
+  return needsOldRows && !logsOldRows && !isUnlogged;
+}
+
+async function rowsOf(session: PostgresSession, table: string, limit: number) {
+  await session.query(`begin read only; set local lock_timeout = ${LOCK_MS}; ${statementLimit(READ_MS)}`);
+  try {
+    const [columns] = (await session.query<{ list: string }>(COLUMNS, [table])).rows;
+    const text = `select ${columns?.list} from only ${table} limit ${limit}`;
+    return (await session.query<Record<string, string | null>>({ text, types: AS_TEXTS })).rows;
+  } finally {
+    await session.query("rollback");
+  }
+}
+
+function cellOf(column: string, text: string | null): Cell {
+  return { column: `"${column.replaceAll('"', '""')}"`, type: "", text };
+}
+
+/** Null: the table is in use, or the user lacks a right. The log names it if one of its old values is then missing. */
+function unlessRefused<Value>(work: Promise<Value>): Promise<Value | null> {
+  return work.catch((error: unknown) => {
+    if (error instanceof DatabaseError) return null;
+    throw error;
+  });
+}
