@@ -1,5 +1,5 @@
 /** Runs queries on a SQLite file in one transaction, sends the result to its parent, and ends. */
-import { pathToFileURL } from "node:url";
+import { rmSync } from "node:fs";
 import type Libsql from "libsql";
 import { messageOf } from "../../core/fail.ts";
 import {
@@ -9,9 +9,12 @@ import {
   type Row,
   tooManyRows,
 } from "../../probes/reading.ts";
+import { urlToRead, urlToWrite } from "./file-copy.ts";
 
 export interface QueryJob {
   readonly path: string;
+  /** Where a copy may be for a moment. */
+  readonly copy: string;
   readonly queries: readonly string[];
   readonly timeoutMs: number;
   /** Default: the file is opened read-only. */
@@ -26,13 +29,14 @@ process.once("message", (job) => {
   void run(job as QueryJob).then((result) => process.send?.(result, () => process.exit(0)));
 });
 
-async function run({ path, queries, timeoutMs, isWrite }: QueryJob): Promise<QueryResult> {
+async function run({ path, copy, queries, timeoutMs, isWrite }: QueryJob): Promise<QueryResult> {
   const readings: Reading[] = [];
   try {
     // Here, so that a platform without the driver's binary gets its message.
     const { default: Database } = await import("libsql");
     // The driver ignores its option `readonly`.
-    const database = new Database(`${pathToFileURL(path).href}?mode=${isWrite ? "rw" : "ro"}`);
+    const database = new Database(isWrite ? urlToWrite(path) : await urlToRead(path, copy));
+    rmSync(copy, { force: true });
     database.exec(`pragma busy_timeout = ${timeoutMs}; begin ${isWrite ? "immediate" : ""}`);
     for (const sql of queries) {
       if (isWrite) database.prepare(sql).run();
@@ -46,21 +50,41 @@ async function run({ path, queries, timeoutMs, isWrite }: QueryJob): Promise<Que
 }
 
 function read(database: Libsql.Database, sql: string): Reading {
-  const statement = database.prepare(sql).safeIntegers(true);
-  const columns = statement.columns().map(({ name }) => name);
+  const given = database.prepare(sql);
+  const columns = given.columns().map(({ name }) => name);
+  const guarded = withTextsAsBlobs(database, sql, columns.length);
   const rows: Row[] = [];
   let characters = 0;
-  for (const found of statement.iterate()) {
-    const row = Object.fromEntries(columns.map((name) => [name, jsonValueOf((found as Row)[name])]));
+  for (const found of (guarded ?? given).safeIntegers(true).raw().iterate()) {
+    const values = (found as unknown[]).map((value) => jsonValueOf(value, guarded === null ? "hex" : "utf8"));
+    const row = Object.fromEntries(columns.map((name, index) => [name, values[index]]));
     characters += JSON.stringify(row).length;
     if (rows.push(row) > GROUND_TRUTH_ROWS_MAX || characters > GROUND_TRUTH_CHARACTERS_MAX) throw tooManyRows();
   }
   return { columns, rows };
 }
 
+/**
+ * The driver crashes on a text that is not UTF-8. So texts come as blobs, and blobs as hexadecimal texts. Null: this is
+ * not possible, as for a pragma.
+ */
+function withTextsAsBlobs(database: Libsql.Database, sql: string, count: number): Libsql.Statement | null {
+  if (String(database.prepare("pragma encoding").raw().get()) !== "UTF-8") return null;
+  const names = Array.from({ length: count }, (_, index) => `c${index}`);
+  const values = names.map(
+    (c) => `case typeof(${c}) when 'text' then cast(${c} as blob) when 'blob' then lower(hex(${c})) else ${c} end`,
+  );
+  const query = sql.trimEnd().replace(/;(\s*--[^\n']*)*$/, "");
+  try {
+    return database.prepare(`with idemproof(${names}) as (${query}\n) select ${values} from idemproof`);
+  } catch {
+    return null;
+  }
+}
+
 /** An id of 64 bits keeps all its digits. */
-function jsonValueOf(value: unknown): unknown {
+function jsonValueOf(value: unknown, blobs: "hex" | "utf8"): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
-  if (value instanceof ArrayBuffer) return Buffer.from(value).toString("hex");
-  return Buffer.isBuffer(value) ? value.toString("hex") : value;
+  if (value instanceof ArrayBuffer) return Buffer.from(value).toString(blobs);
+  return Buffer.isBuffer(value) ? value.toString(blobs) : value;
 }

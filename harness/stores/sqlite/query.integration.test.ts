@@ -39,6 +39,34 @@ test("reads the commits in the WAL, and not the open transaction of a writer", a
   ]);
 });
 
+test("a text that is not UTF-8 is read, and the order and the names of a query stay", async () => {
+  const broken = "select cast(x'61ff' as text) as a, '' as b, 0.5 as c; -- the end";
+  const sorted = "with own as (select note from orders) select note from own order by 1 desc";
+  const readings = await read([broken, sorted, "pragma user_version"]);
+  expect(readings.map(({ rows }) => rows)).toEqual([
+    [{ a: "a\ufffd", b: "", c: 0.5 }],
+    [{ note: "ä" }, { note: "b" }],
+    [{ user_version: 0 }],
+  ]);
+});
+
+test("a long query of a file without WAL does not lock out a writer that never waits", async () => {
+  const service = new Database(join(scratch, "journal.db"), { timeout: 0 });
+  service.exec("pragma synchronous = off; create table t (n); insert into t values (0)");
+  const errors: unknown[] = [];
+  const writing = setInterval(() => {
+    try {
+      service.exec("insert into t values (1)");
+    } catch (error) {
+      errors.push(error);
+    }
+  }, 5);
+  const long =
+    "with recursive n(i) as (select min(n) from t union all select i + 1 from n where i < 1e6) select max(i) from n";
+  const [reading] = await read([long], "sqlite://journal.db").finally(() => clearInterval(writing));
+  expect([errors, reading?.rows]).toEqual([[], [{ "max(i)": 1_000_000 }]]);
+});
+
 test("lists the columns of a file beside the target file", async () => {
   const [reading] = await read([sqlAt("sqlite://app.db").syntax.columns], "sqlite://app.db");
   expect(reading?.rows[0]).toEqual({ owner: '"orders"', name: '"id"', type: "integer" });

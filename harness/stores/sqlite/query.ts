@@ -1,8 +1,10 @@
 /** Uses a SQLite file of the target. The driver blocks its thread, so it runs in a process that a timeout can end. */
 import { fork } from "node:child_process";
 import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { QueryFailed } from "../../probes/query-failed.ts";
 import type { Reading } from "../../probes/reading.ts";
+import { newCopyPath } from "./file-copy.ts";
 import type { QueryJob, QueryResult } from "./query-process.ts";
 
 export async function readSqlite(
@@ -23,7 +25,12 @@ export async function writeSqlite(path: string, queries: readonly string[], time
   if ("error" in result) throw new Error(`cannot inject a fault into ${path}: ${result.error}`);
 }
 
-function resultOf(job: QueryJob, signal: AbortSignal): Promise<QueryResult> {
+function resultOf(job: Omit<QueryJob, "copy">, signal: AbortSignal): Promise<QueryResult> {
+  const copy = newCopyPath();
+  return fromProcess({ ...job, copy }, signal).finally(() => rm(copy, { force: true }));
+}
+
+function fromProcess(job: QueryJob, signal: AbortSignal): Promise<QueryResult> {
   const { timeoutMs: timeout } = job;
   const program = new URL("./query-process.js", import.meta.url);
   const child = fork(program, { execArgv: [], stdio: "ignore", signal, timeout, killSignal: "SIGKILL" });

@@ -1,15 +1,13 @@
 /** A SQLite file that a run reads again and again. The driver blocks its thread, so it has a process of its own. */
 import { fork } from "node:child_process";
-import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { newCopyPath } from "./file-copy.ts";
 import type { FileJob, FileResult, TextRow } from "./file-process.ts";
 
 export class WatchedFile implements AsyncDisposable {
   readonly #path: string;
-  readonly #copy = join(tmpdir(), `idemproof-copy-${randomBytes(8).toString("hex")}`);
+  readonly #copy = newCopyPath();
   readonly #child = fork(new URL("./file-process.js", import.meta.url), { execArgv: [], stdio: "ignore" });
   readonly #exited = new AbortController();
   readonly #signal: AbortSignal;
