@@ -169,7 +169,7 @@ async function startTarget(
     broker: servers.broker,
     statements: storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused),
     controls: { ...controls, ...(sqlite && { sqlite }) },
-    supervision: new Supervision(replicas),
+    supervision: new Supervision(replicas, options.signal),
     baselineUrls: baseline.map(({ url }) => url),
     counted:
       options.countsRoundTrips && stack === null

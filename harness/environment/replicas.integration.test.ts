@@ -79,6 +79,20 @@ describe.concurrent("a lab", () => {
     expect(seen).toEqual(["0 ended", "0 returned"]);
   });
 
+  test("gives up on a replica that cannot start again, when its watch has ended", async () => {
+    const command = `mkdir \${scratch}/started || exit 4; ${misbehaving("exits")}`;
+    const { lab } = await open({ start: { command, replicas: 1 } });
+    await using _ = lab;
+    const { supervision, urls } = lab.target;
+    const ended = vi.fn();
+    const unfollow = supervision?.follow({ isDisturbed: () => true, ended, returned: () => undefined });
+    await expect(fetch(new URL("/orders", urls[0]), { method: "POST", body: "{}" })).rejects.toThrow();
+    await vi.waitUntil(() => ended.mock.calls.length > 0, { timeout: 10_000 });
+    unfollow?.();
+    await supervision?.settled();
+    expect(lab.target.ended()).toContain("replica 0 ended with exit code 4");
+  });
+
   test("starts every replica on a port of its own, with its number, and ends them", async () => {
     const command = `echo "replica \${replica} on \${port}"; ${misbehaving("none")}`;
     const { lab, logs } = await open({ start: { command, replicas: 3 } });

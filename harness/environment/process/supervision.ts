@@ -19,8 +19,10 @@ export class Supervision {
   /** Those of scenarios that are over stay: a fault can end a replica a moment later. */
   readonly #watches = new Set<Watch>();
   readonly #returns = new Set<Promise<void>>();
+  readonly #signal: AbortSignal;
 
-  constructor(replicas: readonly Replica[]) {
+  constructor(replicas: readonly Replica[], signal: AbortSignal) {
+    this.#signal = signal;
     for (const [number, replica] of replicas.entries()) {
       replica.onEnd = () => {
         const back = this.#bringBack(replica, number).finally(() => this.#returns.delete(back));
@@ -34,7 +36,7 @@ export class Supervision {
     while (this.#returns.size > 0) await Promise.all(this.#returns);
   }
 
-  /** Returns what ends the watch. */
+  /** Returns what ends the watch. A replica that is away then gets one more try. */
   follow(watch: Watch): () => void {
     this.#watches.add(watch);
     return () => void this.#watches.delete(watch);
@@ -48,8 +50,9 @@ export class Supervision {
     try {
       for (let pause = PAUSE_MS; ; pause = Math.min(2 * pause, PAUSE_MS_MAX)) {
         // It may be unable to start before the fault is over.
-        const isLastTry = !watch.isDisturbed();
+        const isLastTry = !this.#watches.has(watch) || !watch.isDisturbed();
         await sleep(pause, undefined, { ref: false });
+        if (this.#signal.aborted) return;
         const hasReturned = await replica.comeBack();
         if (hasReturned) watch.returned(number);
         if (hasReturned || isLastTry) return;

@@ -90,8 +90,8 @@ export async function learnStatements(
   const leastMs = Math.min(SLOW_MS, documentedLeaseMs(first) / 4);
   if (withTakeovers) await learnTakeovers(first, lessons);
   if (lessons.some(({ hasHung }) => hasHung)) await sleep(UNDOING_MS, undefined, { signal: first.signal });
-  await supervision?.settled();
   unfollow?.();
+  await supervision?.settled();
   return {
     byEndpoint: new Map(lessons.flatMap((lesson) => lesson.entries)),
     slowMs: Math.round(Math.max(leastMs, TOLD_SHARE * (toldMs ?? 0))),
