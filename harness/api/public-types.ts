@@ -83,7 +83,10 @@ export interface RunOptions extends ExploreOptions {
   readonly allowHost?: readonly string[] | undefined;
 }
 
-export interface MergeOptions extends CheckOptions, Pick<RunOptions, "known" | "failOnLimits"> {}
+export interface MergeOptions
+  extends CheckOptions,
+    Pick<RunOptions, "known" | "failOnLimits">,
+    Pick<LoadOptions, "baseline"> {}
 
 export interface FuzzOptions extends ExploreOptions, Pick<RunOptions, "seed" | "timeoutMs" | "allowHost"> {
   /** How long to search, at most an hour. Shrinking a failure can add a minute. Default: 2 minutes. */
@@ -103,6 +106,8 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
   readonly durationMs?: number | undefined;
   /** Such as `"p99 < 250ms"`, `"errors < 1%"`, or `"rate > 500"`. */
   readonly thresholds?: readonly string[] | undefined;
+  /** The path of an earlier load.json. The report shows the change, and `"p99 < baseline + 10%"` limits it. */
+  readonly baseline?: string | undefined;
   /** `true`: all faults that the target allows. Or their ids, such as `"kill-replica"`. */
   readonly faults?: boolean | readonly string[] | undefined;
   /** How many percent of the operations get a further request of each kind. */

@@ -7,7 +7,7 @@ import { upToDate } from "../report/older-report.ts";
 import { type Report, type ReportedViolation, reportSchema } from "../report/report.ts";
 
 /** A report lists only a few violations of each invariant, so a larger file is something else. */
-const REPORT_BYTES_MAX = 64 * 1024 * 1024;
+export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
 const FORMAT = reportSchema.shape.format.value;
 
 export async function readReport(path: string): Promise<Report> {
@@ -68,7 +68,7 @@ async function textOf(path: string): Promise<string> {
 }
 
 /** Drops a byte order mark. Windows PowerShell writes UTF-16 for `--json > known.json`. */
-function decoded(bytes: Buffer): string {
+export function decoded(bytes: Buffer): string {
   return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);
 }
 

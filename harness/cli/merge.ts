@@ -27,6 +27,7 @@ export function mergeCommand(): Command {
     .argument("<folders...>", "the report folders of the shards, or folders that contain them")
     .option("--known <file>", "also accept the failures in this file, beside those of the shards (repeatable)", collect)
     .option("--fail-on-limits", "fail also on harm that the target file documents as a limit")
+    .option("--baseline <load.json>", "for a load: show the change from this earlier load")
     .option("--report-dir <path>", "the folder for the merged reports", folderPath, "reports/merged")
     .option("--json", "print report.json or load.json instead of the readable report")
     .option("--open", "open the merged report in the browser")

@@ -1,7 +1,9 @@
 /** What a load sends, and the limits that it checks. */
+
 import type { Shard } from "../model/run/shard.ts";
 import type { Pace } from "../report/bench-report.ts";
 import type { LoadReport } from "../report/load-report.ts";
+import type { ChangeLimit } from "./baseline/change-limit.ts";
 import type { FaultId } from "./fault-list.ts";
 import type { LoadThreshold } from "./thresholds.ts";
 
@@ -28,6 +30,8 @@ export interface LoadPlan {
   readonly timeoutMs: number;
   readonly lateMicrosMax: number;
   readonly thresholds: readonly LoadThreshold[];
+  /** The thresholds that name the baseline. */
+  readonly changeLimits: readonly ChangeLimit[];
   /** `all`: those that the target allows. */
   readonly faults: readonly FaultId[] | "all";
   readonly shard: Shard;

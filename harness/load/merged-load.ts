@@ -1,5 +1,7 @@
 /** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
+
 import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
+import { isChangeLimit } from "./baseline/change-limit.ts";
 import { conclude } from "./conclusion.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
 import { Tally } from "./figures/tally.ts";
@@ -43,7 +45,7 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
   };
   return conclude(
     measured,
-    first.thresholds.map(({ text }) => loadThresholdOf(text)),
+    first.thresholds.filter(({ text }) => !isChangeLimit(text)).map(({ text }) => loadThresholdOf(text)),
     gaps,
   );
 }

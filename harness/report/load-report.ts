@@ -1,8 +1,10 @@
 /** The format of `load.json`. Reporters and `merge` see nothing else of a load. */
+
 import { z } from "zod";
 import { shardStartSchema } from "../model/run/shard.ts";
 import { HARM_IDS } from "../model/target/harm.ts";
 import { benchSchema, PACES } from "./bench-report.ts";
+import { baselineSchema } from "./load-baseline.ts";
 
 const percentiles = z.strictObject({
   p50: z.number(),
@@ -174,6 +176,8 @@ export const loadSchema = z.strictObject({
   thresholds: z.array(
     z.strictObject({ text: z.string(), result: z.enum(["met", "missed", "unknown"]), reason: z.string() }),
   ),
+  /** With `--baseline`. */
+  baseline: baselineSchema.optional(),
   /** Of one shard. */
   shard: shardStartSchema.optional(),
   /** Of a merged report: its shards. */

@@ -6,7 +6,7 @@ import { PACES } from "../../report/bench-report.ts";
 import type { LoadChoices } from "../load/load-choices.ts";
 import type { LoadOptions } from "../public-types.ts";
 import { isText } from "./checked-arguments.ts";
-import { arrayOf, checkedBy, RUN_RULES, type Rule, wholeNumber } from "./checked-options.ts";
+import { arrayOf, BASELINE, checkedBy, RUN_RULES, type Rule, wholeNumber } from "./checked-options.ts";
 
 const { signal, onProgress, cwd, reportDir, database, toxiproxy, shard, runName, seed, allowHost, timeoutMs } =
   RUN_RULES;
@@ -23,6 +23,7 @@ const RULES: Record<keyof LoadOptions, Rule> = {
   connections: wholeNumber(1, CONNECTIONS_MAX),
   durationMs: wholeNumber(1_000, LOAD_MS_MAX),
   thresholds: arrayOf('limits such as "p99 < 250ms"'),
+  baseline: BASELINE,
   faults: ruleOf(
     `true, or an array out of ${FAULT_IDS.join(", ")}`,
     z.union([z.boolean(), z.array(z.enum(FAULT_IDS))]),

@@ -59,7 +59,14 @@ const fuzz: Record<keyof FuzzOptions, Rule> = {
   allowHost: run.allowHost,
 };
 
-const merge: Record<keyof MergeOptions, Rule> = { ...check, known: run.known, failOnLimits: run.failOnLimits };
+export const BASELINE: Rule = { expected: "the path of a load.json", accepts: isText };
+
+const merge: Record<keyof MergeOptions, Rule> = {
+  ...check,
+  baseline: BASELINE,
+  known: run.known,
+  failOnLimits: run.failOnLimits,
+};
 
 /** Returns the options that the process of the call needs. */
 export function checkedOptions(job: Exclude<Job["name"], "load">, options: RunOptions): Choices {
@@ -92,7 +99,7 @@ export function checkedBy(named: Readonly<Record<string, Rule>>, job: string, op
 /** Messages of the engine name flags of the command line. This adds the options that stand for them. */
 export function withOptionNames(message: string): string {
   const flags = new Set(message.match(/--[a-z-]+/g));
-  const hints = Object.keys(run).flatMap((name) => {
+  const hints = Object.keys({ ...run, ...merge }).flatMap((name) => {
     const flag = `--${name.replace(/Ms$/, "").replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     return flags.has(flag) ? [`In the API, ${flag} is the option ${name}`] : [];
   });

@@ -1,6 +1,8 @@
 /** The options of `load`, as the command line and the API give them, and the plan that they stand for. */
+
 import { randomInt } from "node:crypto";
 import { Failure } from "../../core/fail.ts";
+import { changeLimitOf, isChangeLimit } from "../../load/baseline/change-limit.ts";
 import type { FaultId } from "../../load/fault-list.ts";
 import { LOAD_MS_MAX, type LoadPlan, type LoadStage, type Mix, type Shape, STAGES_MAX } from "../../load/load-plan.ts";
 import { loadThresholdOf } from "../../load/thresholds.ts";
@@ -18,6 +20,8 @@ export interface LoadChoices extends EnvironmentChoices, ShardChoices {
   readonly mix?: Partial<Mix>;
   readonly operation?: string;
   readonly thresholds?: readonly string[];
+  /** The path of an earlier load.json. */
+  readonly baseline?: string;
   /** True: all that the target allows. */
   readonly faults?: boolean | readonly FaultId[];
   readonly timeoutMs?: number;
@@ -48,7 +52,7 @@ export function planOf(choices: LoadChoices): LoadPlan {
   const share = mix.duplicates + mix.retries + mix.mismatches;
   if (share > 100) throw new Failure("usage", `--mix: found shares that add up to ${share} %, expected at most 100 %`);
   checkStart(choices, shape);
-  const thresholds = (choices.thresholds ?? []).map(loadThresholdOf);
+  const thresholds = (choices.thresholds ?? []).filter((text) => !isChangeLimit(text)).map(loadThresholdOf);
   if (thresholds.some(({ figure }) => figure === "recovery") && shape.mode !== "search" && !hasFaults(choices)) {
     throw new Failure("usage", "found a threshold for the recovery, and nothing to recover from. Add --faults");
   }
@@ -60,11 +64,19 @@ export function planOf(choices: LoadChoices): LoadPlan {
     timeoutMs: choices.timeoutMs ?? DEFAULTS.timeoutMs,
     lateMicrosMax: (choices.latenessMs ?? DEFAULTS.latenessMs) * 1000,
     thresholds,
+    changeLimits: changeLimitsOf(choices),
     faults: faults === true ? "all" : faults || [],
     shard: shard ?? { index: 1, count: 1 },
     startAt: startAt ?? null,
     keepsAll: choices.keepHistory ?? false,
   };
+}
+
+function changeLimitsOf({ thresholds = [], baseline, shard }: LoadChoices): LoadPlan["changeLimits"] {
+  const limits = thresholds.filter(isChangeLimit).map(changeLimitOf);
+  // The baseline of shards can be given to their merge.
+  if (limits.length === 0 || baseline !== undefined || (shard?.count ?? 1) > 1) return limits;
+  throw new Failure("usage", "found a threshold that names the baseline, and no baseline. Add --baseline <load.json>");
 }
 
 function hasFaults({ faults }: LoadChoices): boolean {
@@ -165,6 +177,7 @@ export function argumentsOf(choices: LoadChoices, seed: number): readonly string
   return [
     ...Object.entries(flagsOf(choices)).flatMap(([flag, values]) => values.flatMap((value) => [flag, value])),
     ...(choices.faults === true ? ["--faults"] : []),
+    ...(choices.baseline === undefined ? [] : ["--baseline", choices.baseline]),
     ...["--seed", String(seed)],
     ...(choices.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
     ...environmentArguments(choices),

@@ -1,7 +1,9 @@
 /** What `idemproof load` and `load()` do: check the choices, run the load, and save its reports. */
+
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
+import { withComparison } from "../../load/baseline/comparison.ts";
 import { runLoad } from "../../load/load.ts";
 import { operationMixOf } from "../../load/traffic/operation-mix.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
@@ -13,6 +15,7 @@ import { checkHosts } from "../hosts.ts";
 import { ownCommand } from "../own-command.ts";
 import { version } from "../package.ts";
 import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
+import { readBaseline } from "./baseline-file.ts";
 import { argumentsOf, flagsOf, type LoadChoices, planOf } from "./load-choices.ts";
 import { checkWindowsAreOurs, LOAD_FILES, saveLoad, withEvidencePage } from "./load-files.ts";
 
@@ -36,8 +39,10 @@ export async function loadTarget(
   const directory = resolve(choices.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await checkWindowsAreOurs(directory);
+  const baseline = choices.baseline === undefined ? undefined : await readBaseline(choices.baseline, directory);
   const settings = {
     ...Object.fromEntries(Object.entries(flagsOf(choices)).map(([flag, values]) => [flag, values.join(" ")])),
+    "start of the --baseline": baseline?.before.startedAt,
     "--faults": choices.faults === true,
     "--start-at": plan.startAt === null ? undefined : new Date(plan.startAt).toISOString(),
   };
@@ -47,7 +52,8 @@ export async function loadTarget(
     { command: "load", target, files: LOAD_FILES, settings },
   );
   await emptyOf(directory, LOAD_FILES);
-  const command = [ownCommand("load"), ...[...words, ...argumentsOf(choices, plan.seed)].map(shellWord)].join(" ");
+  const again = argumentsOf({ ...choices, ...(baseline && { baseline: baseline.file }) }, plan.seed);
+  const command = [ownCommand("load"), ...[...words, ...again].map(shellWord)].join(" ");
   const found = await runLoad(mix, {
     plan,
     backends: backendsOf(choices),
@@ -58,7 +64,7 @@ export async function loadTarget(
     signal,
     progress,
   });
-  const report = await withEvidencePage(found, directory);
+  const report = await withEvidencePage(withComparison(found, baseline, plan.changeLimits), directory);
   onConcluded?.(report, directory);
   await saveLoad(report, directory);
   return report;

@@ -1,13 +1,17 @@
 /** What `idemproof merge` and `merge()` do with the shards of `load`. */
+
 import { machineFacts } from "../../bench/machine-facts.ts";
 import { Failure } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
+import { changeLimitOf, isChangeLimit } from "../../load/baseline/change-limit.ts";
+import { withComparison } from "../../load/baseline/comparison.ts";
 import { conclude } from "../../load/conclusion.ts";
 import { Tally } from "../../load/figures/tally.ts";
 import { combinedViolations } from "../../load/judging/findings.ts";
 import { mergedLoad } from "../../load/merged-load.ts";
 import { type ShardMark, shardText } from "../../model/run/shard.ts";
 import type { LoadReport } from "../../report/load-report.ts";
+import { readBaseline } from "../load/baseline-file.ts";
 import { DEFAULTS } from "../load/load-choices.ts";
 import { saveLoad } from "../load/load-files.ts";
 import { version } from "../package.ts";
@@ -30,7 +34,12 @@ export async function mergeLoads(
   await using output = await claimOutput(choices.reportDir);
   const starts: LoadStart[] = [];
   for (const shard of shards) starts.push(await loadStart(shard, output.path));
-  const report = merged(starts, shards[0].mark);
+  const own = starts.find((start) => start.report !== null)?.report;
+  const baseline = choices.baseline === undefined ? own?.baseline : await readBaseline(choices.baseline, output.path);
+  const limits = (own?.thresholds ?? [])
+    .filter(({ text }) => isChangeLimit(text))
+    .map(({ text }) => changeLimitOf(text));
+  const report = withComparison(merged(starts, shards[0].mark), baseline, limits);
   onConcluded?.(report, output.path);
   await saveLoad(report, output.path);
   return report;

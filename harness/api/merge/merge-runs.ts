@@ -24,6 +24,11 @@ export async function mergeRuns(
   choices: MergeChoices,
   { progress, onJudged, onSaved }: MergeObserver,
 ): Promise<readonly MergedRun[]> {
+  if (choices.baseline !== undefined)
+    throw new Failure(
+      "usage",
+      "found --baseline, expected it only for the shards of a load. Remove it, or use --known",
+    );
   const plan = await planOf(shards, choices);
   await using output = await claimOutput(choices.reportDir);
   const merged: MergedRun[] = [];

@@ -10,6 +10,8 @@ export interface MergeChoices {
   /** In addition to the files that the shards were given. */
   readonly known?: readonly string[];
   readonly failOnLimits?: boolean;
+  /** For a load: the path of an earlier load.json. It replaces the one that the shards were given. */
+  readonly baseline?: string;
   readonly reportDir: string;
 }
 

@@ -28,6 +28,9 @@ interface Options extends LoadChoices {
   readonly json?: boolean;
 }
 
+/** A log gets a line at least every ten seconds, also on a busy machine. */
+const PROGRESS_MS = 5_000;
+
 export function loadCommand(): Command {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   const command = new Command("load")
@@ -45,6 +48,7 @@ export function loadCommand(): Command {
       "a limit such as 'p99 < 250ms', 'errors < 1%', or 'rate > 500' (repeatable)",
       collect,
     )
+    .option("--baseline <load.json>", "show the change from this earlier load; limit it with 'p99 < baseline + 10%'")
     .option("--faults", "inject network faults and kill replicas, on a seeded schedule")
     .option("--fault <id>", `inject only these faults: ${FAULT_IDS.join(", ")} (repeatable)`, faultsOf)
     .option(
@@ -83,7 +87,7 @@ async function load(path: string | undefined, options: Options): Promise<number>
     ...(lateness && { latenessMs: lateness }),
   };
   const [{ target }] = await partsAt(path);
-  const progress = progressOn(process.stderr);
+  const progress = progressOn(process.stderr, PROGRESS_MS);
   const signal = interruption();
   const report = await loadTarget(target, path === undefined ? [] : [path], choices, {
     signal,

@@ -28,3 +28,14 @@ test("a log gets the start of a run and heartbeat lines until its end", () => {
 test("with --verbose, a log gets every step", () => {
   expect(logOfFiveMinutes("1")).toHaveLength(51);
 });
+
+test.each(["0", "1"])("a log with an interval gets lines during one long step (verbose: %s)", (verbose) => {
+  vi.useFakeTimers();
+  vi.stubEnv("IDEMPROOF_VERBOSE", verbose);
+  const lines: string[] = [];
+  const progress = progressOn({ columns: 80, write: (text) => lines.push(text) }, 5_000);
+  progress.step("judging");
+  vi.advanceTimersByTime(11_000);
+  progress.end();
+  expect(lines).toEqual(["judging\n", "still running: judging\n", "still running: judging\n"]);
+});

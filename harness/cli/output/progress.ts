@@ -11,11 +11,11 @@ const BAR_CHARACTERS = 20;
 /** Some CI servers end a job that has printed nothing for ten minutes. */
 const HEARTBEAT_MS = 240_000;
 
-export function progressOn(stream: Stream): ShownProgress {
+/** `everyMs`: a log is never silent for longer. */
+export function progressOn(stream: Stream, everyMs = HEARTBEAT_MS): ShownProgress {
   if (stream.isTTY && !isDumb()) return barOn(stream);
   const print = (text: string): void => void stream.write(`${escaped(text)}\n`);
-  if (!isVerbose()) return heartbeat(print);
-  return { step: print, scenario: (number, of, title) => print(`[${number}/${of}] ${title}`), end: () => undefined };
+  return heartbeat(print, everyMs, isVerbose());
 }
 
 function barOn(stream: Stream): ShownProgress {
@@ -32,15 +32,16 @@ function barOn(stream: Stream): ShownProgress {
   };
 }
 
-/** Prints the first step, the first scenario, and then only a periodic "still running" line. */
-function heartbeat(print: (text: string) => void): ShownProgress {
+/** Prints the first step, the first scenario, and then only a periodic "still running" line, unless it prints all. */
+function heartbeat(print: (text: string) => void, everyMs: number, printsAll: boolean): ShownProgress {
   let latest = "";
   let hasScenario = false;
   let timer: NodeJS.Timeout | undefined;
   const note = (text: string, isPrinted: boolean): void => {
     latest = text;
-    if (isPrinted) print(text);
-    timer ??= setInterval(() => print(`still running: ${latest}`), HEARTBEAT_MS).unref();
+    if (isPrinted || printsAll) print(text);
+    if (printsAll) timer?.refresh();
+    timer ??= setInterval(() => print(`still running: ${latest}`), everyMs).unref();
   };
   return {
     step: (text) => note(text, latest === ""),

@@ -1,5 +1,7 @@
 /** A load for a pull request or the summary of a CI job. */
+
 import type { LoadReport } from "../load-report.ts";
+import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { disruptionText, stepTable, summaryText } from "./load-lines.ts";
 import { countText } from "./load-words.ts";
 import { cell } from "./markdown-cell.ts";
@@ -7,14 +9,17 @@ import { printable } from "./printable.ts";
 
 export function loadMarkdown(given: LoadReport): string {
   const report = printable(given);
-  const [head = [], ...rows] = stepTable(report);
+  const { baseline } = report;
   const list = (lines: readonly string[]): string[] => lines.map((line) => `- ${cell(line)}`);
   const blocks = [
     [`## Load on ${cell(report.target)}: ${report.result}`],
     [`**${cell(report.headline.join(" "))}**`],
     list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),
     list(report.reasons.slice(report.violations.length)),
-    [head, head.map((_, column) => (column === 0 ? "---" : "---:")), ...rows].map((row) => `| ${row.join(" | ")} |`),
+    table(stepTable(report)),
+    ...(baseline
+      ? [[cell(`${baselineTitle(baseline)}:`)], table(changeTable(baseline)), list(warningLines(baseline))]
+      : []),
     list([
       ...report.disruptions.map(disruptionText),
       ...report.thresholds.map(({ text, result, reason }) => `${text} is ${result}: ${reason}`),
@@ -26,4 +31,11 @@ export function loadMarkdown(given: LoadReport): string {
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join("\n"))
     .join("\n\n")}\n`;
+}
+
+function table([head, ...rows]: readonly (readonly string[])[]): string[] {
+  if (head === undefined) return [];
+  return [head, head.map((_, column) => (column === 0 ? "---" : "---:")), ...rows].map(
+    (row) => `| ${row.join(" | ")} |`,
+  );
 }

@@ -2,6 +2,7 @@
 
 import pc from "picocolors";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
+import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { disruptionText, stepTable, summaryText } from "./load-lines.ts";
 import { countText, thresholdText } from "./load-words.ts";
 import { printable } from "./printable.ts";
@@ -28,6 +29,7 @@ export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: s
   const blocks = [
     [colors.bold(report.headline.join(" "))],
     aligned(stepTable(report)),
+    baselineLines(report, colors),
     [
       ...disruptions
         .slice(0, DISRUPTIONS_MAX)
@@ -54,6 +56,14 @@ export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: s
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join("\n"))
     .join("\n\n")}\n`;
+}
+
+function baselineLines({ baseline }: LoadReport, colors: Colors): string[] {
+  if (baseline === undefined) return [];
+  // The last column of a table is for words.
+  const rows = changeTable(baseline).map((row) => [...row, ""]);
+  const warnings = warningLines(baseline).map((line) => colors.yellow(`warning: ${line}`));
+  return [`${baselineTitle(baseline)}:`, ...aligned(rows), ...warnings];
 }
 
 function violationLines(violation: LoadViolation, colors: Colors, pathOf: (file: string) => string): string[] {

@@ -8,6 +8,7 @@ import { LOAD_INTERRUPTED } from "../load-words.ts";
 import { clockText } from "./chart-axis.ts";
 import { CHART_STYLE } from "./chart-style.ts";
 import { documentOf } from "./document.tsx";
+import { LoadBaseline } from "./load-baseline.tsx";
 import { headroomOf } from "./load-marks.tsx";
 import { FaultList, listedFaults, Recoveries } from "./load-recoveries.tsx";
 import { LoadThresholds, Requests, Shards, Steps } from "./load-sections.tsx";
@@ -27,6 +28,7 @@ export function loadPage(given: LoadReport): string {
   const links = {
     violations: violations.length > 0 && "Violations",
     thresholds: thresholds.length > 0 && "Thresholds",
+    baseline: report.baseline !== undefined && "Baseline",
     recovery: disruptions.length > 0 && "Recovery",
     steps: steps.length > 0 && "Steps",
     shards: shards.length > 0 && counted(shards.length, "shard"),
@@ -51,6 +53,7 @@ export function loadPage(given: LoadReport): string {
         </section>
         <LoadViolations report={report} />
         <LoadThresholds report={report} />
+        <LoadBaseline report={report} />
         <Recoveries report={report} />
         <Steps report={report} />
         <Shards report={report} />

@@ -1,0 +1,58 @@
+/** Reads the load.json of `--baseline`. */
+import { readFile, realpath, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { comparedLoad } from "../../load/baseline/compared-load.ts";
+import type { Baseline } from "../../report/load-baseline.ts";
+import { loadSchema } from "../../report/load-report.ts";
+import { decoded, REPORT_BYTES_MAX } from "../report-file.ts";
+import { writeReportFiles } from "../save-reports.ts";
+import { shownPath } from "../shown-path.ts";
+
+const COPY = "load-baseline.json";
+
+/**
+ * `given`: the file or its folder. `directory`: where the new reports go. If they replace the file, a copy stays there,
+ * and the result names the copy: a load that fails must not cost the baseline, or become the baseline of its own rerun.
+ */
+export async function readBaseline(given: string, directory: string): Promise<Baseline> {
+  const { path, text } = await fileAt(given);
+  const before = comparedLoad(reportIn(given, text));
+  const [real, replaced] = await Promise.all(
+    [path, join(directory, "load.json")].map((one) => realpath(one).catch(() => one)),
+  );
+  if (real !== replaced) return { file: given, before };
+  await writeReportFiles(directory, { [COPY]: text });
+  return { file: shownPath(join(directory, COPY)), before };
+}
+
+async function fileAt(given: string): Promise<{ readonly path: string; readonly text: string }> {
+  try {
+    const path = (await stat(given)).isDirectory() ? join(given, "load.json") : given;
+    const facts = await stat(path);
+    if (facts.isFile() && facts.size <= REPORT_BYTES_MAX) return { path, text: decoded(await readFile(path)) };
+  } catch (error) {
+    throw mistake(given, `the file cannot be read (${messageOf(error)})`);
+  }
+  throw mistake(given, "found a device or a very large file");
+}
+
+function reportIn(given: string, text: string): ReturnType<typeof loadSchema.parse> {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    throw mistake(given, "found a file that is not JSON");
+  }
+  const { data, error } = loadSchema.safeParse(value);
+  if (data !== undefined) return data;
+  if (typeof value !== "object" || value === null || !("timeline" in value && "load" in value))
+    throw mistake(given, "found JSON that is not the report of a load");
+  const [issue] = error.issues;
+  const where = `${issue?.path.join(".") || "the top level"}: ${issue?.message}`;
+  throw mistake(given, `found a report that was changed, or that a later version wrote (${where})`);
+}
+
+function mistake(given: string, found: string): Failure {
+  return new Failure("usage", `--baseline ${given}: ${found}. Expected the load.json of an earlier load`);
+}

@@ -1,0 +1,70 @@
+/** What a comparison takes from a load.json, and whether two loads are comparable. */
+import type { ComparedLoad } from "../../report/load-baseline.ts";
+import type { LoadReport } from "../../report/load-report.ts";
+import { rateText } from "../../report/reporters/load-words.ts";
+
+/** With other traffic, the same service has other figures. Other conditions may leave them as they are. */
+const TRAFFIC: ReadonlySet<string> = new Set(["kind of load", "operation"]);
+/** Offered rates that differ by less count as equal. */
+const RATE_SHARE = 0.05;
+
+export interface Difference {
+  readonly text: string;
+  /** Figures that look good then prove nothing. */
+  readonly isDecisive: boolean;
+}
+
+export function comparedLoad(report: LoadReport): ComparedLoad {
+  const { figures, total, load, machine, startedAt, disruptions } = report;
+  const { latencyMicros, achievedRate, errors, shed, requests } = figures;
+  const isOffered = load.mode === "rate" || load.mode === "stages";
+  const faults = new Set(disruptions.map(({ id }) => id).filter((id) => id !== "overload"));
+  const { duplicates, retries, mismatches } = load.mix;
+  return {
+    startedAt,
+    values: latencyMicros && { rate: achievedRate, ...latencyMicros, errors: errors / requests, shed: shed / requests },
+    conditions: {
+      target: report.target,
+      operation: report.operation,
+      "kind of load": load.mode === "connections" ? `${load.connections} connections` : load.mode,
+      ...(load.mode !== "search" && { duration: `${Math.round(figures.durationMs / 1000)} s` }),
+      pace: load.pace,
+      mix: `duplicates=${duplicates},retries=${retries},mismatches=${mismatches}`,
+      timeout: `${load.timeoutMs} ms`,
+      "list of faults": [...faults].sort().join(", ") || "empty",
+      machine: `${machine.processors} × ${machine.model}`,
+    },
+    offered: isOffered ? { rate: total.offeredRate, operations: total.operations + total.notStarted } : null,
+    doubt: doubtOf(report),
+  };
+}
+
+function doubtOf({ shard, ending, reasons, figures, load, held }: LoadReport): string | null {
+  if (shard !== undefined && shard.count > 1) return "is only one shard";
+  if (ending !== "done") return "did not run to its end";
+  if (figures.latencyMicros === null) return "sent no request";
+  if (load.mode === "search" && held === null) return "held no rate";
+  if (reasons.some((reason) => reason.startsWith("the generator "))) return "was limited by its generator";
+  return reasons.some((reason) => /^shards? \d[^:]* (missing|without a load\.json)/.test(reason))
+    ? "lacks a shard"
+    : null;
+}
+
+export function differencesOf(before: ComparedLoad, now: ComparedLoad): readonly Difference[] {
+  const conditions = Object.entries(now.conditions)
+    .filter(([name, value]) => (before.conditions[name] ?? value) !== value)
+    .map(([name, value]) => ({
+      text: `the ${name} was ${before.conditions[name]}, and is ${value} now`,
+      isDecisive: TRAFFIC.has(name),
+    }));
+  const decisive = [before.doubt && `the baseline ${before.doubt}`, now.doubt === null && otherRate(before, now)];
+  return [...decisive.flatMap((text) => (text ? [{ text, isDecisive: true }] : [])), ...conditions];
+}
+
+function otherRate({ offered: before }: ComparedLoad, { offered: now, conditions }: ComparedLoad): string | null {
+  if (before === null || now === null) return null;
+  // With random gaps, the number of operations varies by about its square root.
+  const chance = conditions["pace"] === "constant" ? 0 : 4 / Math.sqrt(Math.min(before.operations, now.operations));
+  if (Math.abs(now.rate - before.rate) <= before.rate * (RATE_SHARE + chance)) return null;
+  return `the offered rate was ${rateText(before.rate)}/s, and is ${rateText(now.rate)}/s now`;
+}

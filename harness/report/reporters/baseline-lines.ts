@@ -1,0 +1,42 @@
+/** The change from an earlier load in words, the same in every format. */
+import { COMPARED, type ComparedFigure, type Comparison } from "../load-baseline.ts";
+import { percentText, rateText, timeText } from "./load-words.ts";
+
+export function isShare(figure: ComparedFigure): boolean {
+  return figure === "errors" || figure === "shed";
+}
+
+export function valueText(figure: ComparedFigure, value: number): string {
+  if (figure === "rate") return `${rateText(value)}/s`;
+  return isShare(figure) ? percentText(value) : timeText(value);
+}
+
+/** A share changes by percentage points, since it is often zero. */
+export function changeText(figure: ComparedFigure, before: number, now: number): string {
+  if (before === now) return "none";
+  const sign = now > before ? "+" : "-";
+  const difference = Math.abs(now - before);
+  if (isShare(figure)) return `${sign}${Number((difference * 100).toPrecision(2))} points`;
+  return (
+    sign + (before === 0 ? valueText(figure, difference) : `${Number(((difference / before) * 100).toFixed(1))} %`)
+  );
+}
+
+export function baselineTitle({ file, before }: Comparison): string {
+  return `Change from the load of ${before.startedAt.slice(0, 16).replace("T", " ")} UTC (${file})`;
+}
+
+/** With its head. Empty if one of the loads sent nothing. */
+export function changeTable({ before: { values: before }, now: { values: now } }: Comparison): readonly string[][] {
+  if (before === null || now === null) return [];
+  return [
+    ["", ...COMPARED],
+    ["baseline", ...COMPARED.map((figure) => valueText(figure, before[figure]))],
+    ["now", ...COMPARED.map((figure) => valueText(figure, now[figure]))],
+    ["change", ...COMPARED.map((figure) => changeText(figure, before[figure], now[figure]))],
+  ];
+}
+
+export function warningLines({ warnings }: Comparison): readonly string[] {
+  return warnings.map((warning) => `not comparable: ${warning}`);
+}
