@@ -104,7 +104,7 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
   /** A closed loop over so many connections. */
   readonly connections?: number | undefined;
   readonly durationMs?: number | undefined;
-  /** Such as `"p99 < 250ms"`, `"errors < 1%"`, or `"rate > 500"`. */
+  /** Such as `"p99 < 250ms"`, `"errors < 1%"`, `"rate > 500"`, or for one operation `"order: p99 < 1s"`. */
   readonly thresholds?: readonly string[] | undefined;
   /** The path of an earlier load.json. The report shows the change, and `"p99 < baseline + 10%"` limits it. */
   readonly baseline?: string | undefined;
@@ -113,7 +113,7 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
   /** How many percent of the operations get a further request of each kind. */
   readonly mix?: { readonly duplicates?: number; readonly retries?: number; readonly mismatches?: number } | undefined;
   readonly pace?: "constant" | "exponential" | undefined;
-  /** Default: the first one of the target. */
+  /** A name, or a mix such as `"order=70,capture=30"`. Default: the first operation of the target. */
   readonly operation?: string | undefined;
   /** How long a client waits before it retries. Default: 2 s. */
   readonly timeoutMs?: number | undefined;

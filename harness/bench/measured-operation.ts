@@ -48,7 +48,7 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
   if (operation.pending !== undefined) {
     throw new Failure(
       "usage",
-      `${file.name}: found \`pending\` in ${name}, expected an operation that is done when it responds: \`bench\` and \`load\` do not follow jobs. Choose another one with --operation`,
+      `${file.name}: found \`pending\` in ${name}, expected an operation that is done when it responds: \`bench\` does not follow jobs. Choose another one with --operation`,
     );
   }
   if (operation.setup !== undefined) {
@@ -57,14 +57,15 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
       `${file.name}: found \`setup\` in ${name}, expected an operation that needs none: its requests would disturb the measurement. Choose another one with --operation`,
     );
   }
-  const hasBaseline = operation.baseline !== undefined || file.start?.baseline !== undefined;
-  const baseline = hasBaseline ? `${name} (baseline)` : null;
+  const withoutKeys = baselineOf(file, name);
+  const [baseline = null] = Object.keys(withoutKeys);
+  const hasBaseline = baseline !== null;
   const large = operation.large === undefined ? null : `${name} (large)`;
   const whyNotMeasured = reasonsAgainst(target, operation, hasBaseline, again);
   const all: readonly BenchClass[] = ["baseline", "again", "first-use", "replay", "conflict", "mismatch"];
   const operations = {
     [name]: operation,
-    ...(baseline === null ? {} : { [baseline]: withRequest(operation, operation.baseline) }),
+    ...withoutKeys,
     ...(large === null ? {} : { [large]: withRequest(operation, operation.large) }),
   };
   return {
@@ -79,6 +80,21 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
     whyNotMeasured,
     changedField: changeableFields(operation)[0] ?? null,
   };
+}
+
+/** The operation without its key layer, under a name of its own. Empty: the target file has no such request. */
+export function baselineOf({ operations, start }: Target["file"], name: string): Record<string, TargetOperation> {
+  const operation = operations[name];
+  if (operation === undefined || (operation.baseline ?? start?.baseline) === undefined) return {};
+  return { [`${name} (baseline)`]: withRequest(operation, operation.baseline) };
+}
+
+/** Null: the operation can be sent with another payload under its key. */
+export function whyNoMismatchOf(contract: Target["contract"], operation: TargetOperation): string | null {
+  if (contract.fingerprint === "none") return "by the contract, only the key counts and not the payload";
+  if (contract.mismatch === "undocumented") return "the contract does not document the response to a mismatch";
+  if (changeableFields(operation).length > 0) return null;
+  return "the target file names no field that a mismatch could change (outcome)";
 }
 
 function reasonsAgainst(
@@ -102,12 +118,6 @@ function reasonsAgainst(
   } else if (contract.leaseMs !== "undocumented" && contract.leaseMs <= operation.slow.ms) {
     reasons.conflict = "the lease ends before the slow request does";
   }
-  if (contract.fingerprint === "none") {
-    reasons.mismatch = "by the contract, only the key counts and not the payload";
-  } else if (contract.mismatch === "undocumented") {
-    reasons.mismatch = "the contract does not document the response to a mismatch";
-  } else if (changeableFields(operation).length === 0) {
-    reasons.mismatch = "the target file names no field that a mismatch could change (outcome)";
-  }
-  return reasons;
+  const mismatch = whyNoMismatchOf(contract, operation);
+  return mismatch === null ? reasons : { ...reasons, mismatch };
 }

@@ -100,7 +100,7 @@ test.concurrent.each<[Trait[], string, string]>([
 test.concurrent("jobs whose state cannot be read make a run inconclusive, and a bench refuses jobs", async () => {
   const { code, output, folder } = await run(["jobs", "unreadable-jobs"], RETRIES);
   expect(code, output).toBe(3);
-  expect((await idemproof(["bench", folder])).stderr).toContain("`bench` and `load` do not follow jobs");
+  expect((await idemproof(["bench", folder])).stderr).toContain("`bench` does not follow jobs");
 });
 
 test.concurrent("a wrong `follow` ends the run before its first scenario", async () => {

@@ -40,6 +40,7 @@ export function conclude(
     thresholds.filter((one) => one.result === result && !isPart).map(thresholdText);
   const doubts = [...gaps, ...endingReasons(measured), ...measured.judged.gaps, ...(behind === null ? [] : [behind])];
   if (measured.total.completed === 0 && doubts.length === 0) doubts.push("no operation succeeded during the load");
+  if (doubts.length === 0 && !isPart) doubts.push(...withoutSuccess(measured));
   const missed = [
     ...(isFound ? ofThresholds("missed") : []),
     ...(!isFound && measured.ending === "done" ? ["the service held none of the rates that were tried"] : []),
@@ -67,6 +68,12 @@ export function conclude(
     thresholds,
   };
   return { ...report, headline: headlineOf(report, behind !== null) };
+}
+
+/** The checks of such an operation saw nothing. */
+function withoutSuccess({ load, total }: MeasuredLoad): readonly string[] {
+  const names = Object.keys(load.shares ?? {}).filter((name) => !total.byOperation?.[name]?.completed);
+  return names.map((name) => `no ${name} succeeded during the load`);
 }
 
 function figuresOf(step: LoadStep): LoadFigures {

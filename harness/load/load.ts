@@ -63,7 +63,7 @@ export async function runLoad(mix: OperationMix, options: LoadOptions): Promise<
 
   progress.step("waiting until the service is idle");
   const after = stop.signal.aborted ? null : await untilIdle(load, signal, before.latencyMs);
-  if (after?.down === null) await load.clients.unresolved.retry(load.patientTransport, signal);
+  if (after?.down === null) await load.clients.finish(load.patientTransport, signal);
   await windows.closeAll();
   progress.step("judging");
   const findings = await judge.finish(after?.marker ?? null, signal.aborted);
@@ -93,7 +93,13 @@ function runningLoad(
   const links = faults.some(usesToxiproxy) ? stage.running.clientLinks : [];
   const replicas = direct.map(({ number, url }) => ({ number, url: links[number] ?? url }));
   const random = randomOf(plan.seed).fork(`shard ${plan.shard.index}`);
-  const parts = { measured, stage, windows, requests: new Requests(measured, stage), meter: new Meter() };
+  const parts = {
+    measured,
+    stage,
+    windows,
+    requests: new Requests(measured, stage),
+    meter: new Meter(measured.operations.length > 1),
+  };
   return {
     ...parts,
     plan,

@@ -55,6 +55,9 @@ export function measuredLoad(
       pace,
       timeoutMs,
       mix,
+      ...(measured.operations.length > 1 && {
+        shares: Object.fromEntries(measured.operations.map(({ name, share }) => [name, share])),
+      }),
       lateMicrosMax,
     },
     total: meter.total(),
@@ -103,12 +106,13 @@ function sinceStart(violation: LoadViolation, beganMs: number): LoadViolation {
 }
 
 function notesOf(
-  { measured, faults }: RunningLoad,
+  { measured, faults, meter }: RunningLoad,
   { facts }: ReadyTarget,
   { plan }: LoadOptions,
   { findings, hasGroundTruth }: { readonly findings: Findings; readonly hasGroundTruth: boolean },
 ): string[] {
-  const mismatch = measured.operations[0].whyNoMismatch;
+  const { operations } = measured;
+  const mismatch = operations.every(({ changedField }) => changedField === null) ? operations[0].whyNoMismatch : null;
   const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id)) : [];
   const notes = [
     !hasGroundTruth && "only the responses were checked: add `effects` to the target file, to check the database too",
@@ -117,7 +121,9 @@ function notesOf(
     plan.mix.mismatches > 0 && mismatch !== null && `no mismatch was sent: ${mismatch}`,
     plan.shape.mode === "connections" &&
       measured.baseline === null &&
+      operations.length === 1 &&
       "add `baseline` to the operation, to see the throughput without keys too",
+    meter.setupFailure !== null && `some operations were not sent, because their setup failed: ${meter.setupFailure}`,
     impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
     faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",
     findings.limited > 0 &&

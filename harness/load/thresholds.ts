@@ -13,23 +13,37 @@ type Figure = (typeof FIGURES)[number];
 export interface LoadThreshold {
   readonly text: string;
   readonly figure: Figure;
+  /** It limits only this operation of a mix. */
+  readonly operation?: string;
   readonly isInclusive: boolean;
   /** Microseconds, a share of the requests, or operations per second. */
   readonly limit: number;
 }
 
-const FORM = "a limit such as 'p99 < 250ms', 'errors < 1%', 'shed < 5%', 'rate > 500', or 'recovery < 10s'";
+const FORM =
+  "a limit such as 'p99 < 250ms', 'errors < 1%', 'shed < 5%', 'rate > 500', 'recovery < 10s', or 'order: p99 < 250ms'";
 
 /** Throws a `usage` failure that lists the known names. */
 export function loadThresholdOf(text: string): LoadThreshold {
+  // k6 writes `{operation:order}` after the figure.
+  const [scope = "", before, after] = /^\s*([\w-]+)\s*:|\{\s*(?:\w+\s*:\s*)?([\w-]+)\s*\}/.exec(text) ?? [];
+  const operation = before ?? after;
   const [, name, sign = "", digits, unit = ""] =
-    /^\s*([a-z0-9.()]+)\s*([<>]=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ%/]*)\s*$/i.exec(text) ?? [];
+    /^\s*([a-z0-9.()]+)\s*([<>]=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ%/]*)\s*$/i.exec(text.replace(scope, "")) ?? [];
   if (name === undefined || digits === undefined) throw mistake(text, `expected ${FORM}`);
   // k6 writes `p(99)`.
   const figure = oneOf(text, "figure", name.toLowerCase().replace(/[()]/g, ""), FIGURES);
   const expected = figure === "rate" ? ">" : "<";
   if (!sign.startsWith(expected)) throw mistake(text, `found ${sign}, expected ${expected} for ${figure}`);
-  return { text, figure, isInclusive: sign.endsWith("="), limit: Number(digits) * scaleOf(text, figure, unit) };
+  if (operation !== undefined && figure === "recovery")
+    throw mistake(text, `found the operation ${operation}, expected none: the service recovers as a whole`);
+  const limit = Number(digits) * scaleOf(text, figure, unit);
+  return { text, figure, ...(operation !== undefined && { operation }), isInclusive: sign.endsWith("="), limit };
+}
+
+/** Throws a `usage` failure if a threshold names an operation that the load does not send. */
+export function checkOperationsOf(thresholds: readonly LoadThreshold[], sent: readonly string[]): void {
+  for (const { text, operation } of thresholds) if (operation !== undefined) oneOf(text, "operation", operation, sent);
 }
 
 function scaleOf(text: string, figure: Figure, unit: string): number {
@@ -48,10 +62,11 @@ const USUAL_ERRORS = loadThresholdOf("errors < 1%");
 
 /** What "held" means: the given limits, and the usual ones where latency or errors have none. */
 export function withUsualLimits(thresholds: readonly LoadThreshold[]): readonly LoadThreshold[] {
+  const ofAll = thresholds.filter(({ operation }) => operation === undefined);
   return [
     ...thresholds,
-    ...(thresholds.some(({ figure }) => isLatency(figure)) ? [] : [USUAL_LATENCY]),
-    ...(thresholds.some(({ figure }) => figure === "errors") ? [] : [usualErrors(thresholds)]),
+    ...(ofAll.some(({ figure }) => isLatency(figure)) ? [] : [USUAL_LATENCY]),
+    ...(ofAll.some(({ figure }) => figure === "errors") ? [] : [usualErrors(ofAll)]),
   ];
 }
 
@@ -72,7 +87,7 @@ export function latencyLimitOf(thresholds: readonly LoadThreshold[]): Micros {
 export function isHeld(step: MeasuredStep, thresholds: readonly LoadThreshold[]): boolean {
   if (!step.keepsUp || step.notStarted > 0 || step.completed === 0) return false;
   return withUsualLimits(thresholds).every((threshold) => {
-    const value = threshold.figure === "rate" ? null : figureIn(step, [], threshold.figure);
+    const value = threshold.figure === "rate" ? null : figureIn(step, [], threshold);
     return value === null || isKept(threshold, value);
   });
 }
@@ -85,7 +100,7 @@ export function judgeLoadThreshold(
   untrusted: string | null,
 ): LoadReport["thresholds"][number] {
   const { text, figure } = threshold;
-  const value = figureIn(figures, disruptions, figure);
+  const value = figureIn(figures, disruptions, threshold);
   if (value === null) {
     const reason = figure === "recovery" ? "no recovery was measured: add --faults" : "no request was sent";
     return { text, result: "unknown", reason };
@@ -99,12 +114,17 @@ function isKept({ figure, limit, isInclusive }: LoadThreshold, value: number): b
   return value === limit ? isInclusive : value > limit === (figure === "rate");
 }
 
-function figureIn(figures: LoadFigures, disruptions: readonly Disruption[], figure: Figure): number | null {
+function figureIn(
+  all: LoadFigures,
+  disruptions: readonly Disruption[],
+  { figure, operation }: LoadThreshold,
+): number | null {
   if (figure === "recovery") {
     const times = disruptions.filter(({ recovery }) => recovery !== "unknown").map((one) => one.recoveryMs ?? Infinity);
     return times.length === 0 ? null : Math.max(...times) * 1000;
   }
-  if (figures.latencyMicros === null) return null;
+  const figures = operation === undefined || all.byOperation === undefined ? all : all.byOperation[operation];
+  if (figures === undefined || figures.latencyMicros === null) return null;
   if (figure === "rate") return figures.achievedRate;
   return isShare(figure) ? figures[figure] / figures.requests : figures.latencyMicros[figure];
 }

@@ -66,6 +66,9 @@ export class HistoryBuilder {
       case "job":
         this.#draft(event.scenario).jobs.push(event.job);
         return;
+      case "setup":
+        // The readings of a load leave out what its setups wrote.
+        return;
       case "statement": {
         const { type: _, ...step } = event;
         this.#steps.push(step);

@@ -14,8 +14,7 @@ const percentiles = z.strictObject({
   max: z.number(),
 });
 
-/** What happened in a span of time. */
-const figures = z.strictObject({
+const counts = z.strictObject({
   /** From the start of the load. */
   atMs: z.number(),
   durationMs: z.number(),
@@ -40,6 +39,14 @@ const figures = z.strictObject({
   latencyMicros: percentiles.nullable(),
   /** HdrHistogram, V2, compressed, base64; microseconds. */
   histogram: z.string(),
+  /** Operations that sent no request, because their setup failed. Left out: none. */
+  failedSetups: z.int().optional(),
+});
+
+/** What happened in a span of time. */
+const figures = counts.extend({
+  /** Of a mix: the same figures for each operation. Their `notStarted` is 0. */
+  byOperation: z.record(z.string(), counts).optional(),
 });
 
 export const STEP_KINDS = [
@@ -69,7 +76,7 @@ const step = figures.extend({
 });
 
 /** Its requests are those that ended in it. */
-const point = figures.extend({
+const point = counts.extend({
   /** Violations whose first request was sent in it. */
   violations: z.int(),
 });
@@ -136,6 +143,7 @@ export const loadSchema = z.strictObject({
   /** What was not checked, and other facts that do not change the result. */
   notes: z.array(z.string()),
   target: z.string(),
+  /** Of a mix: all names, with commas. */
   operation: z.string(),
   contract: z.string(),
   version: z.string(),
@@ -152,6 +160,8 @@ export const loadSchema = z.strictObject({
     timeoutMs: z.number(),
     /** In percent of all operations. */
     mix: z.strictObject({ duplicates: z.number(), retries: z.number(), mismatches: z.number() }),
+    /** Of a mix: the share of each operation, from 0 to 1. */
+    shares: z.record(z.string(), z.number()).optional(),
     /** The limit for `lateMicros`. Beyond it the figures are inconclusive. */
     lateMicrosMax: z.number(),
   }),

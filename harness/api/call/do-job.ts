@@ -16,7 +16,7 @@ export async function doJob(job: Job, observer: Observer): Promise<JobReport> {
   if (job.name === "load") {
     const { loadTarget } = await import("../load/load-target.ts");
     const words = [typeof job.target === "string" ? job.target : "<target file>"];
-    const report = await loadTarget(parts[0].target, words, { ...job.choices, reportDir }, observer);
+    const report = await loadTarget(parts, words, { ...job.choices, reportDir }, observer);
     return { ...report, passed: report.result === "pass", reportDir: resolve(reportDir), warnings: [] };
   }
   const choices = { ...job.choices, reportDir };

@@ -5,7 +5,9 @@ import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { withComparison } from "../../load/baseline/comparison.ts";
 import { runLoad } from "../../load/load.ts";
-import { operationMixOf } from "../../load/traffic/operation-mix.ts";
+import type { LoadPlan } from "../../load/load-plan.ts";
+import { checkOperationsOf } from "../../load/thresholds.ts";
+import { type OperationMix, operationMixOf, weightsOf } from "../../load/traffic/operation-mix.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
 import type { LoadReport } from "../../report/load-report.ts";
@@ -15,27 +17,32 @@ import { checkHosts } from "../hosts.ts";
 import { ownCommand } from "../own-command.ts";
 import { version } from "../package.ts";
 import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
+import type { TargetPart } from "../target-parts.ts";
 import { readBaseline } from "./baseline-file.ts";
 import { argumentsOf, flagsOf, type LoadChoices, planOf } from "./load-choices.ts";
 import { checkWindowsAreOurs, LOAD_FILES, saveLoad, withEvidencePage } from "./load-files.ts";
+
+type Part = Pick<TargetPart, "target">;
 
 export interface LoadObserver extends Pick<Observer, "signal" | "progress"> {
   /** Called before the reports are saved, so that a full disk does not hide the result. */
   readonly onConcluded?: (report: LoadReport, directory: string) => void;
 }
 
-/** `words`: what names the target on a command line. */
+/** `parts`: the operations of a target file, and its deliveries if it has both. `words`: what names the target on a command line. */
 export async function loadTarget(
-  target: DescribedTarget,
+  parts: readonly [Part, ...Part[]],
   words: readonly string[],
   given: LoadChoices,
   { signal, progress, onConcluded }: LoadObserver,
 ): Promise<LoadReport> {
+  const [{ target }, ...others] = parts;
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);
-  const mix = operationMixOf(startedForLoad(target), choices.operation);
-  checkTarget(target, mix.operations[0].name, plan.shard.count);
+  const weights = choices.operation === undefined ? undefined : weightsOf(choices.operation);
+  const mix = operationMixOf([startedForLoad(target), ...others.map((part) => startedForLoad(part.target))], weights);
+  checkTarget(mix, plan);
   const directory = resolve(choices.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await checkWindowsAreOurs(directory);
@@ -77,14 +84,18 @@ function startedForLoad(target: DescribedTarget): DescribedTarget {
   return { ...target, file: { ...file, ...(start && { start }) }, contract: { ...contract, retentionMs } };
 }
 
-function checkTarget({ file }: DescribedTarget, operation: string, shards: number): void {
-  if (file.deliveries?.[operation]?.queue !== undefined) {
+function checkTarget({ target: { file }, operations }: OperationMix, { shape, shard, thresholds }: LoadPlan): void {
+  const names = operations.map(({ name }) => name);
+  checkOperationsOf(thresholds, names);
+  for (const name of shape.mode === "connections" ? names : []) {
+    const found = file.operations[name]?.setup ? "a `setup`" : file.deliveries?.[name]?.queue && "a queue";
+    if (found === undefined) continue;
     throw new Failure(
       "usage",
-      `${file.name}: found a queue in ${operation}, expected an HTTP operation: a load publishes no messages`,
+      `${file.name}: found --connections and ${found} in ${name}. A closed loop sends only single HTTP requests: use --rate or --stages, or leave --connections out to search for the highest rate`,
     );
   }
-  if (shards > 1 && file.start !== undefined) {
+  if (shard.count > 1 && file.start !== undefined) {
     throw new Failure(
       "usage",
       `${file.name}: found \`start\`, so each shard would start a service of its own. Expected \`urls\`: start the service once, and name its address`,

@@ -45,7 +45,7 @@ export function loadCommand(): Command {
     )
     .option(
       "--threshold <limit>",
-      "a limit such as 'p99 < 250ms', 'errors < 1%', or 'rate > 500' (repeatable)",
+      "a limit such as 'p99 < 250ms', 'errors < 1%', 'rate > 500', or 'order: p99 < 1s' (repeatable)",
       collect,
     )
     .option("--baseline <load.json>", "show the change from this earlier load; limit it with 'p99 < baseline + 10%'")
@@ -57,7 +57,11 @@ export function loadCommand(): Command {
       mixOf,
     )
     .addOption(new Option("--pace <gaps>", "the gaps between operations (default: constant)").choices(PACES))
-    .option("--operation <name>", "the operation to send (default: the first one of the target file)")
+    .option(
+      "--operation <name>",
+      "the operation to send, or a mix such as order=70,capture=30 (default: the first one of the target file)",
+      (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
+    )
     .option("--timeout <ms>", `how long a client waits before it retries (default: ${timeoutMs})`, millisecondsOf)
     .option(
       "--lateness <ms>",
@@ -86,10 +90,10 @@ async function load(path: string | undefined, options: Options): Promise<number>
     ...(timeout && { timeoutMs: timeout }),
     ...(lateness && { latenessMs: lateness }),
   };
-  const [{ target }] = await partsAt(path);
+  const parts = await partsAt(path);
   const progress = progressOn(process.stderr, PROGRESS_MS);
   const signal = interruption();
-  const report = await loadTarget(target, path === undefined ? [] : [path], choices, {
+  const report = await loadTarget(parts, path === undefined ? [] : [path], choices, {
     signal,
     progress,
     onConcluded: (concluded, directory) => {

@@ -28,10 +28,15 @@ export async function judgedUnderLoad(
   };
   const shown = progressOn(process.stderr);
   const progress = { ...shown, step: (text: string) => shown.step(`${id}: ${text}`) };
-  const { violations, result, reasons } = await loadTarget(await readTarget(path), [shownPath(path)], choices, {
-    signal,
-    progress,
-  }).finally(shown.end);
+  const { violations, result, reasons } = await loadTarget(
+    [{ target: await readTarget(path) }],
+    [shownPath(path)],
+    choices,
+    {
+      signal,
+      progress,
+    },
+  ).finally(shown.end);
   const history = violations[0]?.history ?? null;
   const causes = history === null ? [] : ((await storedRun(join(directory, history))).report.causes ?? []);
   return {

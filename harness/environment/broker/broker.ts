@@ -85,6 +85,11 @@ export class Broker implements AsyncDisposable {
     };
   }
 
+  /** Later deliveries of this message pass unseen. A load would otherwise remember all of its messages. */
+  forget({ headers, body }: HttpRequest): void {
+    this.#messages.delete(nameOf(headers["message-id"] ?? "", body));
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#publisher[Symbol.asyncDispose]();
     await Promise.all(this.#listeners.map((listener) => listener[Symbol.asyncDispose]()));

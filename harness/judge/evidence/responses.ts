@@ -24,9 +24,14 @@ export function endpointOf(history: History, recorded: Recorded): EndpointFacts 
   return facts;
 }
 
+/** In a load, deliveries keep their own contract beside the operations. */
+export function contractFor(history: History, { attempt }: Recorded): History["contract"] {
+  return history.run.endpoints[attempt.endpoint]?.deliveryContract ?? history.contract;
+}
+
 /** What the attempt's response means. An attempt without a response means nothing. */
 function meaningIn(history: History, recorded: RecordedResponse): Meaning {
-  return meaningOf(history.contract, endpointOf(history, recorded), recorded.outcome);
+  return meaningOf(contractFor(history, recorded), endpointOf(history, recorded), recorded.outcome);
 }
 
 /** Did the target acknowledge the operation? */

@@ -8,6 +8,7 @@ import { ownerOf } from "../evidence/key-group.ts";
 import { requestOf } from "../evidence/key-scope.ts";
 import { type Difference, difference } from "../evidence/response-difference.ts";
 import {
+  contractFor,
   endpointOf,
   hasResponse,
   isConflict,
@@ -25,14 +26,13 @@ export const replayIsIdentical = {
   statement: "All success responses for one key are identical: status, body, and promised headers",
 
   check(history: History) {
-    const { contract } = history;
     const violations: Violation[] = [];
     let checked = 0;
     for (const group of history.groups) {
-      const attempts = withinRetention(contract, group);
       const first = ownerOf(history, group);
       if (first === null) continue;
-      for (const later of attempts) {
+      const contract = contractFor(history, first);
+      for (const later of withinRetention(contract, group)) {
         if (later === first || !isDone(history, first, later)) continue;
         if (requestOf(contract, later.attempt) !== requestOf(contract, first.attempt)) continue;
         checked += 1;
@@ -81,7 +81,7 @@ function otherJob(history: History, first: RecordedResponse, later: RecordedResp
 
 /** The link to a job may name the replica that responds, so the jobs are compared instead of the links. */
 function headersToCompare(history: History, first: RecordedResponse, later: RecordedResponse): readonly string[] {
-  const { headers } = history.contract.replay;
+  const { headers } = contractFor(history, first).replay;
   const { pending } = endpointOf(history, first);
   const isKnown = (one: RecordedResponse): boolean =>
     Boolean(jobOf(history, one)?.path) || one.outcome.status !== pending?.status;

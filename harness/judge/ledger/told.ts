@@ -21,7 +21,8 @@ const USED_UP = /quota|limit|funds|balance|credits?\b|stock|too.many/i;
 
 /** `use` is valid. A sender of messages delivers again after any refusal, so none is final for a receiver. */
 export function finalRefusalOf(history: History, use: ReferenceUse): Refusal | null {
-  if (history.run.isReceiver) return null;
+  const { isReceiver, endpoints } = history.run;
+  if (isReceiver || use.attempts.some(({ attempt }) => endpoints[attempt.endpoint]?.deliveryContract)) return null;
   const success = firstSuccess(history, use.attempts);
   return success === null ? refusedInTheEnd(history, use) : refusedBeside(history, use, success);
 }

@@ -25,8 +25,16 @@ export class Meter {
   uncertain = 0;
   recovery: RecoveryWatch | null = null;
   generatorFailure: string | null = null;
+  /** Why the first setup failed that did, or null. */
+  setupFailure: string | null = null;
+  readonly #isMix: boolean;
   #live = new Tally(2);
   #backlog = 0;
+
+  /** `isMix`: each step also has figures for each operation. */
+  constructor(isMix = false) {
+    this.#isMix = isMix;
+  }
 
   begin(kind: LoadStep["kind"], from: Micros, durationMs: number): StepTally {
     if (this.steps.length === 0) this.began = from;
@@ -35,7 +43,8 @@ export class Meter {
     return step;
   }
 
-  countStart(step: StepTally, at: Micros): void {
+  countStart(step: StepTally, name: string, at: Micros): void {
+    if (this.#isMix) step.partOf(name).operations += 1;
     step.countStart(at, this.#backlog);
     this.#backlog += 1;
     this.#live.operations += 1;
@@ -47,15 +56,24 @@ export class Meter {
     this.#pointAt(dueAt).notStarted += count;
   }
 
-  countSuccess(at: Micros): void {
+  countFailedSetup(step: StepTally, name: string, failure: string): void {
+    this.setupFailure ??= failure;
+    step.failedSetups += 1;
+    if (this.#isMix) step.partOf(name).failedSetups += 1;
+  }
+
+  countSuccess(name: string, at: Micros): void {
     this.#backlog -= 1;
     this.#live.completed += 1;
     this.#pointAt(at).completed += 1;
     const step = this.steps.at(-1);
-    if (step !== undefined && at <= step.until) step.completed += 1;
+    if (step === undefined || at > step.until) return;
+    step.completed += 1;
+    if (this.#isMix) step.partOf(name).completed += 1;
   }
 
-  countRequest(step: StepTally, at: Micros, latency: Micros, isError: boolean, isShed: boolean): void {
+  countRequest(step: StepTally, name: string, at: Micros, latency: Micros, isError: boolean, isShed: boolean): void {
+    if (this.#isMix) step.partOf(name).countRequest(latency, isError, isShed);
     step.countRequest(latency, isError, isShed);
     this.#live.countRequest(latency, isError, isShed);
     this.#pointAt(at).countRequest(latency, isError, isShed);

@@ -14,7 +14,10 @@ export class Tally {
   requests = 0;
   shed = 0;
   errors = 0;
+  failedSetups = 0;
   readonly #latencies: Histogram;
+  /** By operation, in a mix. */
+  #parts: Map<string, Tally> | null = null;
 
   constructor(digits: Digits = 3) {
     this.#latencies = newHistogram(digits);
@@ -23,8 +26,22 @@ export class Tally {
   /** The sum of figures that were reported before. */
   static of(parts: readonly LoadFigures[], digits: Digits = 3): Tally {
     const tally = new Tally(digits);
-    for (const part of parts) tally.#add(part, decodeFromCompressedBase64(part.histogram, 32, false));
+    for (const part of parts) {
+      tally.#addReported(part);
+      for (const [name, own] of Object.entries(part.byOperation ?? {})) tally.partOf(name).#addReported(own);
+    }
     return tally;
+  }
+
+  /** The tally of one operation of a mix. Its counts do not reach this one by themselves. */
+  partOf(name: string): Tally {
+    this.#parts ??= new Map();
+    let part = this.#parts.get(name);
+    if (part === undefined) {
+      part = new Tally();
+      this.#parts.set(name, part);
+    }
+    return part;
   }
 
   countRequest(latency: Micros, isError: boolean, isShed: boolean): void {
@@ -36,6 +53,7 @@ export class Tally {
 
   add(other: Tally): void {
     this.#add(other, other.#latencies);
+    for (const [name, part] of other.#parts ?? []) this.partOf(name).add(part);
   }
 
   latencyAt(percent: number): Micros {
@@ -60,10 +78,19 @@ export class Tally {
       requestRate: rateOf(requests),
       latencyMicros: requests === 0 ? null : { p50, p90, p99, "p99.9": p999, max },
       histogram: encodeIntoCompressedBase64(this.#latencies),
+      ...(this.failedSetups > 0 && { failedSetups: this.failedSetups }),
+      ...(this.#parts && {
+        byOperation: Object.fromEntries([...this.#parts].map(([name, part]) => [name, part.figures(atMs, durationMs)])),
+      }),
     };
   }
 
-  #add(counts: Readonly<Record<(typeof COUNTS)[number], number>>, latencies: Histogram): void {
+  #addReported(figures: LoadFigures): void {
+    this.#add(figures, decodeFromCompressedBase64(figures.histogram, 32, false));
+  }
+
+  #add(counts: Pick<LoadFigures, (typeof COUNTS)[number] | "failedSetups">, latencies: Histogram): void {
+    this.failedSetups += counts.failedSetups ?? 0;
     for (const name of COUNTS) this[name] += counts[name];
     this.#latencies.add(latencies);
   }

@@ -4,10 +4,13 @@ import type { Random } from "../../core/random.ts";
 import { isRetryInTime, retryAfterMs } from "../../model/run/retry-policy.ts";
 import { UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
+import { contractOf } from "../../model/target/target.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { LoadPlan } from "../load-plan.ts";
-import { Operation, type Sent, type TrafficParts } from "./operation.ts";
+import { AcceptedJobs } from "./accepted-jobs.ts";
+import { Operation, type OperationParts, type Sent, type TrafficParts } from "./operation.ts";
 import type { Transport } from "./transport.ts";
+import { Turns } from "./turns.ts";
 import { UnresolvedKeys } from "./unresolved-keys.ts";
 
 /** One request and two retries, as in Stripe's libraries. */
@@ -20,10 +23,11 @@ const LATE_MS_MAX = 1_000;
 const RETRY_AFTER_MS_MAX = 5_000;
 
 export class Clients {
-  readonly unresolved: UnresolvedKeys;
+  readonly #unresolved: UnresolvedKeys;
   /** Operations whose clients are still at work. */
   #active = 0;
-  readonly #parts: TrafficParts;
+  readonly #parts: OperationParts;
+  readonly #turns: Turns;
   readonly #plan: Pick<LoadPlan, "mix" | "timeoutMs">;
   readonly #kinds: Random;
   readonly #waits: Random;
@@ -32,31 +36,39 @@ export class Clients {
 
   /** Once `stop` is aborted, no client sends another request. An error of a client aborts it. */
   constructor(parts: TrafficParts, plan: Pick<LoadPlan, "mix" | "timeoutMs">, random: Random, stop: AbortController) {
-    this.#parts = parts;
+    this.#parts = { ...parts, jobs: new AcceptedJobs(parts.stage, stop.signal), timeoutMs: plan.timeoutMs };
+    this.#turns = new Turns(parts.measured);
     this.#plan = plan;
     this.#kinds = random.fork("kinds");
     this.#waits = random.fork("waits");
     this.#stop = stop;
-    this.unresolved = new UnresolvedKeys(parts, (operation, withinMs) => this.#isRemembered(operation, withinMs));
+    this.#unresolved = new UnresolvedKeys(parts, (operation, withinMs) => this.#isRemembered(operation, withinMs));
   }
 
-  /** Starts one operation. Its first request reaches the transport before this returns. */
+  /** Starts one operation. Without a setup or a queue, its first request reaches the transport before this returns. */
   start(step: StepTally, transport: Transport, dueAt?: Micros): void {
-    this.#active += 1;
-    this.#run(step, transport, dueAt)
-      // For example, the history cannot be written any more.
-      .catch((error: unknown) => this.#stop.abort(error))
-      .finally(() => {
-        this.#active -= 1;
-      });
+    this.#watch(this.#run(step, transport, dueAt));
   }
 
   /** One request of a new operation, outside of the figures. */
   async sendPlain(transport: Transport, replica: number): Promise<Sent & { readonly marker: string }> {
-    const operation = new Operation(this.#parts, ++this.#count, null, replica);
-    const sent = await operation.send(transport, "plain");
-    this.#parts.windows.release(operation.window);
+    const { target, operations } = this.#parts.measured;
+    const mixed = operations.find(({ name }) => target.file.operations[name]?.setup === undefined) ?? operations[0];
+    const operation = new Operation(this.#parts, ++this.#count, { mixed, count: 0 }, null, replica);
+    const failure = operation.hasSetup ? await operation.setUp(transport) : null;
+    const sent: Sent =
+      failure === null
+        ? await operation.send(transport, "plain")
+        : { outcome: { kind: "refused", reason: failure }, result: "failed" };
+    this.#watch(operation.end());
     return { ...sent, marker: operation.names.reference };
+  }
+
+  /** Call it when the service is idle. It retries some keys that got no final response, and waits for the last jobs. */
+  async finish(transport: Transport, signal: AbortSignal): Promise<void> {
+    await this.#unresolved.retry(transport, signal);
+    await this.settled();
+    await this.#parts.jobs.untilUnnamedEnded();
   }
 
   /** Resolves when every client is done. */
@@ -64,12 +76,33 @@ export class Clients {
     while (this.#active > 0) await sleep(20);
   }
 
+  #watch(work: Promise<void>): void {
+    this.#active += 1;
+    work
+      // For example, the history cannot be written any more.
+      .catch((error: unknown) => this.#stop.abort(error))
+      .finally(() => {
+        this.#active -= 1;
+      });
+  }
+
   async #run(step: StepTally, transport: Transport, dueAt: Micros | undefined): Promise<void> {
-    const operation = new Operation(this.#parts, ++this.#count, step);
-    this.#parts.meter.countStart(step, operation.begunAt);
-    if (step.kind === "without-keys") await operation.send(transport, "baseline");
+    const { meter } = this.#parts;
+    const operation = new Operation(this.#parts, ++this.#count, this.#turns.next(), step);
+    meter.countStart(step, operation.mixed.name, operation.begunAt);
+    if (operation.hasSetup) await this.#sendAfterSetup(operation, step, transport);
+    else if (step.kind === "without-keys") await operation.send(transport, "baseline");
     else await this.#sendMix(operation, transport, dueAt);
-    this.#parts.windows.release(operation.window);
+    await operation.end();
+  }
+
+  async #sendAfterSetup(operation: Operation, step: StepTally, transport: Transport): Promise<void> {
+    const { meter } = this.#parts;
+    meter.inFlight += 1;
+    const failure = await operation.setUp(transport);
+    meter.inFlight -= 1;
+    if (failure !== null) meter.countFailedSetup(step, operation.mixed.name, failure);
+    else if (!this.#stop.signal.aborted) await this.#sendMix(operation, transport, undefined);
   }
 
   async #sendMix(operation: Operation, transport: Transport, dueAt: Micros | undefined): Promise<void> {
@@ -82,9 +115,9 @@ export class Clients {
     }
     await first;
     if (!operation.hasSucceeded || draw >= duplicates + retries + mismatches) return;
-    if (await this.#wait(operation, this.#waits.next() * LATE_MS_MAX)) {
-      await operation.send(transport, draw < duplicates + retries ? "plain" : "mismatch");
-    }
+    const kind = draw < duplicates + retries ? "plain" : "mismatch";
+    if (kind === "mismatch" && operation.mixed.changedField === null) return;
+    if (await this.#wait(operation, this.#waits.next() * LATE_MS_MAX)) await operation.send(transport, kind);
   }
 
   async #untilFinal(operation: Operation, transport: Transport, dueAt: Micros | undefined): Promise<void> {
@@ -98,7 +131,7 @@ export class Clients {
       const retries = count < tries && waitMs <= RETRY_AFTER_MS_MAX && (await this.#wait(operation, waitMs));
       if (operation.hasSucceeded) return;
       if (retries) continue;
-      this.unresolved.add(operation, result);
+      this.#unresolved.add(operation, result);
       return;
     }
   }
@@ -111,12 +144,13 @@ export class Clients {
   }
 
   /** Will the target still know the key when a request that is sent in `ms` times out? Later, it may execute it again. */
-  #isRemembered({ begunAt }: Operation, ms: number): boolean {
+  #isRemembered({ begunAt, mixed }: Operation, ms: number): boolean {
     const { target, now } = this.#parts.stage;
-    const { retentionMs } = target.contract;
+    const contract = contractOf(target, mixed.name);
+    const { retentionMs } = contract;
     if (retentionMs === "undocumented") return true;
     // With a very short retention, a long timeout would forbid every retry.
     const marginMs = Math.min(this.#plan.timeoutMs + UNANSWERED_WORK_MS, retentionMs / 2);
-    return isRetryInTime(target.contract, begunAt, now() + (ms + marginMs) * 1000);
+    return isRetryInTime(contract, begunAt, now() + (ms + marginMs) * 1000);
   }
 }

@@ -1,6 +1,8 @@
 /** The operations that a load sends, each with its share. */
-import { measuredOperationOf } from "../../bench/measured-operation.ts";
-import type { Target } from "../../model/target/target.ts";
+import { baselineOf, whyNoMismatchOf } from "../../bench/measured-operation.ts";
+import { Failure } from "../../core/fail.ts";
+import { changeableFields } from "../../model/target/payload.ts";
+import { contractOf, type Target, type TargetOperation } from "../../model/target/target.ts";
 
 export interface MixedOperation {
   readonly name: string;
@@ -20,17 +22,73 @@ export interface OperationMix {
   readonly baseline: string | null;
 }
 
-export function operationMixOf(given: Target, chosen: string | undefined): OperationMix {
-  const { target, name, caller, baseline, changedField, whyNotMeasured } = measuredOperationOf(given, {
-    operation: chosen,
-    again: false,
+/** By the names of operations and deliveries. Only their ratios count. */
+export type Weights = ReadonlyMap<string, number>;
+
+/** `order`, `order,capture`, or `order=70,capture=30`. Throws a `usage` failure. */
+export function weightsOf(text: string): Weights {
+  const weights = new Map<string, number>();
+  const parts = text.split(",").map((part) => /^\s*([^\s=:]+)\s*(?:[=:]\s*(\d+(?:\.\d+)?)\s*%?\s*)?$/.exec(part));
+  const mistake = (expected: string): Failure =>
+    new Failure("usage", `--operation: found ${text}, expected ${expected}`);
+  for (const [, name, weight] of parts.map((part) => part ?? [])) {
+    if (name === undefined) throw mistake("a name, or names with weights such as order=70,capture=30");
+    if (weights.has(name)) throw mistake(`${name} only once`);
+    if ((weight === undefined) !== (parts[0]?.[2] === undefined)) throw mistake("a weight for each name, or for none");
+    weights.set(name, Number(weight ?? 1));
+  }
+  const sum = [...weights.values()].reduce((all, weight) => all + weight, 0);
+  if (sum === 0 || sum === Infinity) throw mistake("weights that add up to a number above 0");
+  return weights;
+}
+
+/**
+ * `parts`: the operations of a target file, and its deliveries if it has both. Without `weights`, the load sends the
+ * first operation.
+ */
+export function operationMixOf(parts: readonly [Target, ...Target[]], given: Weights | undefined): OperationMix {
+  const names = parts.flatMap(({ file }) => Object.keys(file.operations));
+  const weights = given ?? new Map([[names[0] ?? "", 1]]);
+  const unknown = [...weights.keys()].find((name) => !names.includes(name));
+  if (unknown !== undefined) {
+    const expected = `an operation of the target file: ${names.join(", ")}`;
+    throw new Failure("usage", `--operation: found ${unknown}, expected ${expected}`);
+  }
+  const chosen = [...weights].filter(([, weight]) => weight > 0);
+  const sum = chosen.reduce((all, [, weight]) => all + weight, 0);
+  const target = targetWith(parts, new Set(chosen.map(([name]) => name)));
+  const [first, ...others] = Object.entries(target.file.operations).map(([name, operation]): MixedOperation => {
+    const whyNoMismatch = whyNoMismatchOf(contractOf(target, name), operation);
+    const changedField = whyNoMismatch === null ? (changeableFields(operation)[0] ?? null) : null;
+    return { name, share: (weights.get(name) ?? 0) / sum, changedField, whyNoMismatch };
   });
-  const whyNoMismatch = whyNotMeasured.mismatch ?? null;
-  const operation = { name, share: 1, changedField: whyNoMismatch === null ? changedField : null, whyNoMismatch };
-  return { target, operations: [operation], caller, baseline };
+  if (first === undefined) throw new Error("a load sends at least one operation");
+  const baseline = others.length === 0 ? baselineOf(target.file, first.name) : {};
+  return {
+    target: { ...target, file: { ...target.file, operations: { ...target.file.operations, ...baseline } } },
+    operations: [first, ...others],
+    caller: Object.keys(target.file.callers)[0] ?? "",
+    baseline: Object.keys(baseline)[0] ?? null,
+  };
 }
 
 /** Is this one of the operations that the load sends with keys? */
 export function isInMix({ operations }: OperationMix, name: string): boolean {
   return operations.some((one) => one.name === name);
+}
+
+/** One target with the chosen operations of both parts. An operation hides a delivery of the same name. */
+function targetWith([main, other]: readonly [Target, ...Target[]], chosen: ReadonlySet<string>): Target {
+  const only = <One>(all: Readonly<Record<string, One>> = {}, hidden = {}): Record<string, One> =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => chosen.has(name) && !Object.hasOwn(hidden, name)));
+  const having = (part: Target, operations: Record<string, TargetOperation>): Target => ({
+    ...part,
+    file: { ...part.file, operations },
+  });
+  const [own, delivered] = [only(main.file.operations), only(other?.file.operations, main.file.operations)];
+  if (other === undefined || Object.keys(delivered).length === 0) return having(main, own);
+  if (Object.keys(own).length === 0) return having(other, delivered);
+  const deliveries = only(other.file.deliveries, main.file.operations);
+  const both = { ...main, file: { ...main.file, deliveries }, deliveryContract: other.contract };
+  return having(both, { ...own, ...delivered });
 }

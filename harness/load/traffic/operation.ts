@@ -1,17 +1,24 @@
 /** One operation of a load: it sends and records each of its requests, and counts them. */
-
-import type { Micros, Outcome } from "../../model/target/operation.ts";
-import { redactedOutcome } from "../../model/target/secrets.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
+import { redacted, redactedOutcome } from "../../model/target/secrets.ts";
 import { refusesToken } from "../../runner/sending/caller-sessions.ts";
+import type { Followed } from "../../runner/sending/jobs.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { Meter } from "../figures/meter.ts";
 import type { StepTally } from "../figures/step-tally.ts";
+import type { AcceptedJobs } from "./accepted-jobs.ts";
 import { namesOf } from "./markers.ts";
-import type { OperationMix } from "./operation-mix.ts";
+import type { MixedOperation, OperationMix } from "./operation-mix.ts";
+import type { OwnRequests } from "./own-requests.ts";
+import { PublishedMessages } from "./published-messages.ts";
 import { type RequestResult, resultOf } from "./request-result.ts";
 import type { RequestKind, Requests } from "./requests.ts";
 import type { Transport } from "./transport.ts";
+import type { Turn } from "./turns.ts";
 import type { Window, Windows } from "./windows.ts";
 
 export interface TrafficParts {
@@ -22,70 +29,148 @@ export interface TrafficParts {
   readonly meter: Meter;
 }
 
+/** What the clients of a load add. */
+export interface OperationParts extends TrafficParts {
+  readonly jobs: AcceptedJobs;
+  readonly timeoutMs: number;
+}
+
 export interface Sent {
   readonly outcome: Outcome;
   readonly result: RequestResult;
 }
 
+/** The time of a commit is known to a millisecond. It must show whether the setup or the operation made it. */
+const AFTER_SETUP_MS = 4;
+
 export class Operation {
+  readonly mixed: MixedOperation;
   readonly names: OperationNames;
   readonly window: Window;
-  readonly begunAt: Micros;
+  readonly hasSetup: boolean;
+  /** After its setup. */
+  begunAt: Micros;
   /** Null: its requests count in no figure. */
   step: StepTally | null;
   hasSucceeded = false;
-  readonly #parts: TrafficParts;
+  readonly #parts: OperationParts;
+  readonly #own: OwnRequests | null;
+  readonly #messages: PublishedMessages | null = null;
+  #jobs: Followed[] | null = null;
   /** Its requests go to one replica after another. */
   #turn: number;
   #sent = 0;
 
-  constructor(parts: TrafficParts, number: number, step: StepTally | null, turn = number) {
+  constructor(parts: OperationParts, number: number, turn: Turn, step: StepTally | null, replica?: number) {
+    const { measured, stage, windows, requests } = parts;
+    const { operations, deliveries } = measured.target.file;
     this.#parts = parts;
-    this.#turn = turn;
+    this.mixed = turn.mixed;
     this.step = step;
-    this.begunAt = parts.stage.now();
-    this.window = parts.windows.enter(this.begunAt);
-    this.names = namesOf(this.window.prefix, parts.requests.key, number);
+    this.begunAt = stage.now();
+    this.window = windows.enter(this.begunAt);
+    this.names = namesOf(this.window.prefix, requests.key, number);
+    this.#own = requests.ownOf(turn, this.names);
+    this.#turn = replica ?? turn.count;
+    this.hasSetup = this.#own !== null && operations[turn.mixed.name]?.setup !== undefined;
+    if (this.#own !== null && deliveries?.[turn.mixed.name]?.queue !== undefined)
+      this.#messages = new PublishedMessages(stage, this.window, requests.nextId);
+  }
+
+  /** Runs its `setup`, outside of the figures. Resolves to why that failed, or to null. */
+  async setUp(transport: Transport): Promise<string | null> {
+    const { now, secrets } = this.#parts.stage;
+    const from = now();
+    const found = await this.#own?.setUp(transport, this.#turn).catch((error: unknown) => {
+      if (error instanceof Failure) return error;
+      throw error;
+    });
+    const texts = found instanceof Failure ? null : Object.entries(found ?? {});
+    const values = texts && Object.fromEntries(texts.map(([step, one]) => [step, redacted(String(one), secrets)]));
+    const setup = { reference: this.names.reference, endpoint: this.mixed.name, from, values };
+    this.window.journal.record({ type: "setup", at: now(), scenario: LOAD_SCENARIO, setup });
+    if (found instanceof Failure) return found.message;
+    await sleep(AFTER_SETUP_MS);
+    this.begunAt = now();
+    return null;
   }
 
   /** `dueAt`: its latency counts from then. Default: from when it is sent. */
   async send(transport: Transport, kind: RequestKind, dueAt?: Micros): Promise<Sent> {
-    const { measured, stage, requests, meter } = this.#parts;
+    const { measured, stage, requests, meter, timeoutMs } = this.#parts;
     const { journal } = this.window;
     const { version } = stage.sessions;
+    const own = this.#own;
+    const caller = own?.caller ?? measured.caller;
     const probe = this.#sent === 0 && this.step !== null ? meter.recovery?.probe(this.begunAt) : undefined;
     let attemptId = "";
+    let attempt: Attempt | undefined;
     let from = 0;
+    let outcome: Outcome;
     this.#sent += 1;
     meter.inFlight += 1;
-    const outcome = await transport(this.#turn++, (replica) => {
-      const { id, request, text } = requests.write(kind, replica, this.names);
-      attemptId = id;
+    if (own !== null && this.#messages !== null) {
       from = stage.now();
-      journal.recordText(`{"type":"invoked","at":${from},"attempt":${text}}`);
-      return request;
-    });
+      const built = own.builder.build(requests.planOf(this.mixed, kind, 0, caller), kind === "patient");
+      outcome = await this.#messages.publish(built, this.step === null ? stage.timeoutMs : timeoutMs);
+    } else {
+      outcome = await transport(this.#turn++, (replica) => {
+        if (own !== null) {
+          const built = own.builder.build(requests.planOf(this.mixed, kind, replica, caller), kind === "patient");
+          attempt = built.attempt;
+          attemptId = attempt.id;
+          from = stage.now();
+          journal.record({ type: "invoked", at: from, attempt });
+          return built.request;
+        }
+        const { id, request, text } = requests.write(this.mixed, kind, replica, this.names);
+        attemptId = id;
+        from = stage.now();
+        journal.recordText(`{"type":"invoked","at":${from},"attempt":${text}}`);
+        return request;
+      });
+    }
     meter.inFlight -= 1;
     const at = stage.now();
-    const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
-    journal.record({ type: "completed", at, attemptId, outcome: recorded });
-    let result = resultOf(measured, outcome, this.#sent === 1);
-    if (refusesToken(outcome) && stage.sessions.loginOf(measured.caller) !== undefined) {
-      if (version === stage.sessions.version) await stage.sessions.renew(measured.caller);
+    if (attemptId !== "") {
+      const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
+      journal.record({ type: "completed", at, attemptId, outcome: recorded });
+    }
+    if (own !== null && attempt !== undefined) {
+      this.#jobs ??= [];
+      this.#parts.jobs.note(own, this.#jobs, attempt, outcome);
+    }
+    let result = resultOf(measured.target, this.mixed.name, outcome, this.#sent === 1);
+    if (refusesToken(outcome) && stage.sessions.loginOf(caller) !== undefined) {
+      if (version === stage.sessions.version) await stage.sessions.renew(caller);
       result = "failed";
     }
     const latency = at - (dueAt ?? from);
     probe?.(result === "success" || result === "conflict", latency);
+    this.#count(kind, { outcome, result }, at, latency);
+    return { outcome, result };
+  }
+
+  /** Follows the jobs that its requests have started. Then it no longer holds its window. */
+  async end(): Promise<void> {
+    if (this.#own !== null && this.#jobs !== null)
+      await this.#parts.jobs.follow(this.#own, this.#jobs.splice(0), this.window);
+    this.#messages?.end();
+    this.#parts.windows.release(this.window);
+  }
+
+  #count(kind: RequestKind, { outcome, result }: Sent, at: Micros, latency: Micros): void {
+    const { meter } = this.#parts;
+    const { name } = this.mixed;
     if (this.step !== null && result !== "aborted") {
       const isError = result === "shed" || result === "failed" || (result === "refused" && kind !== "mismatch");
-      meter.countRequest(this.step, at, latency, isError, result === "shed");
+      meter.countRequest(this.step, name, at, latency, isError, result === "shed");
       if (outcome.kind === "responded" ? outcome.status >= 500 : outcome.kind !== "refused") meter.uncertain += 1;
       if (outcome.kind === "refused") meter.noteRefusal(outcome.reason);
     }
     if (result === "success" && kind !== "mismatch" && !this.hasSucceeded) {
       this.hasSucceeded = true;
-      if (this.step !== null) meter.countSuccess(at);
+      if (this.step !== null) meter.countSuccess(name, at);
     }
-    return { outcome, result };
   }
 }

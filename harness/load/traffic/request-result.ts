@@ -4,7 +4,7 @@ import { isToldToWait } from "../../model/run/retry-policy.ts";
 import { isShed } from "../../model/run/shed-load.ts";
 import { meaningOf } from "../../model/target/meaning.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import type { OperationMix } from "./operation-mix.ts";
+import { contractOf, type Target } from "../../model/target/target.ts";
 
 export type RequestResult =
   | "success"
@@ -19,18 +19,15 @@ export type RequestResult =
   | "aborted";
 
 /** `isAlone`: no other request has used its key, so a conflict can only mean that the service has too much to do. */
-export function resultOf(
-  { target, operations: [{ name }] }: OperationMix,
-  outcome: Outcome,
-  isAlone: boolean,
-): RequestResult {
+export function resultOf(target: Target, name: string, outcome: Outcome, isAlone: boolean): RequestResult {
+  const contract = contractOf(target, name);
   if (outcome.kind === "responded") {
     const rules = target.file.operations[name];
-    if (rules !== undefined && meaningOf(target.contract, rules, outcome).success) return "success";
-    const isPromised = target.contract.inFlight.answers !== "undocumented" || !isShed(outcome);
-    if (isToldToWait(target.contract, outcome) && isPromised && !isAlone) return "conflict";
+    if (rules !== undefined && meaningOf(contract, rules, outcome).success) return "success";
+    const isPromised = contract.inFlight.answers !== "undocumented" || !isShed(outcome);
+    if (isToldToWait(contract, outcome) && isPromised && !isAlone) return "conflict";
   } else if (outcome.reason === "aborted") return "aborted";
   if (isShed(outcome)) return "shed";
-  const isFinal = outcome.kind === "responded" && outcome.status < 500 && !isToldToWait(target.contract, outcome);
+  const isFinal = outcome.kind === "responded" && outcome.status < 500 && !isToldToWait(contract, outcome);
   return isFinal ? "refused" : "failed";
 }

@@ -1,5 +1,4 @@
 /** Writes the requests of a load from templates. It remembers nothing about an operation, so a soak needs no more memory. */
-
 import { type LoadAttempt, RequestTemplate } from "../../bench/request-template.ts";
 import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { signatureOf } from "../../model/target/delivery.ts";
@@ -7,7 +6,9 @@ import { signAsRead } from "../../runner/calibration/signing-secret.ts";
 import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
-import type { OperationMix } from "./operation-mix.ts";
+import type { MixedOperation, OperationMix } from "./operation-mix.ts";
+import { OwnRequests } from "./own-requests.ts";
+import type { Turn } from "./turns.ts";
 
 /** `patient`: a retry after the load, which goes on until its key resolves. */
 export type RequestKind = "plain" | "patient" | "mismatch" | "baseline";
@@ -18,40 +19,54 @@ export class Requests {
   readonly builder: AttemptBuilder;
   /** A key of the form that the contract asks for. */
   readonly key: string;
-  readonly #operation: OperationMix;
-  readonly #sessions: Stage["sessions"];
+  readonly #mix: OperationMix;
+  readonly #stage: Stage;
   readonly #templates = new Map<string, RequestTemplate>();
+  /** The operations whose requests differ in more than their names. */
+  readonly #withoutTemplate: ReadonlySet<MixedOperation>;
   #version = 0;
 
-  constructor(operation: OperationMix, stage: Stage) {
+  constructor(mix: OperationMix, stage: Stage) {
+    const { operations, deliveries } = mix.target.file;
     this.builder = new AttemptBuilder(stage, LOAD_SCENARIO);
     this.key = this.builder.namesOf("key").uuid;
-    this.#operation = operation;
-    this.#sessions = stage.sessions;
+    this.#mix = mix;
+    this.#stage = stage;
+    this.#withoutTemplate = new Set(
+      mix.operations.filter(
+        ({ name }) => (operations[name]?.setup ?? operations[name]?.pending ?? deliveries?.[name]?.queue) !== undefined,
+      ),
+    );
   }
 
-  write(kind: RequestKind, replica: number, names: OperationNames): LoadAttempt {
-    if (this.#version !== this.#sessions.version) {
+  readonly nextId = (): string => this.builder.nextId();
+
+  /** Null: `write` serves this operation. */
+  ownOf({ mixed }: Turn, names: OperationNames): OwnRequests | null {
+    if (!this.#withoutTemplate.has(mixed)) return null;
+    const { target, caller } = this.#mix;
+    return new OwnRequests({ stage: this.#stage, target, caller, endpoint: mixed.name, names, nextId: this.nextId });
+  }
+
+  write(mixed: MixedOperation, kind: RequestKind, replica: number, names: OperationNames): LoadAttempt {
+    const { version } = this.#stage.sessions;
+    if (this.#version !== version) {
       // The caller has a new token.
       this.#templates.clear();
-      this.#version = this.#sessions.version;
+      this.#version = version;
     }
-    const id = `${kind} ${replica}`;
+    const id = `${kind} ${replica} ${mixed.name}`;
     let template = this.#templates.get(id);
     if (template === undefined) {
-      const built = this.builder.build(this.planOf(kind, replica), kind === "patient");
+      const built = this.builder.build(this.planOf(mixed, kind, replica, this.#mix.caller), kind === "patient");
       template = new RequestTemplate(built, this.builder.namesOf(TEMPLATE));
       this.#templates.set(id, template);
     }
-    return this.#signed(template.fill(this.builder.nextId(), names));
+    return this.#signed(mixed, template.fill(this.builder.nextId(), names));
   }
 
-  planOf(kind: RequestKind, replica: number): AttemptPlan {
-    const {
-      operations: [{ name, changedField }],
-      caller,
-      baseline,
-    } = this.#operation;
+  planOf({ name, changedField }: MixedOperation, kind: RequestKind, replica: number, caller: string): AttemptPlan {
+    const { baseline } = this.#mix;
     const plan = { operation: TEMPLATE, endpoint: name, caller, replica };
     if (kind === "baseline" && baseline !== null) return { ...plan, endpoint: baseline, key: null };
     if (kind === "mismatch" && changedField !== null)
@@ -60,12 +75,8 @@ export class Requests {
   }
 
   /** A signature covers the names and the time, so the template's is of no use. */
-  #signed(attempt: LoadAttempt): LoadAttempt {
-    const {
-      target,
-      operations: [{ name }],
-    } = this.#operation;
-    const sign = target.file.operations[name]?.sign;
+  #signed({ name }: MixedOperation, attempt: LoadAttempt): LoadAttempt {
+    const sign = this.#mix.target.file.operations[name]?.sign;
     if (sign === undefined) return attempt;
     const { key, request } = attempt;
     const signature = signatureOf(signAsRead(sign), key ?? "", request.body, Math.floor(Date.now() / 1000));

@@ -3,6 +3,7 @@
  * overload has left stuck, or with a stored refusal.
  */
 import { hasLongLease } from "../../model/run/retry-policy.ts";
+import { contractOf } from "../../model/target/target.ts";
 import { askUntilFinal } from "../../runner/sending/retrying-client.ts";
 import type { Operation, TrafficParts } from "./operation.ts";
 import type { RequestResult } from "./request-result.ts";
@@ -41,12 +42,15 @@ export class UnresolvedKeys {
   /** Call it when the service is idle. */
   async retry(transport: Transport, signal: AbortSignal): Promise<void> {
     const operations = new Set([...this.#samples.values()].flatMap((sample) => [...sample]));
-    await Promise.all([...operations].map((operation) => this.#retryOne(operation, transport, signal)));
+    await Promise.all(
+      [...operations].map((operation) => this.#retryOne(operation, transport, signal).then(() => operation.end())),
+    );
   }
 
   #retryOne(operation: Operation, transport: Transport, signal: AbortSignal): Promise<void> {
     const { target, now } = this.#parts.stage;
-    const { contract, file } = target;
+    const { file } = target;
+    const contract = contractOf(target, operation.mixed.name);
     const { failedBeforeEffect } = contract.stored;
     const mayStoreErrors = failedBeforeEffect === "undocumented" || failedBeforeEffect.includes("stored");
     const isWaitKnown =
@@ -54,7 +58,7 @@ export class UnresolvedKeys {
     operation.step = null;
     return askUntilFinal({
       contract,
-      slowMs: file.operations[this.#parts.measured.operations[0].name]?.slow?.ms ?? null,
+      slowMs: file.operations[operation.mixed.name]?.slow?.ms ?? null,
       patienceMs: file.patienceMs,
       ...(!isWaitKnown && { limitMs: RETRY_MS_MAX }),
       now,

@@ -80,6 +80,8 @@ export interface EndpointFacts {
   readonly slowMs: number | null;
   /** Each operation acts on a resource of its own, so their requests differ in more than marker and key. */
   readonly hasSetup?: true;
+  /** Only for a delivery in a load that mixes it with operations: the contract that it keeps. */
+  readonly deliveryContract?: Contract;
   /** The operation calls the processor. */
   readonly isDownstream?: boolean;
   /** Its call to a dependency that counts as the call to the processor. */
@@ -142,6 +144,19 @@ export interface GroundTruthReading {
   readonly failure: string | null;
 }
 
+/**
+ * The `setup` of one operation of a load. It ended at the time of its event, and the first attempt comes at least 3 ms
+ * later. What names the operation and was committed before that attempt belongs to the setup.
+ */
+export interface LoadSetup {
+  /** The marker of the operation. */
+  readonly reference: string;
+  readonly endpoint: string;
+  readonly from: Micros;
+  /** By step. Null: a step failed, and the operation was not sent. Some steps may have taken effect. */
+  readonly values: Readonly<Record<string, string>> | null;
+}
+
 export type Ending = "done" | "interrupted" | "target-lost" | "failed";
 
 /**
@@ -196,6 +211,7 @@ export type Event =
       readonly renewals?: number;
     }
   | { readonly type: "job"; readonly at: Micros; readonly scenario: string; readonly job: Job }
+  | { readonly type: "setup"; readonly at: Micros; readonly scenario: string; readonly setup: LoadSetup }
   | { readonly type: "released"; readonly at: Micros; readonly receipt: RaceReceipt }
   | {
       readonly type: "unraced";

@@ -141,6 +141,12 @@ export interface Target {
   readonly file: TargetFile;
   readonly directory: string;
   readonly contract: Contract;
+  /** Only in a load that mixes deliveries with operations: the contract of those in `file.deliveries`. */
+  readonly deliveryContract?: Contract;
+}
+
+export function contractOf({ file, contract, deliveryContract }: Target, endpoint: string): Contract {
+  return deliveryContract !== undefined && file.deliveries?.[endpoint] !== undefined ? deliveryContract : contract;
 }
 
 /** A target that was read from a description. */

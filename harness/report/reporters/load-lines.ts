@@ -6,6 +6,7 @@ import { countText, percentText, rateText, timeText } from "./load-words.ts";
 
 /** A longer table shows only the steps that decide. */
 const STEPS_MAX = 12;
+const FIGURES_HEAD = ["offered/s", "achieved/s", "requests/s", "p50", "p99", "errors", "shed"];
 
 export function stepTable({ steps, held, load, total, violations }: LoadReport): readonly (readonly string[])[] {
   const every = Math.ceil(steps.length / STEPS_MAX);
@@ -24,10 +25,23 @@ export function stepTable({ steps, held, load, total, violations }: LoadReport):
     return step.isHeld ? "held" : step.keepsUp ? "beyond a limit" : "did not keep up";
   };
   return [
-    ["", "offered/s", "achieved/s", "requests/s", "p50", "p99", "errors", "shed", ""],
+    ["", ...FIGURES_HEAD, ""],
     ...steps.filter(isShown).map((step) => [nameOf(step), ...cellsOf(step), heldText(step)]),
     ...(load.mode === "stages" && steps.length > 1 ? [["total", ...cellsOf(total), ""]] : []),
   ];
+}
+
+/** For a mix, the figures that the thresholds apply to. Otherwise it has no rows. */
+export function operationTable({ figures, load }: LoadReport): readonly (readonly string[])[] {
+  const rows = Object.keys(load.shares ?? {}).flatMap((name) => {
+    const own = figures.byOperation?.[name];
+    return own === undefined ? [] : [[name, ...cellsOf(own), failedSetupsText(own)]];
+  });
+  return rows.length === 0 ? [] : [["operation", ...FIGURES_HEAD, ""], ...rows];
+}
+
+function failedSetupsText({ failedSetups = 0 }: LoadFigures): string {
+  return failedSetups === 0 ? "" : `${countText(failedSetups)} failed in their setup`;
 }
 
 function nameOf({ kind, atMs, durationMs }: LoadStep): string {

@@ -2,7 +2,7 @@
 
 import type { LoadReport } from "../load-report.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
-import { disruptionText, stepTable, summaryText } from "./load-lines.ts";
+import { disruptionText, operationTable, stepTable, summaryText } from "./load-lines.ts";
 import { countText } from "./load-words.ts";
 import { cell } from "./markdown-cell.ts";
 import { printable } from "./printable.ts";
@@ -17,6 +17,7 @@ export function loadMarkdown(given: LoadReport): string {
     list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),
     list(report.reasons.slice(report.violations.length)),
     table(stepTable(report)),
+    table(operationTable(report).map((row) => row.map((text, column) => (column === 0 ? cell(text) : text)))),
     ...(baseline
       ? [[cell(`${baselineTitle(baseline)}:`)], table(changeTable(baseline)), list(warningLines(baseline))]
       : []),

@@ -3,7 +3,7 @@
 import pc from "picocolors";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
-import { disruptionText, stepTable, summaryText } from "./load-lines.ts";
+import { disruptionText, operationTable, stepTable, summaryText } from "./load-lines.ts";
 import { countText, thresholdText } from "./load-words.ts";
 import { printable } from "./printable.ts";
 import { type Colors, mark, paint } from "./terminal-style.ts";
@@ -29,6 +29,7 @@ export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: s
   const blocks = [
     [colors.bold(report.headline.join(" "))],
     aligned(stepTable(report)),
+    aligned(operationTable(report)),
     baselineLines(report, colors),
     [
       ...disruptions

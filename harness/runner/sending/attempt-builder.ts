@@ -11,6 +11,7 @@ import { filledPath, type Values } from "../../model/target/payload-format.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
 import { withRequest } from "../../model/target/request-variant.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import { contractOf } from "../../model/target/target.ts";
 import { signAsRead } from "../calibration/signing-secret.ts";
 import type { Stage } from "../stage.ts";
 import { AttemptHeaders } from "./attempt-headers.ts";
@@ -37,9 +38,19 @@ export interface BuiltAttempt {
 }
 
 /** The parts of a stage that attempts are built from. */
-export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets" | "keys" | "sessions"> & {
+export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets"> & {
   readonly running: Pick<Stage["running"], "urls">;
+  readonly keys: Pick<Stage["keys"], "add">;
+  readonly sessions: Pick<Stage["sessions"], "version" | "headersOf" | "valuesOf" | "tokenFor"> & {
+    readonly setups: Pick<Stage["setups"], "prepare" | "valuesOf">;
+  };
 };
+
+/** For a builder that serves one operation of a load, which has its names and numbers its attempts itself. */
+interface GivenNames {
+  readonly names: OperationNames;
+  readonly nextId: () => string;
+}
 
 export class AttemptBuilder {
   readonly #stage: BuilderStage;
@@ -56,7 +67,10 @@ export class AttemptBuilder {
   /** Attempts that do not name a replica take turns. */
   #turn = 0;
 
-  constructor(stage: BuilderStage, scenario: string) {
+  readonly #given: GivenNames | undefined;
+
+  constructor(stage: BuilderStage, scenario: string, given?: GivenNames) {
+    this.#given = given;
     this.#stage = stage;
     this.#scenario = scenario;
     this.#headers = new AttemptHeaders(stage.target, stage.secrets, stage.sessions);
@@ -75,7 +89,8 @@ export class AttemptBuilder {
   }
 
   build(plan: AttemptPlan, isPersistent = false): BuiltAttempt {
-    const { file, contract } = this.#stage.target;
+    const { file } = this.#stage.target;
+    const contract = contractOf(this.#stage.target, plan.endpoint);
     const described = file.operations[plan.endpoint];
     if (described === undefined || file.callers[plan.caller] === undefined) {
       throw new Error(`the plan names ${plan.endpoint} and ${plan.caller}, but the target file does not have both`);
@@ -172,12 +187,14 @@ export class AttemptBuilder {
 
   /** The id of the next attempt. */
   nextId(): string {
+    if (this.#given !== undefined) return this.#given.nextId();
     this.#attempts += 1;
     return `${this.#scenario}#${this.#attempts}`;
   }
 
   /** The names of a planned operation in its current try. */
   namesOf(operation: string): OperationNames {
+    if (this.#given !== undefined) return this.#given.names;
     const names = namesFor(this.#stage.runId, this.#scenario, operation, this.#tryOf(operation));
     const uuid = fittedKey(names.uuid, this.#stage.target.contract);
     return uuid === names.uuid ? names : { ...names, uuid };

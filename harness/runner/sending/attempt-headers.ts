@@ -9,7 +9,7 @@ import { eventHeadersIn } from "../../model/target/fan-out.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { contentTypeOf, type Values } from "../../model/target/payload-format.ts";
 import { redacted, redactedHeaders } from "../../model/target/secrets.ts";
-import type { Target } from "../../model/target/target.ts";
+import { contractOf, type Target } from "../../model/target/target.ts";
 
 export interface SentAndRecorded {
   readonly sent: Headers;
@@ -63,7 +63,7 @@ export class AttemptHeaders {
     const { sent, recorded, keyHeader, isKeyHidden } = facts.values ? this.#newTemplate(facts) : this.#template(facts);
     const { key } = facts;
     if (keyHeader === null || key === null) return { sent, recorded };
-    const { placement } = this.#target.contract.key;
+    const { placement } = contractOf(this.#target, facts.plan.endpoint).key;
     const value = "quoted" in placement && placement.quoted ? quoted(key) : key;
     return {
       sent: { ...sent, [keyHeader]: value },
@@ -89,9 +89,11 @@ export class AttemptHeaders {
   }
 
   #newTemplate({ plan, key, phases, hasBody, values }: HeaderFacts): Template {
-    const { file, contract } = this.#target;
+    const { file, deliveryContract } = this.#target;
+    const contract = contractOf(this.#target, plan.endpoint);
     const operation = file.operations[plan.endpoint];
-    const own = this.#sessions.headersOf(plan.caller, plan.credential);
+    // The callers belong to the operations.
+    const own = contract === deliveryContract ? {} : this.#sessions.headersOf(plan.caller, plan.credential);
     const { placement } = contract.key;
     const name = key !== null && "header" in placement ? placement.header.toLowerCase() : null;
     const sent: Headers = {

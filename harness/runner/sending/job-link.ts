@@ -17,6 +17,13 @@ const REDIRECTS_MAX = 3;
 /** A job may show its whole result beside its state. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 
+/** The parts of a stage that are needed to follow a job. */
+export type JobStage = Pick<StageParts, "running" | "target" | "secrets" | "timeoutMs" | "signal"> & {
+  readonly sessions: Pick<StageParts["sessions"], "send" | "headersOf" | "valuesOf"> & {
+    readonly setups: Pick<StageParts["setups"], "valuesOf">;
+  };
+};
+
 export interface JobLink {
   /** The first attempt that led to the job. */
   readonly attempt: Attempt;
@@ -26,7 +33,7 @@ export interface JobLink {
 }
 
 export function linkIn(
-  { running, sessions }: StageParts,
+  { running, sessions }: JobStage,
   pending: Pending,
   attempt: Attempt,
   response: Responded,
@@ -65,7 +72,7 @@ function pathOf(link: string, from: string): string | null {
 
 /** Asks once, as the caller of the operation. `waitMs`: when to ask again. */
 export async function lookAt(
-  stage: StageParts,
+  stage: JobStage,
   { attempt, pending, path }: JobLink,
   replica: number,
 ): Promise<{ readonly sight: JobSight; readonly waitMs: number }> {
@@ -93,7 +100,7 @@ function redirectIn(outcome: Outcome, from: string): string | null {
   return location === undefined ? null : pathOf(location, from);
 }
 
-export function sightOf({ secrets, target, timeoutMs }: StageParts, pending: Pending, outcome: Outcome): JobSight {
+export function sightOf({ secrets, target, timeoutMs }: JobStage, pending: Pending, outcome: Outcome): JobSight {
   if (outcome.kind !== "responded") return { ending: "unknown", got: lossInWords(outcome, timeoutMs) };
   const { status, body } = outcome;
   const got = `${status} ${excerpt(redacted(withHashesAt(body.text, target.file.redact ?? []), secrets))}`.trim();

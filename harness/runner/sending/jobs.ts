@@ -11,7 +11,7 @@ import { meaningOf } from "../../model/target/meaning.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { StageParts } from "../stage-parts.ts";
-import { type JobLink, linkIn, lookAt, sightOf } from "./job-link.ts";
+import { type JobLink, type JobStage, linkIn, lookAt, sightOf } from "./job-link.ts";
 
 const LOOKS_AT_ONCE = 4;
 /** The pause between two rounds grows with the number of jobs, so that the worker keeps most of the machine. */
@@ -20,7 +20,7 @@ const PAUSE_MS_MAX = 2_000;
 /** A queue may remove a job a moment after its end. */
 const TIDY_UP_MS = 250;
 /** Limit for the wait for jobs that no response named. */
-const UNNAMED_MS_MAX = 30_000;
+export const UNNAMED_MS_MAX = 30_000;
 
 export interface Followed extends JobLink {
   readonly acceptedAt: number;
@@ -39,14 +39,9 @@ export class Jobs {
     const { pending } = stage.target.file.operations[attempt.endpoint] ?? {};
     if (pending === undefined) return;
     this.#busyUntil = Math.max(this.#busyUntil, performance.now() + Math.min(pending.withinMs, UNNAMED_MS_MAX));
-    const job = jobIn(stage, attempt, outcome);
-    if (job === null) return;
-    const jobs = this.#jobs.get(nameOf(attempt)) ?? [];
-    const same = jobs.find(
-      ({ path, sight }) => path === job.path && (path !== null || sight.ending === job.sight.ending),
-    );
-    if (same === undefined) this.#jobs.set(nameOf(attempt), [...jobs, job]);
-    else same.attempts.push(attempt.id);
+    const jobs = [...(this.#jobs.get(nameOf(attempt)) ?? [])];
+    addJob(jobs, jobIn(stage, attempt, outcome));
+    this.#jobs.set(nameOf(attempt), jobs);
   }
 
   /** Waits for the jobs of the attempt's operation, but only while a retry is safely within the retention. */
@@ -78,6 +73,16 @@ export class Jobs {
   }
 }
 
+/** `jobs`: those of one operation. If they have this job already, it gets the further attempt. */
+export function addJob(jobs: Followed[], job: Followed | null): void {
+  if (job === null) return;
+  const same = jobs.find(
+    ({ path, sight }) => path === job.path && (path !== null || sight.ending === job.sight.ending),
+  );
+  if (same === undefined) jobs.push(job);
+  else same.attempts.push(...job.attempts);
+}
+
 function nameOf({ scenario, operation }: Attempt): string {
   return `${scenario} ${operation}`;
 }
@@ -85,7 +90,7 @@ function nameOf({ scenario, operation }: Attempt): string {
 /**
  * Null: the response leaves nothing to wait for. A replay with another status may show the current state of its job.
  */
-export function jobIn(stage: StageParts, attempt: Attempt, outcome: Outcome): Followed | null {
+export function jobIn(stage: JobStage, attempt: Attempt, outcome: Outcome): Followed | null {
   const { file, contract } = stage.target;
   const operation = file.operations[attempt.endpoint];
   if (operation?.pending === undefined || outcome.kind !== "responded") return null;

@@ -3,6 +3,7 @@
  * replica gets the message, and ends when the replica has acknowledged it, has rejected it, or is gone.
  */
 import type { BurstRequest, Completion } from "../../burst/burst.ts";
+import type { Exchange, ExchangeOptions } from "../../burst/exchange.ts";
 import type { OnSeen, SeenDelivery } from "../../environment/broker/published-message.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { isPoison } from "../../model/target/delivery.ts";
@@ -23,8 +24,12 @@ export interface Landed extends Completion {
   readonly replica: number;
 }
 
+type RecordStage = Pick<Stage, "running" | "target" | "secrets" | "now"> & {
+  readonly journal: Pick<Stage["journal"], "record">;
+};
+
 export class MessageRecord {
-  readonly #stage: Stage;
+  readonly #stage: RecordStage;
   readonly #built: BuiltAttempt;
   readonly #nextId: () => string;
   /** When the message was delivered first, and where to. */
@@ -32,7 +37,7 @@ export class MessageRecord {
   #deliveries = 0;
 
   /** `nextId` names the deliveries after the first one. */
-  constructor(stage: Stage, built: BuiltAttempt, nextId: () => string) {
+  constructor(stage: RecordStage, built: BuiltAttempt, nextId: () => string) {
     this.#stage = stage;
     this.#built = built;
     this.#nextId = nextId;
@@ -40,10 +45,14 @@ export class MessageRecord {
 
   /** How the message is sent. */
   get way(): Pick<BurstRequest, "open"> {
-    const broker = brokerOf(this.#stage.running);
     // While a message is passed on to its replica, later ones overtake it. One that always fails must come first.
     const replica = isPoison(this.#built) ? null : this.#built.attempt.replica;
-    return { open: (options) => broker.exchange(this.#built.request, replica, options, this.#onSeen) };
+    return { open: (options) => this.open(options, replica) };
+  }
+
+  /** Without a `replica`, the broker chooses one. */
+  open(options: ExchangeOptions, replica: number | null): Exchange {
+    return brokerOf(this.#stage.running).exchange(this.#built.request, replica, options, this.#onSeen);
   }
 
   readonly #onSeen: OnSeen = (delivery) => {

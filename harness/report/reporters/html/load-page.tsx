@@ -11,7 +11,7 @@ import { documentOf } from "./document.tsx";
 import { LoadBaseline } from "./load-baseline.tsx";
 import { headroomOf } from "./load-marks.tsx";
 import { FaultList, listedFaults, Recoveries } from "./load-recoveries.tsx";
-import { LoadThresholds, Requests, Shards, Steps } from "./load-sections.tsx";
+import { LoadThresholds, Operations, Requests, Shards, Steps } from "./load-sections.tsx";
 import { Summary } from "./load-summary.tsx";
 import { modeText } from "./load-texts.ts";
 import { PeakChart, ThroughputChart } from "./load-throughput.tsx";
@@ -27,6 +27,7 @@ export function loadPage(given: LoadReport): string {
   const { result, ending, target, violations, thresholds, disruptions, steps, shards = [] } = report;
   const links = {
     violations: violations.length > 0 && "Violations",
+    operations: report.figures.byOperation !== undefined && "Operations",
     thresholds: thresholds.length > 0 && "Thresholds",
     baseline: report.baseline !== undefined && "Baseline",
     recovery: disruptions.length > 0 && "Recovery",
@@ -52,6 +53,7 @@ export function loadPage(given: LoadReport): string {
           <Notes notes={report.notes.map(asSentence)} />
         </section>
         <LoadViolations report={report} />
+        <Operations report={report} />
         <LoadThresholds report={report} />
         <LoadBaseline report={report} />
         <Recoveries report={report} />

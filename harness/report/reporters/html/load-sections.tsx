@@ -4,7 +4,7 @@ import type { LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
 import { isLate } from "../../load-steps.ts";
 import { countOf, NOTHING } from "../bench-words.ts";
 import { counted } from "../counted.ts";
-import { rateText } from "../load-words.ts";
+import { percentText, rateText } from "../load-words.ts";
 import { clockText, durationText } from "./chart-axis.ts";
 import { RATE_KINDS } from "./load-limit.ts";
 import { hasViolation } from "./load-slices.ts";
@@ -16,8 +16,6 @@ type Props = { readonly report: LoadReport };
 
 export function LoadThresholds({ report: { thresholds, load } }: Props): VNode | null {
   if (thresholds.length === 0) return null;
-  const scopes = { search: "the highest rate that was held", connections: "the part with keys" };
-  const scope = load.mode === "search" || load.mode === "connections" ? scopes[load.mode] : "the whole run";
   const rows = thresholds.map(({ text, result, reason }) => [
     <ThresholdMark key="result" result={result} />,
     <code key="text">{text}</code>,
@@ -26,10 +24,15 @@ export function LoadThresholds({ report: { thresholds, load } }: Props): VNode |
   return (
     <section id="thresholds">
       <h2>Thresholds</h2>
-      <p>{`Limits for rate, latency, and errors apply to ${scope}.`}</p>
+      <p>{`Limits for rate, latency, and errors apply to ${scopeOf(load)}.`}</p>
       <Figures label="Thresholds" head={["result", "threshold", "found"]} rows={rows} textColumns={3} />
     </section>
   );
+}
+
+function scopeOf({ mode }: LoadReport["load"]): string {
+  if (mode === "search") return "the highest rate that was held";
+  return mode === "connections" ? "the part with keys" : "the whole run";
 }
 
 const FIGURES_HEAD = ["offered/s", "achieved/s", "p50", "p99", "max", "shed", "errors"];
@@ -42,6 +45,23 @@ function cellsOf(figures: LoadFigures): string[] {
     shareText(figures, "shed"),
     shareText(figures, "errors"),
   ];
+}
+
+export function Operations({ report: { figures, load } }: Props): VNode | null {
+  const rows = Object.entries(load.shares ?? {}).flatMap(([name, share]) => {
+    const own = figures.byOperation?.[name];
+    if (own === undefined) return [];
+    return [[name, percentText(share), countOf(own.operations), ...cellsOf(own), countOf(own.failedSetups ?? 0)]];
+  });
+  if (rows.length === 0) return null;
+  const head = ["operation", "share", "started", ...FIGURES_HEAD, "failed setups"];
+  return (
+    <section id="operations">
+      <h2>Operations</h2>
+      <p>{`These figures cover ${scopeOf(load)}. They leave out the requests of a setup, and the polls of a job.`}</p>
+      <Figures label="Operations" head={head} rows={rows} textColumns={1} />
+    </section>
+  );
 }
 
 export function Steps({ report }: Props): VNode | null {
@@ -132,6 +152,7 @@ export function Requests({ report }: Props): VNode {
               facts={{
                 Operations: `${countOf(total.operations)} started, ${countOf(total.completed)} completed`,
                 "Not started": total.notStarted > 0 && countOf(total.notStarted),
+                "Failed setups": total.failedSetups !== undefined && countOf(total.failedSetups),
                 Judged: countOf(judged.operations),
                 Requests: countOf(total.requests),
                 Shed: ofRequests("shed"),

@@ -1,0 +1,85 @@
+/**
+ * The requests of one operation that fits no template, because it has a setup, a job, a queue, or a row. The code of
+ * `run` builds them. All that it remembers is here, and goes with the operation, so a soak needs no more memory.
+ */
+import { Failure } from "../../core/fail.ts";
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
+import type { Values } from "../../model/target/payload-format.ts";
+import type { Target } from "../../model/target/target.ts";
+import { AttemptBuilder, type BuilderStage } from "../../runner/sending/attempt-builder.ts";
+import { refusesToken } from "../../runner/sending/caller-sessions.ts";
+import type { OperationNames } from "../../runner/sending/operation-names.ts";
+import { runSteps } from "../../runner/sending/setup-steps.ts";
+import type { Stage } from "../../runner/stage.ts";
+import type { Transport } from "./transport.ts";
+
+export interface OwnParts {
+  readonly stage: Stage;
+  /** With the values of the operation's row. */
+  readonly target: Target;
+  readonly endpoint: string;
+  readonly caller: string;
+  readonly names: OperationNames;
+  readonly nextId: () => string;
+}
+
+export class OwnRequests {
+  readonly builder: AttemptBuilder;
+  readonly sessions: BuilderStage["sessions"];
+  readonly target: Target;
+  readonly caller: string;
+  readonly #parts: OwnParts;
+  #values: Values = {};
+
+  constructor(parts: OwnParts) {
+    const { stage, target, caller } = parts;
+    const { sessions, runId, secrets, running } = stage;
+    this.#parts = parts;
+    this.target = target;
+    this.caller = caller;
+    this.sessions = {
+      get version() {
+        return sessions.version;
+      },
+      headersOf: () => ({ ...target.file.callers[caller]?.headers, ...sessions.loginOf(caller)?.headers }),
+      valuesOf: () => sessions.valuesOf(caller),
+      tokenFor: () => sessions.tokenFor(caller),
+      setups: { prepare: async () => undefined, valuesOf: () => this.#values },
+    };
+    const own = { runId, secrets, running, target, sessions: this.sessions, keys: { add: () => undefined } };
+    this.builder = new AttemptBuilder(own, LOAD_SCENARIO, parts);
+  }
+
+  /** Sends each step once, since retries would add to an overload. Throws a `Failure` that says what a step got. */
+  async setUp(transport: Transport, turn: number): Promise<Values> {
+    const { stage, target, endpoint, caller, names } = this.#parts;
+    const { secrets, timeoutMs, signal, running } = stage;
+    const place = `operations.${endpoint}.setup`;
+    const send = async (_: URL, request: HttpRequest): Promise<Outcome> => {
+      const outcome = await this.send(transport, turn, request);
+      if (outcome.kind !== "responded" || outcome.status !== 429) return outcome;
+      throw new Failure("not-ready", `${place}: a step got 429, expected a 2xx`);
+    };
+    this.#values = await runSteps(target.file.operations[endpoint]?.setup ?? {}, {
+      ...{ target, place, secrets, timeoutMs, signal },
+      url: running.urls[0],
+      tries: 1,
+      given: { ...this.sessions.valuesOf(caller), operation: names.reference },
+      callerHeaders: () => this.sessions.headersOf(caller),
+      senderFor: () => send,
+    });
+    return this.#values;
+  }
+
+  /** Sends a request that no history records. If the caller's token has expired, it sends it again with a new one. */
+  async send(transport: Transport, turn: number, request: HttpRequest): Promise<Outcome> {
+    const { sessions } = this.#parts.stage;
+    const login = sessions.loginOf(this.caller);
+    const hasToken = login?.isIn(request.headers) === true;
+    const outcome = await transport(turn, () => request);
+    if (!hasToken || !refusesToken(outcome)) return outcome;
+    if (login.isIn(request.headers)) await login.renew();
+    return transport(turn, () => sessions.withToken(this.caller, request));
+  }
+}
