@@ -29,8 +29,9 @@ import { runFactsOf } from "../runner/run-facts.ts";
 import { runAll, type Stages } from "../runner/running-order.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
+import { type RepeatOptions, Repeats } from "./repeats.ts";
 
-export interface RunOptions extends FitOptions {
+export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures"> {
   readonly version: string;
   /** The command line that repeats the run. */
   readonly command: string;
@@ -57,36 +58,29 @@ export async function run(
   await makeLogs(join(options.directory, "logs"));
   const secrets = secretsOf(target.file, Object.values(options.backends ?? {}).flatMap(urlOf));
   await using environments = await openEnvironments(target, scenarios, secrets, options);
-  await record(path, { target, scenarios, environments, secrets }, options);
-  if (options.whileUp !== undefined) {
-    options.progress.step("judging");
-    const judgement = judge(await readHistory(path), invariants);
-    await options.whileUp(
-      judgement,
-      new Map([...environments.byStage].map(([name, environment]) => [name, environment.target])),
-    );
-    return judgement;
-  }
-  options.progress.step("stopping the servers");
-  // The judge needs no servers. The end of this function waits until they have stopped, and throws any error.
-  environments[Symbol.asyncDispose]().catch(() => undefined);
-  options.progress.step("judging");
-  return judge(await readHistory(path), invariants);
+  const judgement = await record(path, { target, scenarios, invariants, environments, secrets }, options);
+  if (options.whileUp === undefined) options.progress.step("stopping the servers");
+  await options.whileUp?.(
+    judgement,
+    new Map([...environments.byStage].map(([name, environment]) => [name, environment.target])),
+  );
+  return judgement;
 }
 
 interface Setting {
   readonly target: Target;
   readonly scenarios: readonly Scenario[];
+  readonly invariants: readonly Invariant[];
   readonly environments: Environments;
   readonly secrets: readonly string[];
 }
 
-/** Runs the scenarios and writes the history, with the ground truth at its end. */
+/** Runs the scenarios and judges their history. After repeats it judges again. */
 async function record(
   path: string,
-  { target, scenarios, environments, secrets }: Setting,
+  { target, scenarios, invariants, environments, secrets }: Setting,
   given: RunOptions,
-): Promise<void> {
+): Promise<Judgement> {
   const clockSetMs = watchWallClock();
   await using journal = new Journal(path, given.onEvent);
   const planned = setStages(target, environments, journal, secrets, given);
@@ -104,15 +98,35 @@ async function record(
     ...(statements && { holdsDuplicates: statements.holdsDuplicates }),
     repeatsReference,
   };
+  const repeats = new Repeats(stages, { ...options, size });
+  for (let work = () => (options.play ?? runAll)(stages, scenarios, size, options.progress); ; ) {
+    await recordToTheEnd(stages, work, clockSetMs, options);
+    options.progress.step("judging");
+    await journal.written();
+    const judgement = judge(await readHistory(path), invariants);
+    const next = repeats.after(judgement);
+    if (next === null) return judgement;
+    work = next;
+  }
+}
+
+/** Does the work, and records the ground truth and the ending. */
+async function recordToTheEnd(
+  stages: Stages,
+  work: () => Promise<void>,
+  clockSetMs: () => number,
+  options: RunOptions,
+): Promise<void> {
+  const [first] = stages;
   const lostSince = watchLosses(stages);
   const endMachineWatch = watchMachine(first);
-  const played = await runToTheEnd(stages, scenarios, { ...options, size });
+  const played = await runToTheEnd(stages, work, options);
   await endBackground(stages, options).finally(endMachineWatch);
   options.progress.step("waiting until the system is quiet");
   await Promise.all(stages.map(readGroundTruth));
   const end = await endingOf(stages, played);
   const lostAt = lostSince();
-  journal.record({
+  first.journal.record({
     type: "ended",
     at: first.now(),
     ...(options.signal.aborted ? { ...played, ending: "interrupted" } : end),
@@ -147,13 +161,9 @@ function setStages(
 }
 
 /** Also after an error, the run reads the ground truth and judges what was recorded. */
-async function runToTheEnd(
-  stages: Stages,
-  scenarios: readonly Scenario[],
-  { size, progress, signal, play = runAll }: RunOptions,
-): Promise<End> {
+async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }: RunOptions): Promise<End> {
   try {
-    await play(stages, scenarios, size, progress);
+    await work();
     return { ending: "done", message: null };
   } catch (error) {
     if (signal.aborted) return { ending: "interrupted", message: null };

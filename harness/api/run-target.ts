@@ -147,6 +147,7 @@ async function runPart(
   const judgement = await run(part.target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
+    knowsFailures: Boolean(choices.known?.length),
     shard,
     // A shard starts and learns all that the whole run would, so that its scenarios get the same plans.
     play: (stages, all, fitted) => runAll(stages, all, fitted, progress, isOwn),

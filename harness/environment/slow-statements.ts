@@ -12,6 +12,8 @@ export class SlowStatements {
   readonly #awaited = new Map<string, () => void>();
   readonly #held = new Map<number, number>();
   readonly #paused: ReadonlySet<number>;
+  /** Is added to each hold. A repeat sets it, so that its next steps find the request in flight. */
+  extraMs = 0;
 
   /** `paused`: the replicas that are paused at each moment. */
   constructor(paused: ReadonlySet<number>) {
@@ -34,7 +36,7 @@ export class SlowStatements {
     this.#slowed.add(owner);
     this.#awaited.get(owner)?.();
     this.#held.set(replica, held + 1);
-    await sleep(ms);
+    await sleep(ms + this.extraMs);
     // The hold stands for work in the process, and a paused process does none. But a database commits a single write by itself.
     while (!step.isSplitCommit && this.#paused.has(replica)) await sleep(LOOK_EVERY_MS, undefined, { ref: false });
     this.#held.set(replica, (this.#held.get(replica) ?? 1) - 1);

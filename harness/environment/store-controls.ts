@@ -46,6 +46,8 @@ async function injectAll(faults: readonly (() => Promise<Cure>)[]): Promise<Cure
 }
 
 function combined(results: readonly Injection[]): Injection {
+  const [first] = results;
+  if (first !== undefined && results.every(({ impossible }) => impossible !== undefined)) return first;
   return {
     hasFired: results.some(({ hasFired }) => hasFired),
     place: results.flatMap(({ place }) => place ?? []).join(" and "),

@@ -13,6 +13,7 @@ import {
   type Violation,
   verdictOf,
 } from "../model/run/invariant.ts";
+import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
 import type { Limit } from "../model/target/harm.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -27,8 +28,10 @@ import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExh
 import { withFootprints } from "./footprints/footprints.ts";
 import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
+import { impossibility, nothingTestedReasons } from "./nothing-tested.ts";
 import { invariantsFor, withoutLateExecutions } from "./overload.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
+import { reasonTexts, repeatFor } from "./repeat.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
 import { concludeSearch } from "./search.ts";
@@ -54,6 +57,8 @@ export interface ScenarioVerdict {
   readonly result: Result;
   /** Why it is not a pass, apart from the violations. */
   readonly reasons: readonly string[];
+  /** What could decide it. Left out unless it is inconclusive and each reason has a remedy. */
+  readonly repeat?: Repeat | undefined;
   /** Why none of the scenario's own invariants could be checked, if the target file explains that. Otherwise null. */
   readonly excuse: string | null;
   /** Facts for the reader that do not change the verdict. */
@@ -165,19 +170,23 @@ function judgeScenario(
   const abandoned = abandonedNotes(history);
   const reconciled = reconcileSafely(history, findings);
   const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
-  const reasons = [
-    ...exhaustionReasons(history, exhaustion),
+  const impossible = impossibility(history);
+  const found: readonly Reason[] = [
+    ...exhaustionReasons(history, exhaustion).map((text) => ({ text })),
     ...scenarioReasons(history),
-    ...notExercised(history, findings),
+    ...(impossible === null || history.impossibleFault !== undefined ? notExercised(history, findings) : []),
     ...inconclusiveReasons(findings),
-    ...(reconciled instanceof Error ? [`the reconciliation itself failed: ${reconciled.message}`] : []),
-    ...unresolvedReasons(reconciliation),
+    ...(reconciled instanceof Error ? [{ text: `the reconciliation itself failed: ${reconciled.message}` }] : []),
+    ...unresolvedReasons(history, reconciliation),
   ];
+  const reasons = found.length > 0 ? found : nothingTestedReasons(history);
   const result = combine([...findings.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
+  const isSkipped = result === "pass" && impossible !== null;
   return {
     history,
-    result,
-    reasons,
+    result: isSkipped ? "skip" : result,
+    reasons: isSkipped ? [impossible] : reasonTexts(history, reasons),
+    repeat: result === "inconclusive" ? repeatFor(history, reasons, reconciliation) : undefined,
     excuse: excuseOf(history, findings) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
     notes: [
       ...refusalNotes(history),
@@ -268,10 +277,15 @@ function reconcileSafely(history: History, findings: readonly Finding[]): Reconc
 }
 
 /** A scenario names the invariants that it exercises. If one had nothing to check, the scenario proves nothing. */
-function notExercised({ scenario }: History, findings: readonly Finding[]): string[] {
-  return findings.flatMap(({ invariant, verdict }) =>
+function notExercised({ scenario }: History, findings: readonly Finding[]): Reason[] {
+  return findings.flatMap(({ invariant, verdict }): Reason[] =>
     verdict.result === "skip" && scenario.exercises.includes(invariant.id) && !verdict.excused
-      ? [`this scenario should test ${invariant.id}, but there was nothing to check: ${verdict.reason}`]
+      ? [
+          {
+            text: `this scenario should test ${invariant.id}, but there was nothing to check: ${verdict.reason}`,
+            remedy: "run-again",
+          },
+        ]
       : [],
   );
 }
@@ -284,9 +298,9 @@ function excuseOf({ scenario }: History, findings: readonly Finding[]): string |
   return excuses.length === exercised.length ? (excuses[0] ?? null) : null;
 }
 
-function inconclusiveReasons(findings: readonly Finding[]): string[] {
+function inconclusiveReasons(findings: readonly Finding[]): Reason[] {
   return findings.flatMap(({ invariant, verdict }) =>
-    verdict.result === "inconclusive" ? [`${invariant.id}: ${verdict.reason}`] : [],
+    verdict.result === "inconclusive" ? [{ text: `${invariant.id}: ${verdict.reason}`, remedy: verdict.remedy }] : [],
   );
 }
 

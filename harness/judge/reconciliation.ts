@@ -3,10 +3,11 @@
  * the others it compares the ledger with the key records.
  */
 
-import type { History } from "../model/run/history.ts";
+import type { History, KeyGroup } from "../model/run/history.ts";
 import type { Violation } from "../model/run/invariant.ts";
 import { HARM_IDS, type Harm } from "../model/target/harm.ts";
 import { describe } from "../model/target/operation.ts";
+import { mainCallsOf } from "./evidence/calls-of.ts";
 import { effectCounter } from "./evidence/effect-counts.ts";
 import { keyAsTaken } from "./evidence/key-group.ts";
 import type { ReferenceUse } from "./evidence/reference-use.ts";
@@ -98,7 +99,7 @@ export function reconcile(history: History, violations: readonly Violation[]): R
       notCompared += 1;
       continue;
     }
-    const holdings = holdingsOf(history, entry);
+    const holdings = withChargeOfKey(history, use, holdingsOf(history, entry));
     const found = harmed ?? classOf(entry, holdings);
     counts[found] = (counts[found] ?? 0) + 1;
     // How a target treats a value that it may refuse does not make the run inconclusive.
@@ -174,6 +175,21 @@ function holdingsOf(history: History, { use, tallies }: Entry): Holdings {
     isCompleted: states?.some(isDone) ?? false,
     isInProgress: states?.some((state) => !isDone(state) && IN_PROGRESS.test(state)) ?? false,
   };
+}
+
+/**
+ * Of two payloads under one key, the request of one may make the call for the effect of the other. If the calls have no
+ * marker, only the sums of the key can be compared.
+ */
+function withChargeOfKey(history: History, { reference }: ReferenceUse, holdings: Holdings): Holdings {
+  const count = effectCounter(history);
+  if (!count || holdings.charged === null || holdings.charged === holdings.effects) return holdings;
+  const markersOf = ({ kinds }: KeyGroup): string[] => [...new Set(kinds.map((kind) => kind.reference))];
+  const markers = history.groups.map(markersOf).find((all) => all.length > 1 && all.includes(reference)) ?? [];
+  const charges = markers.flatMap((one) => mainCallsOf(history, one)).filter(({ result }) => result === "executed");
+  const effects = markers.reduce((sum, one) => sum + count(one), 0);
+  const isOne = effects === 1 && charges.length === 1 && charges[0]?.isUnmarked;
+  return isOne ? { ...holdings, charged: holdings.effects } : holdings;
 }
 
 /** A target file names only the completed states. These usual words tell running states from failed ones. */

@@ -12,7 +12,9 @@ function toldToWait(): HistorySketch {
 }
 
 test("a scenario whose client gave up on a slow request does not pass", () => {
-  expect(scenarioReasons(toldToWait().build())).toEqual([expect.stringContaining("1 client gave up")]);
+  expect(scenarioReasons(toldToWait().build())).toEqual([
+    { text: expect.stringContaining("1 client gave up"), remedy: "run-again" },
+  ]);
 });
 
 test("a client that got its response after the wait does not make the scenario inconclusive", () => {

@@ -2,24 +2,32 @@
 
 import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
-import { LOAD_SCENARIO } from "../model/run/scenario.ts";
-import { isShed, isUnderLoad } from "../model/run/shed-load.ts";
+import type { Reason } from "../model/run/repeat.ts";
 import { UNANSWERED_SHARE_MAX } from "../model/run/tolerances.ts";
 import { describe } from "../model/target/operation.ts";
-import { gaveUpReasons } from "./evidence/abandoned-keys.ts";
+import { clientsThatGaveUp } from "./evidence/abandoned-keys.ts";
 import { credentialsLostAt } from "./evidence/credentials.ts";
-import { explanationOf } from "./evidence/explanation.ts";
 import { unfollowedReasons } from "./evidence/jobs.ts";
+import { name } from "./evidence/responses.ts";
+import { attemptsOfLastTry, isInLastTry } from "./evidence/tries.ts";
+import { awaitsResponse, isUnanswered, stillOpenReasons } from "./open-operations.ts";
 import type { Reconciliation } from "./reconciliation.ts";
 
-export function scenarioReasons(history: History): string[] {
-  const { scenario, attempts, missedFaults } = history;
+export function scenarioReasons(history: History): readonly Reason[] {
+  return [
+    ...lastingReasons(history).map((text) => ({ text })),
+    ...timingReasons(history).map((text): Reason => ({ text, remedy: "run-again" })),
+    ...stillOpenReasons(history),
+  ];
+}
+
+/** A repeat would end in the same way. */
+function lastingReasons(history: History): readonly string[] {
+  const { scenario, attempts } = history;
   const reasons: string[] = [];
   if (scenario.skipped !== null) reasons.push(scenario.skipped);
   if (!scenario.finished) reasons.push("the scenario did not run to its end");
   if (attempts.length === 0) reasons.push("no request was sent");
-  if (scenario.unraced > 0)
-    reasons.push(`the requests of ${counted(scenario.unraced, "burst")} never overlapped, even after repeats`);
   for (const { endpoint, belowFloor } of history.explored) if (belowFloor) reasons.push(`${endpoint}: ${belowFloor}`);
   const lost = credentialsLostAt(history);
   if (lost !== null) {
@@ -27,12 +35,22 @@ export function scenarioReasons(history: History): string[] {
       `the credentials of ${lost.caller} stopped working at ${(lost.at / 1_000_000).toFixed(1)} s: every later request got 401. Give the caller credentials that outlive the run`,
     );
   }
+  return [...reasons, ...unfollowedReasons(history)];
+}
+
+/** What the last try failed to arrange. */
+function timingReasons(history: History): readonly string[] {
+  const { scenario, missedFaults } = history;
+  const reasons: string[] = [];
+  if (scenario.unraced > 0)
+    reasons.push(`the requests of ${counted(scenario.unraced, "burst")} never overlapped, even after repeats`);
   if (missedFaults.length > 0) {
     reasons.push(
       `${counted(missedFaults.length, "fault")} never fired: ${[...new Set(missedFaults)].slice(0, 3).join("; ")}`,
     );
   }
-  const unanswered = attempts.filter((recorded) => isUnexplained(history, recorded));
+  const attempts = attemptsOfLastTry(history);
+  const unanswered = attempts.filter((recorded) => isUnanswered(history, recorded));
   if (unanswered.length > attempts.length * UNANSWERED_SHARE_MAX) {
     const how = [...new Set(unanswered.map(({ outcome }) => describe(outcome)))].join(", ");
     reasons.push(
@@ -40,7 +58,12 @@ export function scenarioReasons(history: History): string[] {
         `(${how})${resetsIn(unanswered)}`,
     );
   }
-  return [...reasons, ...gaveUpReasons(history), ...unfollowedReasons(history)];
+  const stopped = clientsThatGaveUp(history).filter((one) => isInLastTry(history, one));
+  if (stopped[0] !== undefined)
+    reasons.push(
+      `${counted(stopped.length, "client")} gave up before a final response, such as at ${name(stopped[0])}`,
+    );
+  return reasons;
 }
 
 /** A burst opens many connections at once, and closing a connection with unread bytes causes a reset. */
@@ -52,23 +75,18 @@ function resetsIn(unanswered: readonly Recorded[]): string {
     : "";
 }
 
-/** True if there was no response, although the client did not disconnect and no fault explains it. */
-function isUnexplained(history: History, recorded: Recorded): boolean {
-  const { outcome } = recorded;
-  if (outcome.kind === "responded") return false;
-  if (outcome.kind === "indeterminate" && outcome.reason === "aborted") return false;
-  if (history.scenario.id === LOAD_SCENARIO || (isUnderLoad(history.scenario) && isShed(outcome))) return false;
-  return explanationOf(history, recorded, ["fault"]) === null;
-}
-
 /** If the outcome of a key is unknown, the scenario does not pass, whatever the invariants found. */
-export function unresolvedReasons({ unresolved }: Reconciliation): string[] {
+export function unresolvedReasons(history: History, { unresolved }: Reconciliation): readonly Reason[] {
   const [first] = unresolved;
   if (first === undefined) return [];
   const { reference, lastAnswer, effects, charges, record } = first;
   const charged = charges === null ? "" : `, ${counted(charges, "charge")}`;
-  return [
+  const text =
     `the outcome of ${counted(unresolved.length, "key")} is unresolved: ${reference} (${lastAnswer}; ` +
-      `${counted(effects, "effect")}${charged}, record ${record ?? "none"})`,
+    `${counted(effects, "effect")}${charged}, record ${record ?? "none"})`;
+  const open = new Set(history.operations.flatMap((one) => (awaitsResponse(history, one) ? one.reference : [])));
+  if (unresolved.every((one) => open.has(one.reference))) return [{ text, remedy: "retry-keys" }];
+  return [
+    { text: `${text}. The sources disagree: check that \`effects\` and \`records\` find the rows of this operation` },
   ];
 }

@@ -52,6 +52,7 @@ export class HistoryBuilder {
         return;
       case "scenario":
         this.#draft(event.id).addState(event);
+        if (event.state === "repeated") this.#resume(this.#draft(event.id).stage);
         return;
       case "invoked":
         this.#draft(event.attempt.scenario);
@@ -64,7 +65,7 @@ export class HistoryBuilder {
         this.#draft(event.receipt.scenario).receipts.push(event.receipt);
         return;
       case "job":
-        this.#draft(event.scenario).jobs.push(event.job);
+        this.#draft(event.scenario).addJob(event.job);
         return;
       case "setup":
         // The readings of a load leave out what its setups wrote.
@@ -96,7 +97,7 @@ export class HistoryBuilder {
         this.#draft(event.scenario).recoveries.push(event.check);
         return;
       case "busy":
-        this.#busy = event.spans;
+        this.#busy = [...this.#busy, ...event.spans];
         return;
       case "observed":
         if (event.scenario === null) this.#lastReadings.set(event.stage ?? "calm", event);
@@ -138,6 +139,12 @@ export class HistoryBuilder {
         ([type, count]) => `ignored events of the unknown type ${JSON.stringify(type)}: ${count}`,
       ),
     };
+  }
+
+  /** What was read before a repeat lacks its operations, so it would show them as lost. */
+  #resume(stage: StageName): void {
+    this.#end = null;
+    for (const readings of [this.#lastReadings, this.#outbound, this.#tables]) readings.delete(stage);
   }
 
   #histories(run: RunFacts): readonly History[] {

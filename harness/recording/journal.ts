@@ -61,6 +61,12 @@ export class Journal implements AsyncDisposable {
     this.#waitingBytes += 1;
   }
 
+  /** Resolves when the file has every event so far, or when it cannot be written. */
+  written(): Promise<void> {
+    this.#flush();
+    return new Promise((resolve) => this.#stream.write("", () => resolve()));
+  }
+
   #flush(): void {
     const lines = this.#waiting.subarray(0, this.#waitingBytes);
     this.#waitingBytes = 0;

@@ -4,6 +4,7 @@ import type { Event, GroundTruthReading, RaceReceipt, RunFacts, StageName } from
 import type { Explored, History, InterleavingStep, RunInterleaving, ScenarioFacts } from "../model/run/history.ts";
 import { olderSkipKind } from "../model/run/older-files.ts";
 import type { RecoveryCheck } from "../model/run/recovery.ts";
+import type { Remedy } from "../model/run/repeat.ts";
 import type { Job } from "../model/target/job.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { ScenarioAttempts } from "./attempts/attempt-store.ts";
@@ -15,10 +16,11 @@ export class ScenarioDraft {
   readonly #attempts: ScenarioAttempts;
   readonly faults = new ScenarioFaults();
   readonly receipts: RaceReceipt[] = [];
-  readonly jobs: Job[] = [];
+  /** By their first attempts. */
+  readonly #jobs = new Map<string | undefined, Job>();
   readonly recoveries: RecoveryCheck[] = [];
   readonly #interleavings: RunInterleaving[] = [];
-  readonly #explored: Explored[] = [];
+  #explored: Explored[] = [];
   readonly #observations: { readonly from: Micros; readonly at: Micros; readonly books: GroundTruthReading }[] = [];
 
   constructor(id: string, attempts: ScenarioAttempts) {
@@ -77,13 +79,27 @@ export class ScenarioDraft {
         return;
       }
       case "repeated":
-        this.#facts = { ...this.#facts, finished: false, unraced: 0 };
-        this.faults.beginAgain();
+        this.#repeat(event);
         return;
       case "finished":
         this.#facts = { ...this.#facts, finished: true, finishedAt: event.at };
         this.#attempts.close();
     }
+  }
+
+  #repeat({ at, reason, remedy = "run-again" }: { at: Micros; reason?: string; remedy?: Remedy }): void {
+    const { repeats = [], finishedAt } = this.#facts;
+    const repeat = { after: finishedAt ?? at, at, remedy, reason: reason ?? "a fault or a burst had missed" };
+    this.#facts = { ...this.#facts, finished: false, finishedAt: null, repeats: [...repeats, repeat] };
+    if (remedy !== "run-again") return;
+    this.#facts = { ...this.#facts, unraced: 0 };
+    this.faults.beginAgain();
+    this.#explored = [];
+  }
+
+  /** After a repeat, the run records every job again. */
+  addJob(job: Job): void {
+    this.#jobs.set(job.attempts[0], job);
   }
 
   /** A burst never overlapped. */
@@ -134,7 +150,7 @@ export class ScenarioDraft {
         grouped = null;
       },
       receipts: this.receipts,
-      jobs: this.jobs,
+      jobs: [...this.#jobs.values()],
       interleavings: this.#interleavings,
       explored: this.#explored,
       faults: this.faults.windows,
@@ -142,6 +158,7 @@ export class ScenarioDraft {
       recoveries: this.recoveries,
       missedFaults: this.faults.missed,
       forestalledFaults: this.faults.forestalled,
+      impossibleFault: this.faults.impossible,
       observations: this.#observations.map(({ from, at, books }) => ({
         from,
         at,

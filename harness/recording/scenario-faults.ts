@@ -1,6 +1,6 @@
 /** The faults of one scenario: when each was active, and which ones never fired. */
 import type { Event } from "../model/run/event.ts";
-import type { FaultWindow } from "../model/run/history.ts";
+import type { FaultWindow, History } from "../model/run/history.ts";
 
 type FaultEvent = Extract<Event, { type: "fault" }>;
 
@@ -10,6 +10,7 @@ export class ScenarioFaults {
   readonly #armed = new Map<string, string>();
   #missed: string[] = [];
   #forestalled: string[] = [];
+  impossible: History["impossibleFault"];
 
   add(event: FaultEvent): void {
     const id = event.id ?? `${event.fault} ${event.replica}`;
@@ -27,6 +28,9 @@ export class ScenarioFaults {
       case "forestalled":
         this.#armed.delete(id);
         this.#forestalled.push(wordsFor(event));
+        return;
+      case "impossible":
+        this.impossible = { at: event.at, reason: event.struck ?? `${wordsFor(event)} found nothing to act on` };
         return;
       case "healed":
         this.#heal(id, event);
@@ -48,6 +52,7 @@ export class ScenarioFaults {
     this.#armed.clear();
     this.#missed = [];
     this.#forestalled = [];
+    this.impossible = undefined;
   }
 
   /** In words. */

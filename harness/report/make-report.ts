@@ -2,6 +2,7 @@
 
 import type { Finding, Judgement } from "../judge/judge.ts";
 import { together } from "../judge/reconciliation.ts";
+import type { ScenarioFacts } from "../model/run/history.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { failuresOf, reportedLimits } from "./causes.ts";
 import { excusedIn } from "./excused.ts";
@@ -83,8 +84,8 @@ function withoutSummary(judgement: Judgement): Report {
         ...(verdict === "pass" && excuse !== null && { skipKind: skipKindOf(excuse, own) }),
         attempts: attemptCount,
         failed: own.flatMap((finding) => (finding.verdict.result === "fail" ? [finding.invariant.id] : [])),
-        ...(scenario.startedAt !== null &&
-          scenario.finishedAt !== null && { durationMs: (scenario.finishedAt - scenario.startedAt) / 1000 }),
+        ...durationOf(scenario),
+        ...(scenario.repeats && { repeats: scenario.repeats.map(({ remedy, reason }) => ({ remedy, reason })) }),
       }),
     ),
     ...searchIn(judgement),
@@ -94,6 +95,13 @@ function withoutSummary(judgement: Judgement): Report {
     ...(limits.length > 0 && { limits: [...limits] }),
     invariants,
   };
+}
+
+/** Without the waits between its tries. */
+function durationOf({ startedAt, finishedAt, repeats = [] }: ScenarioFacts): { readonly durationMs?: number } {
+  if (startedAt === null || finishedAt === null) return {};
+  const waited = repeats.reduce((sum, { after, at }) => sum + at - after, 0);
+  return { durationMs: (finishedAt - startedAt - waited) / 1000 };
 }
 
 /** The kind of the skip that this reason is taken from. */

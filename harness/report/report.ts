@@ -222,6 +222,11 @@ export const reportSchema = z.strictObject({
       failed: z.array(z.string()),
       /** Left out for a scenario that did not run to its end. */
       durationMs: z.number().optional(),
+      /**
+       * Why the run took it up again, for each repeat. `run-again`: it ran again with new keys. `retry-keys`: only its open
+       * keys were retried. Left out if it ran once.
+       */
+      repeats: z.array(z.strictObject({ remedy: z.enum(["run-again", "retry-keys"]), reason: z.string() })).optional(),
     }),
   ),
   /** Only for `client` and `stutter`: each start of the program, what it reported or why it was stopped, and its log. */

@@ -1,7 +1,7 @@
 /** Records when the machine has too little CPU, because a correct target then runs into its own timeouts. */
 import { existsSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { BUSY_LAG_MS, BUSY_THREADS_PER_CORE } from "../model/run/tolerances.ts";
+import { BUSY_LAG_MS, BUSY_THREADS_PER_CORE, STALL_MS } from "../model/run/tolerances.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Stage } from "./stage.ts";
 
@@ -11,7 +11,7 @@ const LOAD_FILE = "/proc/loadavg";
 /** The returned function ends the watch and records what it saw. */
 export function watchMachine({ journal, now }: Pick<Stage, "journal" | "now">): () => void {
   const threadsMax = Math.max(1, cpus().length) * BUSY_THREADS_PER_CORE;
-  const spans: { readonly from: Micros; until: Micros }[] = [];
+  const spans: { readonly from: Micros; until: Micros; readonly isStall?: true }[] = [];
   let until = now();
   const timer = setInterval(() => {
     const from = until;
@@ -19,7 +19,8 @@ export function watchMachine({ journal, now }: Pick<Stage, "journal" | "now">): 
     const isLate = until - from >= (SAMPLE_EVERY_MS + BUSY_LAG_MS) * 1000;
     if (!isLate && runnableThreads() < threadsMax) return;
     const last = spans.at(-1);
-    if (last?.until === from) last.until = until;
+    if (until - from >= (SAMPLE_EVERY_MS + STALL_MS) * 1000) spans.push({ from, until, isStall: true });
+    else if (last?.until === from && !last.isStall) last.until = until;
     else spans.push({ from, until });
   }, SAMPLE_EVERY_MS).unref();
   return () => {

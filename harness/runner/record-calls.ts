@@ -87,6 +87,7 @@ function callOf({ now }: Stage, { call, tie, sharedWith }: SettledCall, clean: (
     ...(made.undoes !== undefined && { undoes: clean(made.undoes) }),
     ...(isGuarded && { isGuarded }),
     ...(tie && { tie: { reference: tie.owner.reference, endpoint: tie.owner.endpoint, by: tie.by } }),
+    ...(tie && !call.names.includes(tie.owner.reference) && { isUnmarked: true as const }),
     ...(sharedWith && { sharedWith: sharedWith.reference }),
   };
 }

@@ -13,7 +13,7 @@ import { byYield, FaultyQueue, rankOf, type Turn, urgencyOf } from "./faulty-que
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
-import { type Again, play } from "./scenario-runner.ts";
+import { play } from "./scenario-runner.ts";
 import type { Stage } from "./stage.ts";
 
 /** One of them is `calm`, unless every scenario is `faulty`. The others run the faulty scenarios. */
@@ -59,23 +59,13 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
   const planFor = ({ stage, scenario }: Turn): Plan =>
     planOf(scenario, planContextOf(stage.target, stage.running, size, scenario));
   const runEach = async (turns: Iterable<Turn> | AsyncIterable<Turn>): Promise<void> => {
-    const again: Again[] = [];
     for await (const { stage: on, scenario } of turns) {
       waiting.delete(scenario);
       const planned = planFor({ stage: on, scenario });
       const plan = budget.signal.aborted && !("skip" in planned) ? budget.skip : planned;
       if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
-      const missed = await runOne(
-        budget.timingRestarts(on),
-        { ...scenario, exercises: exercisesOf(scenario, size) },
-        plan,
-        budget,
-      );
-      if (missed !== null) again.push(missed);
+      await runOne(budget.timingRestarts(on), { ...scenario, exercises: exercisesOf(scenario, size) }, plan, budget);
     }
-    if (again.length > AGAIN_MAX) return;
-    // The machine is less busy by now.
-    for (const runAgain of again) if (!budget.signal.aborted) await runAgain();
   };
   const isCore = (scenario: Scenario): boolean =>
     !scenario.isLong || (scenario.isCore?.(planContextOf(calm.target, calm.running, size, scenario)) ?? false);
@@ -103,36 +93,18 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
   await allOrNone(stop, disturbed);
 }
 
-/**
- * For each environment. If faults miss in more scenarios, the target never reaches the phases, and another try would
- * not help.
- */
-const AGAIN_MAX = 2;
-
-/** Resolves to a function that runs the scenario again, or to null when that is not needed. */
-async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budget): Promise<Again | null> {
+async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budget): Promise<void> {
   if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip, kind: plan.kind ?? "other" });
   if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, kind: "other", isLacking: true });
-  const again = await orSkip(stage, scenario, budget, () => play(stage, scenario, plan));
-  return again && (() => orSkip(stage, scenario, budget, again));
-}
-
-async function orSkip<Value>(
-  stage: Stage,
-  scenario: Scenario,
-  budget: Budget,
-  playing: () => Promise<Value>,
-): Promise<Value | null> {
   try {
-    const played = await playing();
+    stage.state.played.set(scenario.id, await play(stage, scenario, plan));
     // Requests of its last step may have been aborted.
     budget.signal.throwIfAborted();
-    return played;
   } catch (error) {
     if (budget.signal.aborted)
       return skip(stage, scenario, { reason: budget.skip.skip, kind: budget.skip.kind, isCutShort: true });
     if (!(error instanceof Failure && error.code === "unavailable")) throw error;
-    return skip(stage, scenario, { reason: error.message, kind: "other" });
+    skip(stage, scenario, { reason: error.message, kind: "other" });
   }
 }
 
@@ -140,9 +112,8 @@ function skip(
   { journal, now }: Stage,
   { id, title }: Scenario,
   why: { readonly reason: string; readonly kind: SkipKind; readonly isLacking?: boolean; readonly isCutShort?: true },
-): null {
+): void {
   journal.record({ type: "scenario", at: now(), id, state: "skipped", title, ...why });
-  return null;
 }
 
 /** Runs lanes at the same time. When one fails, the others are stopped, and the first error is thrown. */
@@ -164,7 +135,7 @@ async function allOrNone(
 }
 
 /** Every waiting client listens to this signal. Node would report so many listeners as a leak. */
-function manyListeners(signal: AbortSignal): AbortSignal {
+export function manyListeners(signal: AbortSignal): AbortSignal {
   setMaxListeners(0, signal);
   return signal;
 }

@@ -9,6 +9,7 @@ import { readHistory } from "../recording/read-history.ts";
 import { play } from "./scenario-runner.ts";
 
 const SCENARIO: Scenario = { id: "tested", title: "", requirement: "", exercises: [], plan: () => ({ skip: "" }) };
+const AGAIN = { remedy: "run-again", reason: "it missed", operations: [] } as const;
 const STEPS: readonly Step[] = [
   {
     do: "during",
@@ -17,7 +18,7 @@ const STEPS: readonly Step[] = [
   },
 ];
 
-test("a scenario whose fault never fired runs once more under fresh names, and the second run counts", async () => {
+test("a repeat has fresh names, and its fault makes up for one that never fired", async () => {
   await using failpoints = await Failpoints.open();
   await using target = await asking(failpoints, { from: 2 });
   const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
@@ -26,8 +27,7 @@ test("a scenario whose fault never fired runs once more under fresh names, and t
     {
       await using stage = await stageAt(target.url, failpoints, path);
       const again = await play(stage, SCENARIO, STEPS);
-      expect(again).not.toBeNull();
-      await again?.();
+      await again(stage, AGAIN);
     }
     const [history] = (await readHistory(path)).scenarios;
     expect(history?.scenario.finished).toBe(true);
@@ -35,18 +35,6 @@ test("a scenario whose fault never fired runs once more under fresh names, and t
     expect(history?.faults.map(({ operation }) => operation)).toEqual(["tested/struck~2"]);
     expect(history?.attempts.map(({ attempt }) => attempt.operation)).toEqual(["tested/struck", "tested/struck~2"]);
     expect(new Set(target.keys).size).toBe(2);
-  } finally {
-    await rm(directory, { recursive: true });
-  }
-});
-
-test("a scenario whose fault fired is not repeated", async () => {
-  await using failpoints = await Failpoints.open();
-  await using target = await asking(failpoints, { from: 1 });
-  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
-  try {
-    await using stage = await stageAt(target.url, failpoints, join(directory, "history.ndjson"));
-    expect(await play(stage, SCENARIO, STEPS)).toBeNull();
   } finally {
     await rm(directory, { recursive: true });
   }
@@ -66,7 +54,7 @@ test("an attempt that fails on its way to the phase at which a fault waits for i
   const patient = { operation: "struck", endpoint: "create", caller: "alice", waitsUntilFired: true };
   try {
     await using stage = await stageAt(target.url, failpoints, join(directory, "history.ndjson"));
-    expect(await play(stage, SCENARIO, [{ ...step, steps: [{ do: "send", attempts: [patient] }] }])).toBeNull();
+    await play(stage, SCENARIO, [{ ...step, steps: [{ do: "send", attempts: [patient] }] }]);
     expect(asked).toHaveLength(3);
     expect(new Set(asked).size).toBe(1);
     // Where no fault waits for it, a failure is its response.
@@ -128,7 +116,7 @@ test("what was sent while a fault was active and is lost when it is healed says 
       { do: "join" },
       { do: "send", attempts: silent },
     ];
-    expect(await play({ ...stage, timeoutMs: 400 }, SCENARIO, steps)).toBeNull();
+    await expect(play({ ...stage, timeoutMs: 400 }, SCENARIO, steps)).resolves.toBeDefined();
   } finally {
     await rm(directory, { recursive: true });
   }
@@ -155,7 +143,7 @@ test("a fault that the target's own reconciler forestalled is reported, and caus
   }
 });
 
-test("a scenario whose burst on a used key never overlapped runs once more too, and a race in it then counts", async () => {
+test("a race in a repeat makes up for a burst on a used key that never overlapped", async () => {
   await using failpoints = await Failpoints.open();
   // By its own clock the target has one request after another, and from the fourth on all of them at once.
   let requests = 0;
@@ -174,8 +162,7 @@ test("a scenario whose burst on a used key never overlapped runs once more too, 
         { do: "send", attempts: [plan] },
         { do: "burst", barrier: "last-body-byte", attempts: [plan, plan] },
       ]);
-      expect(again).not.toBeNull();
-      await again?.();
+      await again(stage, AGAIN);
     }
     const [history] = (await readHistory(path)).scenarios;
     expect(history?.receipts.map(({ inFlight }) => inFlight)).toEqual([1, 2]);
@@ -186,24 +173,26 @@ test("a scenario whose burst on a used key never overlapped runs once more too, 
 });
 
 test.each([
-  ["201", true],
-  ["409", false],
-])(
-  "a scenario whose duplicates should find the holder in flight, and got %s, runs once more: %s",
-  async (status, isAgain) => {
-    await using target = await serving((_, respond) => respond({ status }));
-    const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
-    const plan = { operation: "held", endpoint: "create", caller: "alice" };
-    try {
-      await using stage = await stageAt(target.url, null, join(directory, "history.ndjson"));
-      const burst = { do: "burst", barrier: "last-body-byte", mayMiss: true, meetsHolders: true } as const;
-      const again = await play(stage, SCENARIO, [{ ...burst, attempts: [plan, plan] }]);
-      expect(again !== null).toBe(isAgain);
-    } finally {
-      await rm(directory, { recursive: true });
+  ["201", 1],
+  ["409", 0],
+])("duplicates that should meet a holder which has got %s count as %i missed faults", async (status, missed) => {
+  await using target = await serving((_, respond) => respond({ status }));
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  const path = join(directory, "history.ndjson");
+  const plan = { operation: "held", endpoint: "create", caller: "alice" };
+  try {
+    {
+      await using stage = await stageAt(target.url, null, path);
+      await play(stage, SCENARIO, [
+        { do: "send", attempts: [plan] },
+        { do: "burst", barrier: "last-body-byte", mayMiss: true, meetsHolders: true, attempts: [plan, plan] },
+      ]);
     }
-  },
-);
+    expect((await readHistory(path)).scenarios[0]?.missedFaults).toHaveLength(missed);
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
 
 /**
  * A server that asks the environment at its only phase from the given request on, as one that was late for the fault

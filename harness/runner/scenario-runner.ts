@@ -4,10 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../burst/receipt.ts";
 import { settleAll } from "../core/settle-all.ts";
 import type { Watch } from "../environment/process/supervision.ts";
+import type { Repeat } from "../model/run/repeat.ts";
 import { hasLongLease, isRetryInTime } from "../model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
 import { RETRY_MS } from "../model/run/tolerances.ts";
-import type { Outcome } from "../model/target/operation.ts";
+import type { Attempt, Outcome } from "../model/target/operation.ts";
+import { wavesOf } from "../plan/sizes.ts";
 import { FaultRunner } from "./faults/fault-runner.ts";
 import { PlacedFaults } from "./faults/placed-faults.ts";
 import { replicaWatch } from "./faults/replica-watch.ts";
@@ -23,16 +25,15 @@ const BURST_TRIES = 5;
 /** Limit for the tries of a request that gets dead connections in a pool. */
 const APPROACHES_MAX = 10;
 
-/** Runs a scenario once more. */
-export type Again = () => Promise<unknown>;
+/** A repeat retries this many open operations at once. More would be the crowd that left them open. */
+const RETRIES_AT_ONCE = 10;
 
-/**
- * On a busy machine, an attempt may reach the phase of a fault too late, or the attempts of a burst may not overlap.
- * Then the scenario should run once more, under fresh names. Resolves to a function that does that, or to null.
- */
-export async function play(stage: Stage, scenario: Scenario, steps: readonly Step[]): Promise<Again | null> {
+/** Repeats a scenario that has run, in the same environment. `stage` may have another signal and timeout. */
+export type Again = (stage: Stage, repeat: Repeat) => Promise<void>;
+
+export async function play(stage: Stage, scenario: Scenario, steps: readonly Step[]): Promise<Again> {
   const { journal, now } = stage;
-  const runner = new Runner(stage, scenario.id);
+  let runner = new Runner(stage, scenario.id);
   const { id, title, requirement, exercises } = scenario;
   const started = {
     id,
@@ -46,15 +47,17 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
   journal.record({ type: "scenario", at: now(), state: "started", ...started });
   await runner.runAll(steps);
   finish();
-  if (!runner.hasMissed) return null;
-  return async () => {
-    journal.record({ type: "scenario", at: now(), id, state: "repeated" });
-    runner.startAnew();
-    await runner.runAll(steps);
+  return async (patient, { remedy, reason, operations }) => {
+    journal.record({ type: "scenario", at: now(), id, state: "repeated", remedy, reason });
+    // The links of the environment may have been opened for the first try.
+    runner = new Runner({ ...patient, running: stage.running }, id, runner);
+    await runner.retry(operations);
+    if (remedy === "run-again") await runner.runAll(steps);
     finish();
   };
 }
 
+/** One try of a scenario. */
 class Runner {
   readonly #stage: Stage;
   readonly #scenario: string;
@@ -64,37 +67,26 @@ class Runner {
   readonly #faults: FaultRunner;
   readonly #placedFaults: PlacedFaults;
   readonly #sender: Sender;
-  #hasMissed = false;
-  /** How often the plan was run to its end. */
-  #runs = 0;
 
-  constructor(stage: Stage, scenario: string) {
+  /** `earlier`: the last try. The operations of this one get fresh names. */
+  constructor(stage: Stage, scenario: string, earlier?: Runner) {
     this.#stage = stage;
     this.#scenario = scenario;
-    this.#builder = new AttemptBuilder(stage, scenario);
+    this.#builder = earlier === undefined ? new AttemptBuilder(stage, scenario) : earlier.#builder;
+    if (earlier !== undefined) this.#builder.startAnew();
     this.#placedFaults = new PlacedFaults(stage.now);
     this.#sender = new Sender(stage, this.#placedFaults, () => this.#builder.nextId());
+    if (earlier !== undefined) this.#sender.takeOver(earlier.#sender);
     this.#watch = replicaWatch(stage, scenario, () => this.#placedFaults.areFelt);
-    this.#faults = new FaultRunner({
+    const parts = {
       stage,
       scenario,
       builder: this.#builder,
       placedFaults: this.#placedFaults,
       sender: this.#sender,
-      run: (steps) => this.run(steps),
-      onMiss: () => {
-        this.#hasMissed = true;
-      },
-    });
-  }
-
-  /** A fault did not fire or hit no request, or a burst that cannot be repeated did not overlap. */
-  get hasMissed(): boolean {
-    return this.#hasMissed;
-  }
-
-  startAnew(): void {
-    this.#builder.startAnew();
+      run: (steps: readonly Step[]) => this.run(steps),
+    };
+    this.#faults = new FaultRunner(parts, earlier === undefined ? undefined : earlier.#faults);
   }
 
   async runAll(steps: readonly Step[]): Promise<void> {
@@ -106,7 +98,17 @@ class Runner {
       await this.#faults.checkRecovery();
     } finally {
       await this.join();
-      this.#runs += 1;
+    }
+  }
+
+  /** The clients of these operations of earlier tries retry until they have a final response. */
+  async retry(operations: readonly string[]): Promise<void> {
+    const open = operations.flatMap((operation) => this.#sender.open.get(operation) ?? []);
+    for (const wave of wavesOf(open, RETRIES_AT_ONCE)) {
+      this.#stage.signal.throwIfAborted();
+      const inTime = wave.filter(({ attempt }) => this.#isRetained(attempt.operation));
+      await Promise.all(inTime.map((built) => this.#ask(built.attempt, () => this.#builder.again(built))));
+      this.#sender.checkTarget();
     }
   }
 
@@ -202,8 +204,13 @@ class Runner {
   }
 
   #isInTime({ operation }: AttemptPlan): boolean {
+    return this.#isRetained(this.#builder.namesOf(operation).operation);
+  }
+
+  /** `operation`: its name in the run. */
+  #isRetained(operation: string): boolean {
     const { now, target } = this.#stage;
-    const begunAt = this.#sender.begunAt.get(this.#builder.namesOf(operation).operation);
+    const begunAt = this.#sender.begunAt.get(operation);
     return begunAt === undefined || isRetryInTime(target.contract, begunAt, now());
   }
 
@@ -216,6 +223,7 @@ class Runner {
     const { barrier, mayMiss, meetsHolders } = step;
     const plans = this.#chosen(step);
     if (plans.length === 0) return;
+    if (meetsHolders && plans.every((plan) => this.#hasResponse(plan))) this.#faults.recordLate();
     const lacksSetup = this.#placedFaults.areAtWork && plans.some((plan) => this.#builder.hasSetup(plan));
     const canRepeat = this.#builder.isFresh(plans) && !lacksSetup;
     for (let tries = 1; ; tries += 1) {
@@ -225,11 +233,9 @@ class Runner {
       const receipt = receiptOf(this.#scenario, barrier, flights, this.#stage.target.file.arrival);
       this.#stage.journal.record({ type: "released", at: this.#stage.now(), receipt });
       this.#sender.checkTarget();
-      if (meetsHolders && plans.every((plan) => this.#hasResponse(plan))) this.#hasMissed = true;
       if (receipt.inFlight >= 2 || plans.length < 2 || mayMiss) return;
       if (!canRepeat || tries >= BURST_TRIES) {
         this.#stage.journal.record({ type: "unraced", at: this.#stage.now(), scenario: this.#scenario, tries });
-        if (!canRepeat) this.#hasMissed = true;
         return;
       }
       this.#stage.signal.throwIfAborted();
@@ -261,26 +267,23 @@ class Runner {
   }
 
   #persist(plan: AttemptPlan): Promise<void> {
+    const { operation } = this.#builder.namesOf(plan.operation);
+    return this.#ask({ operation, endpoint: plan.endpoint }, () => this.#builder.build(plan, true));
+  }
+
+  #ask({ operation, endpoint }: Pick<Attempt, "operation" | "endpoint">, build: () => BuiltAttempt): Promise<void> {
     const { target, running, now, signal, background } = this.#stage;
     const { contract, file } = target;
-    const runs = this.#runs;
-    let last: BuiltAttempt | null = null;
     const client: RetryingClient = {
       contract,
-      slowMs: file.operations[plan.endpoint]?.slow?.ms ?? running.statements?.slowMsOf(plan.endpoint) ?? null,
+      slowMs: file.operations[endpoint]?.slow?.ms ?? running.statements?.slowMsOf(endpoint) ?? null,
       patienceMs: file.patienceMs,
       now,
       signal,
-      send: async () => {
-        // After the scenario the plan's names can belong to its repetition, so the last request is sent again.
-        const isOver = this.#runs !== runs;
-        last = isOver && last !== null ? this.#builder.again(last, plan) : this.#builder.build(plan, true);
-        const [landed] = await this.#sender.send([last], "none");
-        return landed ?? null;
-      },
+      send: async () => (await this.#sender.send([build()], "none"))[0] ?? null,
     };
     if (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) return askUntilFinal(client);
-    return background.waitFor(this.#builder.namesOf(plan.operation).operation, client);
+    return background.waitFor(operation, client);
   }
 
   async #observe(): Promise<void> {

@@ -5,6 +5,7 @@ import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import { sqlAt } from "../stores/list.ts";
 import { RequestHabits } from "./interleavings/request-habits.ts";
+import type { Again } from "./scenario-runner.ts";
 import { CallerSessions } from "./sending/caller-sessions.ts";
 import { Jobs } from "./sending/jobs.ts";
 import { BackgroundClients } from "./sending/retrying-client.ts";
@@ -29,6 +30,8 @@ interface StageState {
   respondedAt: Micros;
   /** It did not recover from a fault. Further checks would take as long and show the same. */
   isBroken: boolean;
+  /** By id: the scenarios that have run to their end here. */
+  readonly played: Map<string, Again>;
   /** Left out until the tables are watched, and if there is no database to watch. */
   tables?: TableWatch;
 }
@@ -64,7 +67,7 @@ export function openStage(
     background: new BackgroundClients(),
     jobs: new Jobs(),
     habits: new RequestHabits(),
-    state: { respondedAt: -Infinity, isBroken: false },
+    state: { respondedAt: -Infinity, isBroken: false, played: new Map() },
   };
 }
 

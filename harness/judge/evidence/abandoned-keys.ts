@@ -27,17 +27,17 @@ export function abandonedNotes({ contract, operations, endlessKeys, scenario, ru
   ];
 }
 
-/** Without a fault, the scenario proves nothing about a client that gave up while a slow request was in progress. */
-export function gaveUpReasons({ contract, operations, faults }: History): readonly string[] {
+/**
+ * The last attempts of clients that gave up while a slow request was in progress. Without a fault, the scenario proves
+ * nothing about them.
+ */
+export function clientsThatGaveUp({ contract, operations, faults }: History): readonly Recorded[] {
   if (faults.length > 0) return [];
-  const stopped = operations.flatMap((operation) => {
+  return operations.flatMap((operation) => {
     if (!operation.kinds.some(({ persistent }) => persistent)) return [];
     const last = operation.attempts.findLast(({ attempt }) => attempt.persistent);
     return last?.attempt.condition === "slow" && isToldToWait(contract, last.outcome) ? [last] : [];
   });
-  const [first] = stopped;
-  if (first === undefined) return [];
-  return [`${counted(stopped.length, "client")} gave up before a final response, such as at ${name(first)}`];
 }
 
 function waitedFor(tries: readonly Recorded[]): number {

@@ -25,7 +25,8 @@ export const EXCUSES = {
   "missed-deadline":
     "A 502, 503, or 504 after `PROCESSOR_PATIENCE_MS`, from an operation that calls a provider. Limited by `SLOW_ERRORS_MAX`.",
   "busy-machine": "A server error after `OWN_TIMEOUT_MS`, while the machine lacked CPU. Limited by `SLOW_ERRORS_MAX`.",
-  "slow-machine": "The request timed out while other requests were slow too. The scenario is inconclusive.",
+  "slow-machine":
+    "The request timed out while other requests were slow too, or the machine stalled. The scenario is [repeated](pass.md#inconclusive-runs).",
   "shed-load": "A 503 or a timeout in `bench` or `load`. It is a figure for thresholds there.",
 } as const;
 
@@ -60,6 +61,11 @@ function excuseOf(history: History, error: Recorded, isStored: boolean): Excuse 
   if (isStored) return "stored-error";
   if (!isTimeout(error) && isVariation(error.attempt)) return "unusual-value";
   return explanationOf(history, error, OF_LOAD);
+}
+
+/** Is it only the speed of the machine that excuses the error? */
+export function isSlowness(excuse: Excuse | null | undefined): boolean {
+  return excuse === "slow-machine" || excuse === "busy-machine" || excuse === "missed-deadline";
 }
 
 /** How many errors each excuse covers. */

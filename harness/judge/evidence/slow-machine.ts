@@ -53,15 +53,23 @@ export const delayMicros = oncePerHistory((history): Micros => {
 /** A slow server error while the machine lacked CPU: a timeout of the target itself may have run out. */
 export function mayBeOfBusyMachine({ busy }: History, recorded: Recorded): boolean {
   if (!isServerError(recorded) || tookMicros(recorded) < OWN_TIMEOUT_MS * 1000) return false;
-  const { invokedAt, completedAt } = recorded;
-  const overlaps = busy.map(({ from, until }) => Math.max(0, Math.min(until, completedAt) - Math.max(from, invokedAt)));
-  return overlaps.reduce((sum, micros) => sum + micros, 0) >= tookMicros(recorded) * BUSY_SHARE;
+  return overlapMicros(busy, recorded) >= tookMicros(recorded) * BUSY_SHARE;
+}
+
+function overlapMicros(spans: History["busy"], { invokedAt, completedAt }: Times): Micros {
+  const overlaps = spans.map(({ from, until }) =>
+    Math.max(0, Math.min(until, completedAt) - Math.max(from, invokedAt)),
+  );
+  return overlaps.reduce((sum, micros) => sum + micros, 0);
 }
 
 /** The response may only have been late. Attempts that waited for the same key say nothing about the machine. */
 export function mayBeSlowness(history: History, recorded: Recorded): boolean {
   const own = operationIdentity(history.contract, recorded.attempt);
   const microsMin = Math.max(SLOW_MS * 1000, tookMicros(recorded) * SLOW_SHARE);
+  // In a stall every request in flight times out, so no slow response shows it.
+  const stalls = history.busy.filter(({ isStall }) => isStall);
+  if (overlapMicros(stalls, recorded) >= microsMin) return true;
   const period = periodOf(recorded);
   // Scenarios that run at the same time share the replicas.
   const near = history.environment.flatMap((scenario) =>

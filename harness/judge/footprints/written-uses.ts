@@ -1,4 +1,5 @@
 /** The operations of a scenario, each with its writes and with whether it can be compared with the samples. */
+
 import { requestShape } from "../../model/run/footprint.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Sample, Span, Write } from "../../model/run/writes.ts";
@@ -8,6 +9,7 @@ import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
 import { validOperations } from "../evidence/final-refusal.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
 import { hasResponse, isRejected, isServerError, isSuccess } from "../evidence/responses.ts";
+import { endOfTry } from "../evidence/tries.ts";
 
 export interface WrittenUse extends ReferenceUse {
   readonly writes: readonly Write[];
@@ -79,7 +81,7 @@ function hasFailed(one: Recorded): boolean {
 
 function flightOf(history: History, one: Recorded): Span {
   const isOver = one.outcome.kind === "refused" || isSuccess(history, one) || !hasFailed(one);
-  const until = isOver ? one.completedAt : (history.scenario.finishedAt ?? Infinity) + AFTER_SCENARIO_MICROS;
+  const until = isOver ? one.completedAt : (endOfTry(history, one) ?? Infinity) + AFTER_SCENARIO_MICROS;
   return { from: one.invokedAt, until };
 }
 

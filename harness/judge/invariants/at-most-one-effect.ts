@@ -10,12 +10,16 @@ import {
   withoutGroundTruth,
 } from "../../model/run/invariant.ts";
 import type { Tally } from "../../model/run/tally.ts";
+import { sameBody } from "../../model/target/operation.ts";
 import { nothingRemembered } from "../evidence/reference-use.ts";
-import { isServerError, isSuccess, name } from "../evidence/responses.ts";
+import { hasResponse, isServerError, isSuccess, name, withinRetention } from "../evidence/responses.ts";
+import { isInLastTry } from "../evidence/tries.ts";
 import { isTwice } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
 import { severalPayloads } from "../ledger/several-payloads.ts";
 import { windowText } from "../ledger/words.ts";
+
+type Inconclusive = Extract<Verdict, { result: "inconclusive" }>;
 
 export const atMostOneEffect = {
   id: "at-most-one-effect",
@@ -27,21 +31,27 @@ export const atMostOneEffect = {
     if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const violations: Violation[] = [];
     let [seen, checked] = [0, 0];
-    let late: Verdict | undefined;
+    let late: Inconclusive | undefined;
+    let unclear: Inconclusive | undefined;
     for (const entry of ledgerOf(history)) {
       const tally = effectOf(entry);
       if (tally === undefined) continue;
       seen += 1;
       if (Number.isFinite(entry.may)) checked += 1;
       if (isTwice(tally, entry)) violations.push(perOperation(history, entry, tally));
-      else if (tally.least > entry.use.requests) late ??= retriedTooLate(history, entry, tally.least);
+      else if (tally.least > entry.use.requests) {
+        if (!isExecutedLate(history, entry, tally.least)) unclear ??= retriedTooLate(history, entry, tally.least);
+        else if (entry.use.attempts.every((one) => isInLastTry(history, one)))
+          late ??= { ...retriedTooLate(history, entry, tally.least), remedy: "run-again" };
+      }
     }
     if (seen === 0 && !effects.known) return withoutGroundTruth(effects);
     for (const { group, executed, effects: found, harms } of severalPayloads(history)) {
       checked += 1;
       if (harms.includes("twice")) violations.push(perKey(history, group, executed, found));
     }
-    if (violations.length === 0 && late !== undefined) return late;
+    const open = unclear ?? late;
+    if (violations.length === 0 && open !== undefined) return open;
     return verdictOf(checked, violations, nothingRemembered(history, "no operation was sent"));
   },
 } as const satisfies Invariant;
@@ -59,8 +69,20 @@ function perOperation(history: History, { use: { reference, attempts }, may }: E
   });
 }
 
+/**
+ * Does an attempt after the retention account for the one surplus effect? If it got an earlier response again, it was a
+ * replay, and the surplus may be a real duplicate that no repeat can rule out.
+ */
+function isExecutedLate(history: History, { use }: Entry, found: number): boolean {
+  const inTime = new Set(withinRetention(history.contract, { attempts: use.attempts }));
+  const bodies = [...inTime].flatMap((one) => (hasResponse(one) && isSuccess(history, one) ? one.outcome.body : []));
+  const isNew = (one: Recorded): boolean =>
+    !hasResponse(one) || (isSuccess(history, one) && !bodies.some((body) => sameBody(body, one.outcome.body)));
+  return found === use.requests + 1 && use.attempts.some((one) => !inTime.has(one) && isNew(one));
+}
+
 /** After the retention, a second execution is correct. So it is unknown whether the target would have kept the key. */
-function retriedTooLate({ contract }: History, { use: { reference, attempts } }: Entry, found: number): Verdict {
+function retriedTooLate({ contract }: History, { use: { reference, attempts } }: Entry, found: number): Inconclusive {
   const last = attempts.at(-1);
   return {
     result: "inconclusive",

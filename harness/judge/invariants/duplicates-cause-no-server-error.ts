@@ -5,10 +5,11 @@ import { type Invariant, type Violation, verdictOf, violation } from "../../mode
 import { SLOW_ERRORS_MAX, SLOW_ERRORS_SHARE_MAX } from "../../model/run/tolerances.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { isTimeout } from "../evidence/errors.ts";
-import { excusedCounts, excusesOf } from "../evidence/excuses.ts";
+import { excusesOf, isSlowness } from "../evidence/excuses.ts";
 import { explanationOf } from "../evidence/explanation.ts";
 import { operationIdentity } from "../evidence/key-scope.ts";
 import { endpointOf, hasResponse, name } from "../evidence/responses.ts";
+import { attemptsOfLastTry, isInLastTry } from "../evidence/tries.ts";
 
 const WITNESSES_MAX = 5;
 const KEYLESS_TOO =
@@ -44,7 +45,7 @@ export const duplicatesCauseNoServerError = {
     }
     if (failed.size > 0 && isKeylessHung) return { result: "inconclusive", reason: KEYLESS_TOO };
     const warning = failed.size === 0 ? warningOf(history) : null;
-    if (warning !== null) return { result: "inconclusive", reason: warning };
+    if (warning !== null) return { result: "inconclusive", reason: warning, remedy: "run-again" };
     return verdictOf(
       checked,
       [...failed.values()].map(accuse),
@@ -55,16 +56,17 @@ export const duplicatesCauseNoServerError = {
 
 /** Why the verdict is inconclusive if slowness explains the errors, or null. */
 function warningOf(history: History): string | null {
-  const slow = [...excusesOf(history)].flatMap(([one, excuse]) =>
+  const excused = [...excusesOf(history)].filter(([one]) => isInLastTry(history, one));
+  const slow = excused.flatMap(([one, excuse]) =>
     excuse === "slow-machine" && !endpointOf(history, one).isBaseline ? [one] : [],
   );
   if (slow.length > 0) {
     return `${counted(slow.length, "attempt")} timed out while other requests were slow too: either the target hangs, or the machine is too slow to tell; ${slow.some(isTimeout) ? "raise --timeout" : "start the target with a longer lease"}`;
   }
-  const counts = excusedCounts(history);
-  const late = (counts.get("busy-machine") ?? 0) + (counts.get("missed-deadline") ?? 0);
-  if (late <= Math.max(SLOW_ERRORS_MAX, history.attemptCount * SLOW_ERRORS_SHARE_MAX)) return null;
-  return `${late} of ${history.attemptCount} attempts got a slow server error, which is too many to blame on the machine; run on an idle machine, or raise the target's own timeouts`;
+  const late = excused.filter(([, excuse]) => excuse !== "slow-machine" && isSlowness(excuse)).length;
+  const { length: sent } = attemptsOfLastTry(history);
+  if (late <= Math.max(SLOW_ERRORS_MAX, sent * SLOW_ERRORS_SHARE_MAX)) return null;
+  return `${late} of ${sent} attempts got a slow server error, which is too many to blame on the machine; run on an idle machine, or raise the target's own timeouts`;
 }
 
 function accuse(failed: readonly Recorded[]): Violation {

@@ -20,6 +20,7 @@ import { jobOf } from "../evidence/jobs.ts";
 import { outlastedLeases } from "../evidence/outlasted-lease.ts";
 import { endpointOf, isConflict, isServerError, name } from "../evidence/responses.ts";
 import { throttledPermanently } from "../evidence/throttled.ts";
+import { isInLastTry } from "../evidence/tries.ts";
 
 export const everyKeyResolves = {
   id: "every-key-resolves",
@@ -32,6 +33,7 @@ export const everyKeyResolves = {
     const faults = faultReach(history);
     const violations: Violation[] = endlessJobs(history);
     const undecided: Recorded[] = [];
+    const slowed: Recorded[] = [];
     let checked = violations.length;
     for (const operation of history.operations) {
       if (!operation.kinds.some(({ persistent }) => persistent)) continue;
@@ -57,7 +59,9 @@ export const everyKeyResolves = {
       const waited = first === null ? 0 : waitedFor(contract, faults, first, last);
       const limitMs = limitOf(history, last);
       if (waited < limitMs * 1000) continue;
-      if (isKnownLimit(history)) {
+      if (explanationOf(history, last, ["slow-machine", "busy-machine"]) !== null) {
+        if (isInLastTry(history, last)) slowed.push(last);
+      } else if (isKnownLimit(history)) {
         checked += 1;
         violations.push(accuse(history, first ?? last, last, waited, limitMs));
       } else undecided.push(last);
@@ -67,6 +71,7 @@ export const everyKeyResolves = {
     violations.push(...locked);
     const [stuck] = undecided;
     if (violations.length === 0 && stuck !== undefined) return stillInProgress(stuck);
+    if (violations.length === 0 && slowed[0] !== undefined) return endedOnSlowMachine(slowed[0]);
     if (checked === 0 && contract.leaseMs === "undocumented") return undocumented("the lease");
     return verdictOf(checked, violations, "no client retried a request until it had a final response");
   },
@@ -113,6 +118,14 @@ function limitOf(history: History, last: Recorded): number {
 /** Without a lease or a `patienceMs`, a longer wait could still free the key. */
 function isKnownLimit({ contract, run }: History): boolean {
   return contract.leaseMs !== "undocumented" || run.patienceMs !== undefined;
+}
+
+function endedOnSlowMachine(last: Recorded): Verdict {
+  return {
+    result: "inconclusive",
+    reason: `${name(last)} was the last retry of its key, and the machine was too slow to tell whether the key is stuck`,
+    remedy: "run-again",
+  };
 }
 
 function stillInProgress(stuck: Recorded): Verdict {

@@ -54,6 +54,8 @@ export type Cure = () => Promise<void>;
 export interface Injection {
   readonly hasFired: boolean;
   readonly place?: string;
+  /** Why it cannot fire at this target, as a sentence. */
+  readonly impossible?: string;
 }
 
 /** Environment variables. */

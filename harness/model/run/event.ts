@@ -13,6 +13,7 @@ import type { Block } from "./lock-wait.ts";
 import type { DependencyFacts, MainCall, Outbound } from "./outbound.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { RecoveryCheck } from "./recovery.ts";
+import type { Remedy } from "./repeat.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
 import type { Batch } from "./sequence.ts";
 import type { ShardStart } from "./shard.ts";
@@ -184,8 +185,11 @@ export type Event =
       readonly type: "scenario";
       readonly at: Micros;
       readonly id: string;
-      /** `repeated`: the scenario begins again, because a fault never fired. Earlier attempts still count. */
+      /** `repeated`: the run takes the scenario up again, even after an `ended` event. Earlier attempts still count. */
       readonly state: "finished" | "repeated";
+      /** For `repeated`: why, and what the run does. Left out by older releases. */
+      readonly reason?: string;
+      readonly remedy?: Remedy;
     }
   | {
       readonly type: "scenario";
@@ -240,9 +244,10 @@ export type Event =
       readonly phase?: string;
       /**
        * `armed`: it waits for its phase. `injected`: it is active from now on. `missed`: it never fired. `forestalled`:
-       * it could not fire, because the target's own reconciler took the operation first.
+       * it could not fire, because the target's own reconciler took the operation first. `impossible`: the target had
+       * nothing that it could act on, as `struck` says.
        */
-      readonly state: "armed" | "injected" | "healed" | "missed" | "forestalled";
+      readonly state: "armed" | "injected" | "healed" | "missed" | "forestalled" | "impossible";
       /** For writes that are refused one after the other: which write this is, from 1, and whether it is the last tried. */
       readonly moment?: number;
       readonly isLastTried?: boolean;
@@ -264,10 +269,10 @@ export type Event =
   | { readonly type: "calls"; readonly at: Micros; readonly stage: StageName; readonly outbound: Outbound }
   | { readonly type: "recovery"; readonly at: Micros; readonly scenario: string; readonly check: RecoveryCheck }
   | {
-      /** The times in which the machine lacked CPU, in order. */
+      /** The times in which the machine lacked CPU, in order. `isStall`: Idemproof itself did not run at all. */
       readonly type: "busy";
       readonly at: Micros;
-      readonly spans: readonly { readonly from: Micros; readonly until: Micros }[];
+      readonly spans: readonly { readonly from: Micros; readonly until: Micros; readonly isStall?: true }[];
     }
   | {
       /** One step of a request at the store, during an interleaving. */

@@ -11,6 +11,7 @@ import type { Footprints, WatchedTables } from "./footprint.ts";
 import type { Block } from "./lock-wait.ts";
 import type { Outbound, OutboundCall } from "./outbound.ts";
 import type { RecoveryCheck } from "./recovery.ts";
+import type { Remedy } from "./repeat.ts";
 import type { Batch } from "./sequence.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { TableReading } from "./writes.ts";
@@ -126,6 +127,16 @@ export interface ScenarioFacts {
   /** Null: it was not run, or not to its end. */
   readonly startedAt: Micros | null;
   readonly finishedAt: Micros | null;
+  /** In order. Left out if it ran once. */
+  readonly repeats?: readonly RecordedRepeat[];
+}
+
+export interface RecordedRepeat {
+  /** When the try before it ended. */
+  readonly after: Micros;
+  readonly at: Micros;
+  readonly reason: string;
+  readonly remedy: Remedy;
 }
 
 /** The history of one scenario. */
@@ -157,6 +168,8 @@ export interface History {
   readonly missedFaults: readonly string[];
   /** Faults that could not fire, because the target's own reconciler came first, in words. */
   readonly forestalledFaults: readonly string[];
+  /** A fault that found nothing to act on, and why. Left out if there is none. */
+  readonly impossibleFault?: { readonly at: Micros; readonly reason: string } | undefined;
   /** Readings of the ground truth during the scenario, in order. */
   readonly observations: readonly Observation[];
   /** Effects by marker, from the last reading of the environment. */

@@ -7,6 +7,7 @@ import type { LEVELS } from "../target/contract.ts";
 import type { Harm } from "../target/harm.ts";
 import type { GroundTruth, History, Recorded } from "./history.ts";
 import type { Route } from "./outbound.ts";
+import type { Remedy } from "./repeat.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { ViolationKind } from "./violation-kind.ts";
 
@@ -97,7 +98,7 @@ export type Verdict =
       readonly checked: number;
       readonly violations: readonly [Violation, ...Violation[]];
     }
-  | { readonly result: "inconclusive"; readonly reason: string }
+  | { readonly result: "inconclusive"; readonly reason: string; readonly remedy?: Remedy }
   /**
    * `excused`: the user's own configuration leaves nothing to check (no ground truth, or no promise in the contract).
    */

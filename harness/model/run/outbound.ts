@@ -50,6 +50,8 @@ export interface OutboundCall extends Route {
   readonly undoes?: string;
   /** Left out if the call could not be tied to an operation. */
   readonly tie?: { readonly reference: string; readonly endpoint: string; readonly by: TiedBy };
+  /** It has a tie, but not the marker. So it may belong to any payload that was sent with the operation's key. */
+  readonly isUnmarked?: true;
   /** The marker of another operation that used this key first. */
   readonly sharedWith?: string;
 }

@@ -202,8 +202,8 @@ export type Step =
        */
       readonly mayMiss?: true;
       /**
-       * Other attempts should hold the keys of this burst. If every attempt gets a final response, none did, and the
-       * whole scenario is run once more.
+       * Other attempts should hold the keys of this burst. If all of them have their responses already, the fault
+       * around the burst has missed them.
        */
       readonly meetsHolders?: true;
     }

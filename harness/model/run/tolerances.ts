@@ -48,6 +48,8 @@ export const REFUSED_RETRIES_MAX = 5;
 export const BUSY_THREADS_PER_CORE = 3;
 /** It also lacks CPU while a timer of Idemproof is this late. */
 export const BUSY_LAG_MS = 100;
+/** If the timer is this late, the machine has stalled. That explains a timeout if it took `SLOW_SHARE` of the request's time. */
+export const STALL_MS = 1_000;
 /** A busy machine explains an error only if it lacked CPU for this share of the request's time. */
 export const BUSY_SHARE = 0.5;
 /** Services rarely set a shorter timeout for a pool or a statement, so a busy machine explains no faster error. */
@@ -64,6 +66,17 @@ export const SLOW_MS = 1_000;
 export const SLOW_SHARE = 0.25;
 /** It must have begun in the same period of this length, or in a neighbouring one. */
 export const SLOW_PERIOD_MS = 10_000;
+
+// Repeats
+
+/** A scenario is repeated at most this often. After the first repeat, only if the machine lacked CPU during the last one. */
+export const REPEATS_MAX = 3;
+/** The first repeat multiplies the timeout and the wait for a fault by this, the second by twice this, and so on. */
+export const REPEAT_STRETCH = 2;
+/** A repeat holds the statement of a slow request this much longer, but for at most half of the lease. */
+export const REPEAT_HOLD_MS = 500;
+/** No repeat begins when the repeats have taken this long, and longer than the run before them. */
+export const REPEATS_MS = 120_000;
 
 // Leases, retention, and clocks
 

@@ -4,6 +4,7 @@ import { excusedLines } from "../excused.ts";
 import { firstOperationRemarks } from "../first-operation.ts";
 import { interleavingRemarks } from "../interleaving-remarks.ts";
 import { loadRemarks } from "../load-remarks.ts";
+import { repeatRemarks } from "../repeat-remarks.ts";
 import type { Report } from "../report.ts";
 import { searchRemarks } from "../sequence-report.ts";
 import { fewNames } from "./few-names.ts";
@@ -27,6 +28,7 @@ export interface Remark {
 const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
   // A pass has 25 lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
+  repeatRemarks,
   loadRemarks,
   firstOperationRemarks,
   interleavingRemarks,

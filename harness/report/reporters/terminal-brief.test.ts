@@ -65,7 +65,9 @@ test("an inconclusive run gives its reason right above the summary, even if no i
   for (const print of [briefReport, terminalReport]) {
     expect(print(report, OPTIONS).trimEnd().split("\n").slice(-2)).toEqual([
       "because 1 scenario is inconclusive: race: no burst overlapped",
-      expect.stringMatching(/^INCONCLUSIVE {2}\d+ invariants hold, 0 violated, 0 inconclusive, /),
+      expect.stringMatching(
+        /^INCONCLUSIVE {2}\d+ invariants hold, 0 violated, \d+ skipped; 1 of \d+ scenarios inconclusive/,
+      ),
     ]);
   }
   expect(linesOf(report).filter((line) => line.includes("no burst overlapped"))).toHaveLength(1);

@@ -43,7 +43,7 @@ export function keyLines({ reconciliation }: Report, colors: Colors): string[] {
   ];
 }
 
-/** One inconclusive scenario makes a run inconclusive, even if the summary counts 0 inconclusive invariants. */
+/** One inconclusive scenario makes a run inconclusive, even if no invariant is. */
 export function inconclusiveReason(report: Report, result: Verdict): readonly string[] {
   const [reason] = gapsOf(report).inconclusive;
   if (result !== "inconclusive" || report.reasons.length > 0 || reason === undefined) return [];
@@ -62,7 +62,10 @@ export function summaryLines(report: Report, result: Verdict, colors: Colors): s
   const violated = broken.filter(({ id }) => stateOf(report, "fail", "invariant", id) === "fail").length;
   const advised = count("fail") - broken.length;
   const advice = advised === 0 ? "" : `, ${advised} not as recommended`;
-  const counts = `${count("pass")} invariants hold, ${violated} violated${advice}, ${count("inconclusive")} inconclusive, ${count("skip")} skipped`;
+  // A scenario or the run itself can be inconclusive while no invariant is.
+  const isElsewhere = result === "inconclusive" && count("inconclusive") === 0;
+  const undecided = isElsewhere ? "" : `, ${count("inconclusive")} inconclusive`;
+  const counts = `${count("pass")} invariants hold, ${violated} violated${advice}${undecided}, ${count("skip")} skipped`;
   const open = (["inconclusive", "skip"] as const).flatMap((verdict) => {
     const few = report.scenarios.filter((scenario) => scenario.verdict === verdict).length;
     return few === 0 ? [] : [`; ${few} of ${report.scenarios.length} scenarios ${VERDICT_WORDS[verdict]}`];

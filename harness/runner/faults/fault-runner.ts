@@ -30,19 +30,19 @@ interface Parts {
   readonly sender: Sender;
   /** Runs the steps under a fault. */
   run(steps: readonly Step[]): Promise<void>;
-  /** Called when a required fault did not fire. */
-  onMiss(): void;
 }
 
 export class FaultRunner {
   readonly #parts: Parts;
   readonly #locks: LockWatch;
   readonly #operations: RecoveryOperations;
-  #count = 0;
+  #count: number;
   /** For each replica, the most connections that one fault has cut. */
   #cut: readonly number[] = [];
 
-  constructor(parts: Parts) {
+  /** `earlier`: that of the scenario's last try, so that no two faults get one id. */
+  constructor(parts: Parts, earlier?: FaultRunner) {
+    this.#count = earlier === undefined ? 0 : earlier.#count;
     this.#parts = parts;
     this.#locks = new LockWatch(parts.stage, parts.scenario);
     this.#operations = new RecoveryOperations(parts.builder);
@@ -111,7 +111,6 @@ export class FaultRunner {
       hasFired = await placedFault.heal(this.#parts.sender.throughLink.slice(before));
       this.#parts.placedFaults.end(placedFault);
     }
-    if (!hasFired && !how.mayMiss) this.#parts.onMiss();
     return hasFired;
   }
 
@@ -128,6 +127,13 @@ export class FaultRunner {
       },
       namesOf: (operation) => this.#parts.builder.namesOf(operation),
     };
+  }
+
+  /** Records that the current fault came when the requests that it should have met had ended. */
+  recordLate(): void {
+    const { stage, scenario } = this.#parts;
+    const facts = { scenario, fault: "pause-replica", label: "a pause while a request holds its key", replica: null };
+    stage.journal.record({ type: "fault", at: stage.now(), state: "missed", ...facts });
   }
 
   /** Records a fault that the store proxy has caused since `from`. */

@@ -140,7 +140,8 @@ export class PlacedFault {
     if (connections) this.#options.onCut(connections);
     this.#record("healed", { ...(struck !== undefined && { struck }), ...(connections && { connections }) });
     const hasFired = injection.hasFired && this.#isFelt(outcomes);
-    if (!hasFired && !this.#options.mayMiss) this.#record("missed");
+    if (injection.impossible !== undefined) this.#record("impossible", { struck: injection.impossible });
+    else if (!hasFired && !this.#options.mayMiss) this.#record("missed");
     return hasFired;
   }
 

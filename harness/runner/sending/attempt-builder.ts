@@ -175,9 +175,10 @@ export class AttemptBuilder {
     };
   }
 
-  /** The same request as another attempt, at the replica that the plan names or at the next one. */
-  again(built: BuiltAttempt, { replica = this.#nextReplica() }: AttemptPlan): BuiltAttempt {
-    return { ...built, attempt: { ...built.attempt, id: this.nextId(), replica } };
+  /** The same request as a retry at the next replica, from a client that waits for its response. */
+  again(built: BuiltAttempt): BuiltAttempt {
+    const attempt = { ...built.attempt, id: this.nextId(), replica: this.#nextReplica(), persistent: true };
+    return { ...built, attempt, abortAfterMs: null, waitsUntilFired: false, isThroughLink: false };
   }
 
   /** From now on the operation's attempts ask the environment at this phase whether a fault fires. */

@@ -76,9 +76,11 @@ export class BackgroundClients {
   readonly #stop = new AbortController();
   #limitMs = LIMIT_MS.usual;
   #firstResponseMs = SCENARIO_WAITS_MS;
+  isQuick = false;
 
   /** Gives later clients the time that suits the run and its target. */
   fit(isQuick: boolean, timeoutMs: number): void {
+    this.isQuick = isQuick;
     if (isQuick) this.#limitMs = stretchedMs(LIMIT_MS.quick, timeoutMs);
     this.#firstResponseMs = stretchedMs(SCENARIO_WAITS_MS, timeoutMs);
   }

@@ -26,6 +26,8 @@ export class Sender {
   readonly throughLink: Outcome[] = [];
   /** Operations that have their final response. */
   readonly responded = new Set<string>();
+  /** The other operations, each with its last attempt that was not made to fail. */
+  readonly open = new Map<string, BuiltAttempt>();
   /** When each operation was attempted first. */
   readonly begunAt = new Map<string, Micros>();
   /** The endpoints that were used, each with one of its callers. */
@@ -40,6 +42,12 @@ export class Sender {
     this.#liveness = new Liveness(stage);
     const limit = stage.load?.inFlightMax;
     this.#slots = limit === undefined ? null : new Slots(limit);
+  }
+
+  /** Learns which operations an earlier try of the scenario has left open. */
+  takeOver({ open, begunAt }: Sender): void {
+    for (const [operation, built] of open) this.open.set(operation, built);
+    for (const [operation, at] of begunAt) this.begunAt.set(operation, at);
   }
 
   /** Sends attempts together and records how each of them ended, as it ends. */
@@ -60,7 +68,10 @@ export class Sender {
     const messages = built.map((one) =>
       one.isMessage ? new MessageRecord(this.#stage, one, () => this.#nextId()) : null,
     );
-    for (const [index, { attempt }] of built.entries()) {
+    for (const [index, one] of built.entries()) {
+      const { attempt } = one;
+      if (attempt.condition !== "fails" && !this.responded.has(attempt.operation))
+        this.open.set(attempt.operation, one);
       if (messages[index] === null) journal.record({ type: "invoked", at: now(), attempt });
       this.callers.set(attempt.endpoint, attempt.caller);
       if (!this.begunAt.has(attempt.operation)) this.begunAt.set(attempt.operation, from);
@@ -139,7 +150,10 @@ export class Sender {
 
   #note(attempt: Attempt, outcome: Outcome, isWithoutToken: boolean): void {
     const { target, groundTruth } = this.#stage;
-    if (isFinal(target.contract, outcome) && !isWithoutToken) this.responded.add(attempt.operation);
+    if (isFinal(target.contract, outcome) && !isWithoutToken) {
+      this.responded.add(attempt.operation);
+      this.open.delete(attempt.operation);
+    }
     if (isAcknowledged(target, attempt, outcome)) groundTruth.expect(attempt.reference);
     this.#stage.jobs.note(this.#stage, attempt, outcome);
   }

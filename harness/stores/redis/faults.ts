@@ -5,6 +5,7 @@ import type { Injection, StoreControls } from "../../model/run/controls.ts";
 const RESPONSE_MS = 5_000;
 /** Each try evicts some hundred keys. */
 const TRIES_MAX = 100;
+const NOTHING_TO_EVICT = "Redis held no key with an expiry after the requests, so it had nothing to evict";
 
 export function evictionOf(url: string): NonNullable<StoreControls["evict"]> {
   return () => evictAll(url);
@@ -18,7 +19,10 @@ async function evictAll(url: string): Promise<Injection> {
   const before = await evictedKeys(url);
   for (let tries = 0; tries < TRIES_MAX; tries += 1) {
     const keyspace = await ask(url, ["INFO keyspace"]);
-    if (!/expires=[1-9]/.test(keyspace)) break;
+    if (!/expires=[1-9]/.test(keyspace)) {
+      if (tries === 0 && keyspace.includes("# Keyspace")) return { hasFired: false, impossible: NOTHING_TO_EVICT };
+      break;
+    }
     // In one packet, so that no request of the target finds the memory full.
     await ask(url, ["CONFIG SET maxmemory-policy volatile-ttl", "CONFIG SET maxmemory 1", "CONFIG SET maxmemory 0"]);
   }

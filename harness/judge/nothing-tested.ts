@@ -1,0 +1,42 @@
+/** A scenario that never got the target into its situation is no pass, even if every invariant holds. */
+import type { History, Recorded } from "../model/run/history.ts";
+import type { Reason } from "../model/run/repeat.ts";
+import { isFinal } from "../model/run/retry-policy.ts";
+import { isUnderLoad } from "../model/run/shed-load.ts";
+import { describe } from "../model/target/operation.ts";
+import { hasResponse, isSuccess } from "./evidence/responses.ts";
+import { isVariation } from "./evidence/told-apart.ts";
+import { attemptsOfLastTry } from "./evidence/tries.ts";
+
+/** Why the situation cannot occur in this service, or null. */
+export function impossibility(history: History): string | null {
+  const { attempts, impossibleFault } = history;
+  if (impossibleFault !== undefined) return cameTooLate(history) ? null : impossibleFault.reason;
+  const isRefusedValue = (one: Recorded): boolean => isVariation(one.attempt) && !isSuccess(history, one);
+  if (attempts.length === 0 || !attempts.every((one) => hasResponse(one) && isRefusedValue(one))) return null;
+  return `the target accepted none of the unusual requests of this scenario (${outcomesOf(attempts)})`;
+}
+
+export function nothingTestedReasons(history: History): readonly Reason[] {
+  const { attempts, scenario, contract } = history;
+  if (cameTooLate(history))
+    return [{ text: "the slow request had ended before the fault, which then hit nothing", remedy: "run-again" }];
+  if (attempts.length === 0 || isUnderLoad(scenario) || impossibility(history) !== null) return [];
+  const shows = (one: Recorded): boolean =>
+    isFinal(contract, one.outcome) || (one.attempt.condition === "fails" && hasResponse(one));
+  if (attempts.some(shows)) return [];
+  return [{ text: `no request got a final response (${outcomesOf(attempts)})`, remedy: "run-again" }];
+}
+
+/** The fault might have found something while the slow request was in progress, such as its lock. */
+function cameTooLate(history: History): boolean {
+  if (history.impossibleFault === undefined) return false;
+  const { at } = history.impossibleFault;
+  return attemptsOfLastTry(history).some(
+    ({ attempt, completedAt }) => attempt.condition === "slow" && completedAt < at,
+  );
+}
+
+function outcomesOf(attempts: readonly Recorded[]): string {
+  return [...new Set(attempts.map(({ outcome }) => describe(outcome)))].join(", ");
+}

@@ -1,0 +1,48 @@
+/** Operations that the run's own timing left without a final response. A repeat must not make the judge forget them. */
+import { counted } from "../core/counted.ts";
+import type { History, OperationRecord, Recorded } from "../model/run/history.ts";
+import type { Reason } from "../model/run/repeat.ts";
+import { isFinal } from "../model/run/retry-policy.ts";
+import { LOAD_SCENARIO } from "../model/run/scenario.ts";
+import { isShed, isUnderLoad } from "../model/run/shed-load.ts";
+import { clientsThatGaveUp } from "./evidence/abandoned-keys.ts";
+import { excusesOf, isSlowness } from "./evidence/excuses.ts";
+import { explanationOf } from "./evidence/explanation.ts";
+import { name } from "./evidence/responses.ts";
+import { isVariation } from "./evidence/told-apart.ts";
+import { isInLastTry } from "./evidence/tries.ts";
+
+export function openOperations(history: History): readonly OperationRecord[] {
+  const gaveUp = new Set(clientsThatGaveUp(history));
+  const isLeftOpen = (one: Recorded): boolean =>
+    gaveUp.has(one) || isSlowness(excusesOf(history).get(one)) || isUnanswered(history, one);
+  return history.operations.filter((one) => awaitsResponse(history, one) && one.attempts.some(isLeftOpen));
+}
+
+/** Would its client retry? A target need not accept an unusual value, and no retry can work without a key. */
+export function awaitsResponse({ contract }: History, { kinds, attempts }: OperationRecord): boolean {
+  if (kinds.some((kind) => kind.key === null || kind.malformed !== null || isVariation(kind))) return false;
+  return !attempts.some(({ outcome }) => isFinal(contract, outcome));
+}
+
+/** True if there was no response, although the client did not disconnect and no fault explains it. */
+export function isUnanswered(history: History, recorded: Recorded): boolean {
+  const { outcome } = recorded;
+  if (outcome.kind === "responded") return false;
+  if (outcome.kind === "indeterminate" && outcome.reason === "aborted") return false;
+  if (history.scenario.id === LOAD_SCENARIO || (isUnderLoad(history.scenario) && isShed(outcome))) return false;
+  return explanationOf(history, recorded, ["fault"]) === null;
+}
+
+/** Keys of an earlier try that got no final response in the repeat either. Those past their retention are not retried. */
+export function stillOpenReasons(history: History): readonly Reason[] {
+  if (history.scenario.repeats === undefined) return [];
+  const retries = openOperations(history).flatMap(({ attempts }) => {
+    const own = attempts.filter((one) => isInLastTry(history, one));
+    return own.length < attempts.length ? own.slice(-1) : [];
+  });
+  const [first] = retries;
+  if (first === undefined) return [];
+  const text = `${counted(retries.length, "key")} of an earlier try got no final response, such as at ${name(first)}`;
+  return [{ text, remedy: "retry-keys" }];
+}
