@@ -4,7 +4,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../burst/receipt.ts";
 import { settleAll } from "../core/settle-all.ts";
 import type { Watch } from "../environment/process/supervision.ts";
-import type { Repeat } from "../model/run/repeat.ts";
 import { hasLongLease, isRetryInTime } from "../model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
 import { RETRY_MS } from "../model/run/tolerances.ts";
@@ -18,7 +17,7 @@ import { AttemptBuilder, type BuiltAttempt } from "./sending/attempt-builder.ts"
 import { conditionAtStore, type Landed } from "./sending/message-record.ts";
 import { askUntilFinal, type RetryingClient } from "./sending/retrying-client.ts";
 import { Sender } from "./sending/sender.ts";
-import type { Stage } from "./stage.ts";
+import type { Again, Stage } from "./stage.ts";
 
 /** How often a burst that did not overlap is repeated before it counts as unable to overlap. */
 const BURST_TRIES = 5;
@@ -27,9 +26,6 @@ const APPROACHES_MAX = 10;
 
 /** A repeat retries this many open operations at once. More would be the crowd that left them open. */
 const RETRIES_AT_ONCE = 10;
-
-/** Repeats a scenario that has run, in the same environment. `stage` may have another signal and timeout. */
-export type Again = (stage: Stage, repeat: Repeat) => Promise<void>;
 
 export async function play(stage: Stage, scenario: Scenario, steps: readonly Step[]): Promise<Again> {
   const { journal, now } = stage;

@@ -1,11 +1,11 @@
 /** Everything that a plan needs to run: the running target, its ground truth, the clock, and the history writer. */
 
 import { randomBytes } from "node:crypto";
+import type { Repeat } from "../model/run/repeat.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import { sqlAt } from "../stores/list.ts";
 import { RequestHabits } from "./interleavings/request-habits.ts";
-import type { Again } from "./scenario-runner.ts";
 import { CallerSessions } from "./sending/caller-sessions.ts";
 import { Jobs } from "./sending/jobs.ts";
 import { BackgroundClients } from "./sending/retrying-client.ts";
@@ -23,6 +23,9 @@ export interface Stage extends StageParts {
   readonly habits: RequestHabits;
   readonly state: StageState;
 }
+
+/** Repeats a scenario that has run, in the same environment. `stage` may have another signal and timeout. */
+export type Again = (stage: Stage, repeat: Repeat) => Promise<void>;
 
 /** What changes during a run. A run copies a `Stage` to give it another signal or timeout, and the copies share this. */
 interface StageState {

@@ -153,6 +153,12 @@ export class HistorySketch {
     return this;
   }
 
+  /** An event that has no method of its own. */
+  event(event: Event): this {
+    this.#events.push(event);
+    return this;
+  }
+
   paused(replica: number, from: number, until: number | null): this {
     return this.fault("pause-replica", { replica }, from, until);
   }
