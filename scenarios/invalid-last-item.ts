@@ -12,7 +12,7 @@ const scenario: Scenario = {
     endpointNeed(
       "a list of objects in `request.body`",
       ({ hasList }) => hasList === true,
-      "no request has a list of items in its body",
+      "no client request has a list of items in its body",
       "no-list",
     ),
   ],

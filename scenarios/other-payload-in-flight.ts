@@ -21,7 +21,7 @@ const scenario: Scenario = {
     need(
       "`operations.*.outcome`",
       (context) => slowEndpoint(context)?.fields.length !== 0,
-      "the target file names no outcome fields that could be changed",
+      "the operation that can be made slow has no outcome field that could be changed",
       "no-outcome",
     ),
   ],

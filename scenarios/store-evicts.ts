@@ -14,7 +14,7 @@ const scenario: Scenario = {
     need(
       "`${redis}`",
       ({ canEvict }) => canEvict,
-      "the target uses no ${redis} that Idemproof started, so no keys can be evicted",
+      "the target uses no ${redis} that Idemproof started and may configure, so no keys can be evicted",
       "no-redis",
     ),
   ],

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { Failure } from "../core/fail.ts";
 import { serving } from "../dev/testing/stage.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { judge } from "../judge/judge.ts";
@@ -41,7 +42,7 @@ async function runAgainst(statusOf: (request: number) => number | null) {
     operations: { create: { request, success: [201], outcome: [] } },
     contract: { extends: "neutral", replay: { marker: { header: "replayed", value: "true" } } },
   };
-  const target = parseTarget(file, ".", (complaints) => new Error(JSON.stringify(complaints)));
+  const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
   const judgement = await run(target, [SCENARIO], invariants, {
     size: { seed: 1, rounds: 1, samples: 1, concurrency: 2 },
     timeoutMs: 20_000,
@@ -62,7 +63,9 @@ async function runAgainst(statusOf: (request: number) => number | null) {
 test("a scenario without responses is repeated after a retry of its open key, and the report names the repeat", async () => {
   const { report, keys, repeats } = await runAgainst((request) => (request <= 2 ? null : 201));
   expect(report).toMatchObject({ verdict: "pass", reasons: [] });
-  expect(repeats).toEqual([{ remedy: "run-again", reason: expect.stringContaining("2 of 2 attempts got no response") }]);
+  expect(repeats).toEqual([
+    { remedy: "run-again", reason: expect.stringContaining("2 of 2 attempts got no response") },
+  ]);
   expect(keys.map((key) => key === keys[0])).toEqual([true, true, true, false, false]);
   expect(remarksOf(report).map(({ text }) => text)).toContain("repeated alone, with longer timeouts: tested");
 });

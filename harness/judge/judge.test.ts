@@ -229,12 +229,14 @@ describe("an incomplete run is not a pass", () => {
   });
 
   test("attempts without a response that no fault explains", () => {
-    const unanswered = () => new HistorySketch().attempt({}, 0, 20, lost);
+    const unanswered = () => new HistorySketch().attempt({}, 0, 20, lost).attempt({}, 50, 60);
     expect(judgeSketch(passing, unanswered()).result).toBe("inconclusive");
     expect(judgeSketch(passing, unanswered().paused(0, 5, 10)).result).toBe("pass");
     expect(judgeSketch(passing, unanswered().paused(0, 30, 40)).result).toBe("inconclusive");
     const hungUp = { kind: "indeterminate", reason: "aborted" } as const;
-    expect(judgeSketch(passing, new HistorySketch().attempt({}, 0, 20, hungUp)).result).toBe("pass");
+    expect(judgeSketch(passing, new HistorySketch().attempt({}, 0, 20, hungUp).attempt({}, 50, 60)).result).toBe(
+      "pass",
+    );
   });
 
   test("a fault that never fired", () => {
@@ -247,7 +249,7 @@ describe("an incomplete run is not a pass", () => {
   });
 
   test("attempts without a response that a fault elsewhere does not explain", () => {
-    const unanswered = () => new HistorySketch().attempt({ replica: 1 }, 0, 20, lost);
+    const unanswered = () => new HistorySketch().attempt({ replica: 1 }, 0, 20, lost).attempt({}, 50, 60);
     expect(judgeSketch(passing, unanswered().fault("kill-replica", { replica: 0 }, 5, 10)).result).toBe("inconclusive");
     expect(judgeSketch(passing, unanswered().fault("kill-replica", { replica: 1 }, 5, 10)).result).toBe("pass");
   });

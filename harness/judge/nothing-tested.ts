@@ -4,7 +4,8 @@ import type { Reason } from "../model/run/repeat.ts";
 import { isFinal } from "../model/run/retry-policy.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { describe } from "../model/target/operation.ts";
-import { hasResponse, isSuccess } from "./evidence/responses.ts";
+import { repeatedErrors } from "./evidence/errors.ts";
+import { hasResponse, isKeyRefused, isSuccess } from "./evidence/responses.ts";
 import { isVariation } from "./evidence/told-apart.ts";
 import { attemptsOfLastTry } from "./evidence/tries.ts";
 
@@ -22,8 +23,14 @@ export function nothingTestedReasons(history: History): readonly Reason[] {
   if (cameTooLate(history))
     return [{ text: "the slow request had ended before the fault, which then hit nothing", remedy: "run-again" }];
   if (attempts.length === 0 || isUnderLoad(scenario) || impossibility(history) !== null) return [];
-  const shows = (one: Recorded): boolean =>
-    isFinal(contract, one.outcome) || (one.attempt.condition === "fails" && hasResponse(one));
+  // A server error can be the subject: one that was asked for, promised, or stored.
+  const { failedBeforeEffect } = contract.stored;
+  const storesErrors = failedBeforeEffect !== "undocumented" && failedBeforeEffect.includes("stored");
+  const isSubject = (one: Recorded): boolean =>
+    one.attempt.condition === "fails" ||
+    isKeyRefused(contract, one) ||
+    (storesErrors && repeatedErrors(history).has(one));
+  const shows = (one: Recorded): boolean => isFinal(contract, one.outcome) || (hasResponse(one) && isSubject(one));
   if (attempts.some(shows)) return [];
   return [{ text: `no request got a final response (${outcomesOf(attempts)})`, remedy: "run-again" }];
 }

@@ -60,7 +60,10 @@ test.each([
 });
 
 test("a history that ends during a repeat does not use the ground truth from before it", () => {
-  const events = new HistorySketch().attempt({}, 0, 10).books([effect("op")]).events();
+  const events = new HistorySketch()
+    .attempt({}, 0, 10)
+    .books([effect("op")])
+    .events();
   const history = historyOf([...events, { type: "scenario", at: 1e9, id: scenario, state: "repeated" }]);
   expect(history).toMatchObject({ ending: "cut", scenarios: [{ effects: { known: false } }] });
 });
@@ -117,18 +120,24 @@ test.each([
 
 test("a scenario in which a fault explains every error has tested nothing", () => {
   const sketch = new HistorySketch().paused(0, 0, 100).attempt({}, 10, 20, answer(500)).books([]);
-  expect(verdictOn(sketch)).toMatchObject({ result: "inconclusive", reasons: ["no request got a final response (500)"] });
+  expect(verdictOn(sketch)).toMatchObject({
+    result: "inconclusive",
+    reasons: ["no request got a final response (500)"],
+  });
 });
 
 test.each([
   ["skip", 200, 1],
   ["inconclusive", 50, 1],
   ["fail", 200, 2],
-])("a fault with nothing to act on gives %s if the slow request ends at %i with %i effects", (result, until, length) => {
-  const facts = { scenario, fault: "store-evicts", replica: null, struck: "Redis was empty" };
-  const sketch = new HistorySketch()
-    .attempt({ condition: "slow" }, 0, until)
-    .event({ type: "fault", at: 100_000, state: "impossible", ...facts })
-    .books(Array.from({ length }, () => effect("op")));
-  expect(verdictOn(sketch)?.result).toBe(result);
-});
+])(
+  "a fault with nothing to act on gives %s if the slow request ends at %i with %i effects",
+  (result, until, length) => {
+    const facts = { scenario, fault: "store-evicts", replica: null, struck: "Redis was empty" };
+    const sketch = new HistorySketch()
+      .attempt({ condition: "slow" }, 0, until)
+      .event({ type: "fault", at: 100_000, state: "impossible", ...facts })
+      .books(Array.from({ length }, () => effect("op")));
+    expect(verdictOn(sketch)?.result).toBe(result);
+  },
+);

@@ -30,16 +30,10 @@ const LACKS: Readonly<Record<string, Skip>> = {
 const OF_CALLS = ["intent-recorded", "downstream-called", "outcome-recorded"];
 
 /** Why no fault can be placed at any of these phases. */
-export function noPlaceAt(
-  { endpoints, seesStatements, unrecognisedWrite, isCoreOnly }: PlanContext,
-  phases: readonly string[],
-): Skip {
-  if (phases.every((phase) => OF_CALLS.includes(phase)) && !endpoints.some(({ isDownstream }) => isDownstream)) {
-    return {
-      skip: "no operation calls a processor (operations.<name>.downstream in the target file)",
-      kind: "no-calls",
-    };
-  }
+export function noPlaceAt(context: PlanContext, phases: readonly string[]): Skip {
+  const { endpoints, seesStatements, unrecognisedWrite, isCoreOnly } = context;
+  if (phases.every((phase) => OF_CALLS.includes(phase)) && !endpoints.some(({ isDownstream }) => isDownstream))
+    return noCalls(context);
   // A quick run does not look for a takeover, and an unrecognised write of a first use hides none.
   if (seesStatements && phases.every((phase) => phase === TAKING_OVER))
     return isCoreOnly ? NOT_IN_CORE : { skip: "no request was seen to take a key over", kind: "no-such-step" };
@@ -50,6 +44,17 @@ export function noPlaceAt(
     skip: `no operation has a failpoint ${phases.join(" or ")} (operations.<name>.failpoints in the target file)`,
     kind: "no-failpoints",
   };
+}
+
+/** Why no fault can be placed at a call. The target may make calls all the same. */
+export function noCalls({ hasDependencies }: PlanContext): Skip {
+  return hasDependencies
+    ? {
+        skip:
+          "the first requests showed no call at which a fault can be placed. It must write, and come before the " +
+          "response or contain ${operation}",
+      }
+    : { skip: "the target file names no dependency (dependencies)", kind: "no-calls" };
 }
 
 /** Why no request can fail between its claim and its effect. */

@@ -2,7 +2,7 @@
 import type { LinkName } from "../model/run/fault.ts";
 import { hasLongLease, LEASE_MS_MAX } from "../model/run/retry-policy.ts";
 import type { Need } from "../model/run/scenario.ts";
-import { everyPlaceAt, noFailure, noPlaceAt } from "./failpoints.ts";
+import { everyPlaceAt, noCalls, noFailure, noPlaceAt } from "./failpoints.ts";
 import { both, endpointNeed, need } from "./need.ts";
 
 export const PAUSE = need(
@@ -56,12 +56,10 @@ export const REFUSABLE_WRITES = need(
 );
 
 export const PROCESSOR = both(
-  endpointNeed(
-    "`dependencies`, or `operations.*.downstream`",
-    ({ isDownstream }) => isDownstream,
-    "no operation calls a processor (operations.<name>.downstream in the target file)",
-    "no-calls",
-  ),
+  {
+    text: "`dependencies`, or `operations.*.downstream`",
+    unmet: (context) => (context.endpoints.some(({ isDownstream }) => isDownstream) ? null : noCalls(context)),
+  },
   need(
     "`${processor}`",
     ({ hasProcessor }) => hasProcessor,
@@ -72,14 +70,14 @@ export const PROCESSOR = both(
 
 export const CALLS: Need = {
   text: "`dependencies`",
-  unmet({ endpoints }) {
+  unmet(context) {
+    const { endpoints, hasDependencies } = context;
     if (endpoints.some(({ calls }) => calls !== undefined)) return null;
-    return endpoints.some(({ isDownstream }) => isDownstream)
-      ? {
-          skip: "the target calls only Idemproof's test processor, which has its own scenarios",
-          kind: "only-processor",
-        }
-      : { skip: "no operation calls a dependency (dependencies in the target file)", kind: "no-calls" };
+    if (hasDependencies || !endpoints.some(({ isDownstream }) => isDownstream)) return noCalls(context);
+    return {
+      skip: "the target file names only Idemproof's test processor, which has its own scenarios",
+      kind: "only-processor",
+    };
   },
 };
 
@@ -87,7 +85,7 @@ export const SLOW = endpointNeed(
   "`operations.*.slow`",
   ({ slowMs }) => slowMs !== null,
   "no duplicate can arrive during a running request: the target file names no way to make a handler slow " +
-    "(operations.<name>.slow), and holding a statement did not work either",
+    "(operations.<name>.slow), and Idemproof found no statement to hold",
   "no-slow",
 );
 
@@ -113,7 +111,7 @@ export const SETUP = endpointNeed(
 export const INVALID = endpointNeed(
   "`operations.*.invalid`",
   ({ hasInvalid }) => hasInvalid,
-  "the target file names no invalid payload (operations.<name>.invalid)",
+  "the target file names no invalid payload of a client request (operations.<name>.invalid)",
   "no-invalid",
 );
 

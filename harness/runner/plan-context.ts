@@ -78,6 +78,7 @@ export function planContextOf(
     canEvict: running.controls.store?.evict !== undefined,
     canFailOver: running.controls.store?.fallBehind !== undefined,
     hasProcessor: running.controls.instruct !== undefined,
+    hasDependencies: file.dependencies !== undefined,
     // A message from a queue does not pass the link from Idemproof to a replica.
     links: {
       ...running.links,
@@ -137,7 +138,7 @@ function interleavingsOf(
     };
   }
   if (storeProxies.length < 2) {
-    return { skip: "the URL of the database asks for TLS, where no statement can be held" };
+    return { skip: "the URL of the database asks for TLS or names a Unix socket, where no statement can be held" };
   }
   const kind = size.takesTurns ? "quick" : "usual";
   const leftMs = (size.scenariosUntil ?? Infinity) - performance.now();

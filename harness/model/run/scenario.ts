@@ -105,6 +105,8 @@ export interface PlanContext extends LoadLimits {
   readonly canFailOver: boolean;
   /** The target uses the environment's processor. */
   readonly hasProcessor: boolean;
+  /** The target file names dependencies, whether or not the first requests called one. */
+  readonly hasDependencies?: boolean;
   /** Whether faults can be injected on each link. */
   readonly links: Readonly<Record<LinkName, LinkState>>;
   /**
