@@ -23,6 +23,7 @@ const scenario: Scenario = {
     "The service sends a success only after the commit: the effect and the key record " +
     "exist, and a retry gets the same response",
   exercises: ["acknowledged-effect-exists", "atomic-record-and-effect", "replay-is-identical"],
+  yield: 17,
   faulty: true,
   isLong: true,
   needs: [either(failpoint([PHASE]), REFUSED_WRITES)],

@@ -12,6 +12,7 @@ const scenario: Scenario = {
   title: "Outbound calls, one operation at a time",
   requirement: "A retry or a duplicate makes no second call to a dependency",
   exercises: ["one-downstream-operation"],
+  yield: 9,
   // It injects no fault, but needs an environment without the requests of other scenarios.
   faulty: true,
   needs: [CALLS],

@@ -33,6 +33,7 @@ const scenario: Scenario = {
     "no-replay-across-mismatch",
     "every-key-resolves",
   ],
+  yield: 4,
   faulty: true,
   isLong: true,
   needs: [

@@ -17,6 +17,7 @@ const scenario: Scenario = {
   title: "The database crashes after the responses",
   requirement: "After a database crash, a retry gets the response from before the crash and is not executed again",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "once-completed-always-completed"],
+  yield: 4,
   faulty: true,
   isLong: true,
   needs: [

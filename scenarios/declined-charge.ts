@@ -14,6 +14,7 @@ const scenario: Scenario = {
   title: "Declined charge",
   requirement: "A decline is final: every retry gets the same decline, and nothing is charged",
   exercises: ["error-policy-is-kept", "one-downstream-operation", "no-blind-reexecution"],
+  yield: 6,
   faulty: true,
   isLong: true,
   isCore: () => true,

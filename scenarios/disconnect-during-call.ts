@@ -18,6 +18,7 @@ const scenario: Scenario = {
   requirement:
     "If the client disconnects during the downstream call and retries at once, the service makes no second call",
   exercises: ["one-downstream-operation", "no-blind-reexecution", "at-most-one-effect", "every-key-resolves"],
+  yield: 15,
   faulty: true,
   isLong: true,
   needs: [PROCESSOR],

@@ -30,6 +30,7 @@ const scenario: Scenario = {
   requirement:
     'A duplicate that arrives just as the first request finishes gets either "in progress" or the stored response',
   exercises: ["at-most-one-effect", "replay-is-identical", "duplicates-get-a-promised-answer"],
+  yield: 1,
   needs: [SLOW],
 
   plan(context) {

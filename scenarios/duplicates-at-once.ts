@@ -27,6 +27,7 @@ const scenario: Scenario = {
     "once-completed-always-completed",
     "duplicates-cause-no-server-error",
   ],
+  yield: 1,
 
   plan(context) {
     const { rounds, bursts, endpoints, callers } = context;

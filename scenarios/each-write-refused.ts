@@ -12,6 +12,7 @@ const scenario: Scenario = {
   title: "The database rejects each write and each commit in turn",
   requirement: "If any write of an operation fails, the effect and the key record either both exist or are both absent",
   exercises: ["atomic-record-and-effect"],
+  yield: 9,
   faulty: true,
   isLong: true,
   // Without failpoints, only this reaches the writes between the first and the last one.

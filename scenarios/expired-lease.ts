@@ -35,6 +35,7 @@ const scenario: Scenario = {
     "at-most-one-effect",
     "unrelated-keys-are-unaffected",
   ],
+  yield: 10,
   faulty: true,
   needs: [SLOW, PAUSE, TWO_REPLICAS, SHORT_LEASE],
 

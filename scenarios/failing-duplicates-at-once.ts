@@ -18,6 +18,7 @@ const scenario: Scenario = {
   title: "Concurrent duplicates of a failing request",
   requirement: "Concurrent duplicates of an invalid request are refused without a 5xx and have no effect",
   exercises: ["duplicates-cause-no-server-error", "acknowledged-effect-exists"],
+  yield: 3,
   needs: [either(INVALID, FAILURE)],
 
   plan(context) {

@@ -13,6 +13,7 @@ const scenario: Scenario = {
   title: "Failure before any effect",
   requirement: "After a 5xx without any effect, the service stores the error or releases the key, as the contract says",
   exercises: ["error-policy-is-kept", "at-most-one-effect"],
+  yield: 40,
   needs: [FAILURE],
 
   plan(context) {

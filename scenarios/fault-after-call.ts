@@ -10,4 +10,5 @@ export default faultsAt({
   when: "after the downstream call and before its result is stored",
   cells: localCells,
   core: errorAndCrash,
+  yield: 2,
 });

@@ -7,4 +7,5 @@ export default faultsAt({
   phases: ["claimed"],
   when: "after the key is claimed and before execution",
   cells: localCells,
+  yield: 2,
 });

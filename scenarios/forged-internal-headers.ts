@@ -19,6 +19,7 @@ const scenario: Scenario = {
   title: "Forged internal headers",
   requirement: "The service ignores its internal idempotency headers when a client sends them",
   exercises: ["internal-markers-are-inert", "acknowledged-effect-exists", "at-most-one-effect"],
+  yield: 15,
   needs: [
     need(
       "`contract.internalHeaders`",

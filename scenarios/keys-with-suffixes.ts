@@ -23,6 +23,7 @@ const scenario: Scenario = {
   title: "Keys with suffixes such as :lock",
   requirement: "A key such as abc:lock does not collide with the key abc",
   exercises: ["distinct-keys-stay-distinct", "duplicates-cause-no-server-error", "every-key-resolves"],
+  yield: 14,
   needs: [
     need(
       "a `contract.key.format` other than `uuid`",

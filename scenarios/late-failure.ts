@@ -31,6 +31,7 @@ const scenario: Scenario = {
   requirement:
     "A request that fails after a retry took over its key changes neither the key record nor the stored response",
   exercises: ["at-most-one-effect", "replay-is-identical", "once-completed-always-completed"],
+  yield: 2,
   faulty: true,
   isLong: true,
   needs: [

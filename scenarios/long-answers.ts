@@ -14,6 +14,7 @@ const scenario: Scenario = {
   title: "Large responses",
   requirement: "A retry gets the complete response, however large it is",
   exercises: ["replay-is-identical"],
+  yield: 40,
   needs: [
     need(
       "`operations.*.large`, or a free text in a body",

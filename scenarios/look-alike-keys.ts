@@ -8,6 +8,7 @@ const scenario: Scenario = {
   title: "Similar keys",
   requirement: "Keys that differ in case, in length, or in their last character are different keys",
   exercises: ["distinct-keys-stay-distinct", "acknowledged-effect-exists"],
+  yield: 40,
 
   plan(context) {
     const { endpoints, callers } = context;

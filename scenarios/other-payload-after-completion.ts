@@ -13,6 +13,7 @@ const scenario: Scenario = {
     "A request that reuses a key with a different payload is refused, has no effect, " +
     "and leaves the stored response unchanged",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance", "original-survives-rejection"],
+  yield: 20,
   needs: [OUTCOME],
 
   plan({ samples, endpoints, callers }) {

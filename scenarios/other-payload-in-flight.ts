@@ -16,6 +16,7 @@ const scenario: Scenario = {
   title: "A different payload while the first request is running",
   requirement: "If two different payloads arrive at once with the same key, at most one is accepted",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
+  yield: 5,
   needs: [
     SLOW,
     need(

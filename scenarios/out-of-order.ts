@@ -16,6 +16,7 @@ const scenario: Scenario = {
   title: "Messages out of order",
   requirement: "If an older message arrives after newer ones, each message still takes effect once",
   exercises: ["consumed-once", "acknowledged-message-has-its-effect"],
+  yield: 20,
   needs: [DELIVERIES],
 
   plan({ endpoints, callers }) {

@@ -15,6 +15,7 @@ const scenario: Scenario = {
   title: "A message that always fails",
   requirement: "While a message fails again and again, the messages after it are processed",
   exercises: ["poison-does-not-block"],
+  yield: 20,
   faulty: true,
   needs: [DELIVERIES],
 

@@ -8,4 +8,5 @@ export default faultsAt({
   when: "in the payment processor",
   cells: processorCells,
   core: () => processorCells,
+  yield: 11,
 });

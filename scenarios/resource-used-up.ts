@@ -13,6 +13,7 @@ const scenario: Scenario = {
   requirement:
     "If an operation used up the last funds, stock, or quota, its duplicate gets the stored response and not a refusal",
   exercises: ["refusal-is-true", "at-most-one-effect"],
+  yield: 11,
   needs: [SETUP],
 
   plan(context) {

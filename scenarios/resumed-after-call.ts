@@ -21,6 +21,7 @@ const scenario: Scenario = {
   requirement:
     "A retry that resumes an operation asks the payment processor about the earlier call, and does not charge twice",
   exercises: ["one-downstream-operation", "no-blind-reexecution", "at-most-one-effect", "every-key-resolves"],
+  yield: 4,
   faulty: true,
   isLong: true,
   needs: [failpoint([PHASE]), SHORT_LEASE],

@@ -25,6 +25,7 @@ const scenario: Scenario = {
   requirement:
     "If several retries arrive at once after a failure, only one is executed, and the operation takes effect once",
   exercises: ["at-most-one-effect", "every-key-resolves"],
+  yield: 11,
   faulty: true,
   needs: [either(FAILURE, REFUSABLE_WRITES), SHORT_LEASE],
 

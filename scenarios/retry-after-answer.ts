@@ -17,6 +17,7 @@ const scenario: Scenario = {
   title: "Retry after the response",
   requirement: "A retry of a completed request gets the stored response: status, body, and promised headers",
   exercises: ["replay-is-identical", "replay-is-marked", "once-completed-always-completed", "effect-matches-answer"],
+  yield: 154,
 
   plan(context) {
     const { endpoints, callers } = context;

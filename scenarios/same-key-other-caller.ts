@@ -14,6 +14,7 @@ const scenario: Scenario = {
     "Keys are scoped by caller: another caller's request with the same key is executed " +
     "and never gets the first caller's response",
   exercises: ["scopes-are-isolated", "acknowledged-effect-exists"],
+  yield: 18,
   needs: [TWO_CALLERS],
 
   plan(context) {

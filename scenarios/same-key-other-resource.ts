@@ -11,6 +11,7 @@ const scenario: Scenario = {
     "A request that reuses a key on another resource is executed or refused, and " +
     "never gets the first resource's response",
   exercises: ["scopes-are-isolated"],
+  yield: 20,
   needs: [SETUP],
 
   plan(context) {

@@ -13,6 +13,7 @@ const scenario: Scenario = {
     "A key that is reused on another route never gets the first route's response, and an " +
     "event sent to two endpoints is not lost",
   exercises: ["scopes-are-isolated", "acknowledged-message-has-its-effect"],
+  yield: 20,
   needs: [
     need(
       "two `operations`",

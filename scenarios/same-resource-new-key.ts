@@ -12,6 +12,7 @@ const scenario: Scenario = {
   title: "A second operation on the same resource",
   requirement: "Two operations on the same resource use different idempotency keys when they call a dependency",
   exercises: ["one-downstream-operation"],
+  yield: 5,
   needs: [
     CALLS,
     endpointNeed(

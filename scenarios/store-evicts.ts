@@ -9,6 +9,7 @@ const scenario: Scenario = {
   title: "The key store evicts keys early",
   requirement: "After the store has evicted keys, a retry gets the first response and is not executed again",
   exercises: ["at-most-one-effect", "replay-is-identical"],
+  yield: 6,
   faulty: true,
   needs: [
     need(

@@ -16,6 +16,7 @@ const scenario: Scenario = {
   title: "Rate-limited clients",
   requirement: "A rate-limited client that waits for Retry-After gets a normal response, and not a stored 429",
   exercises: ["every-key-resolves", "acknowledged-effect-exists"],
+  yield: 15,
   // The rate limit would refuse the requests of other scenarios too.
   faulty: true,
 

@@ -15,6 +15,7 @@ const scenario: Scenario = {
     "A validation error has no effect and leaves no key locked; the service stores it or " +
     "releases the key, as the contract says",
   exercises: ["error-policy-is-kept", "no-effect-without-acceptance", "every-key-resolves"],
+  yield: 20,
   needs: [INVALID],
 
   plan({ samples, endpoints, callers }) {

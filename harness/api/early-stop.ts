@@ -1,11 +1,10 @@
 /** Judges what `explore` has recorded so far, so that it does not search for minutes after it has found a violation. */
-import { invariants } from "../judge/invariants/list.ts";
-import { judgeScenarios, weight } from "../judge/judge.ts";
+import { weight } from "../judge/judge.ts";
 import type { Event } from "../model/run/event.ts";
 import type { EarlyStop } from "../model/run/interleaving.ts";
 import type { Violation } from "../model/run/invariant.ts";
-import { historyOf } from "../recording/history-builder.ts";
 import { orderOf } from "../report/reported-interleaving.ts";
+import { RecordSoFar } from "./record-so-far.ts";
 
 /** Judging takes at most a twentieth of the time, however long the history gets. */
 const PAUSE = { ms: 5_000, factor: 20 };
@@ -13,7 +12,7 @@ const PAUSE = { ms: 5_000, factor: 20 };
 export class ViolationWatch implements EarlyStop<Event> {
   /** The first look, on the clock of `performance.now()`. */
   readonly #firstAt: () => number;
-  readonly #events: Event[] = [];
+  readonly #record = new RecordSoFar();
   #nextAt = 0;
   hasSeenViolation = false;
 
@@ -21,10 +20,7 @@ export class ViolationWatch implements EarlyStop<Event> {
     this.#firstAt = firstAt;
   }
 
-  /** The judge does not read statements, which are most of the events. */
-  readonly onEvent = (event: Event): void => {
-    if (event.type !== "statement") this.#events.push(event);
-  };
+  readonly onEvent = (event: Event): void => this.#record.add(event);
 
   isDue(): boolean {
     return performance.now() >= Math.max(this.#firstAt(), this.#nextAt);
@@ -32,8 +28,10 @@ export class ViolationWatch implements EarlyStop<Event> {
 
   hasFailed(reading: Event | null): boolean {
     const from = performance.now();
-    const history = historyOf(reading === null ? this.#events : [...this.#events, reading]);
-    this.hasSeenViolation = judgeScenarios(history, invariants)
+    if (reading !== null) this.#record.add(reading);
+    const history = this.#record.history();
+    this.hasSeenViolation = this.#record
+      .judged(history, history.scenarios)
       .flatMap(({ findings }) => findings.filter((finding) => weight(finding) === "fail"))
       .some(
         ({ verdict, history: scenario }) =>

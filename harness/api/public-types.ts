@@ -33,7 +33,7 @@ export interface Report extends SavedReport {
 
 /** The messages are for people, and may change between releases. */
 export type Progress =
-  | { readonly type: "step" | "warning"; readonly message: string }
+  | { readonly type: "step" | "warning" | "failure"; readonly message: string }
   | { readonly type: "scenario"; readonly message: string; readonly number: number; readonly total: number };
 
 export interface CheckOptions {
@@ -63,6 +63,8 @@ export interface ExploreOptions extends CheckOptions {
 export interface RunOptions extends ExploreOptions {
   /** A shorter run, as with `--quick`. */
   readonly quick?: boolean | undefined;
+  /** Ends the run at the first failure. */
+  readonly bail?: boolean | undefined;
   /** The seed for all random choices. Default: a new one, which the report names. */
   readonly seed?: number | undefined;
   /** How many times each race is repeated. */

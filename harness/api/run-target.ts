@@ -1,23 +1,25 @@
 /** What `idemproof run` and `run()` do: run the scenarios against each part of a target, judge, and save the reports. */
 
 import { resolve } from "node:path";
+import { warn } from "../core/warning.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
+import type { KnownFile } from "../report/known-file.ts";
 import { reportOf } from "../report/make-report.ts";
-import type { Report } from "../report/report.ts";
 import { type Division, divideScenarios } from "../runner/division.ts";
 import { outlineOf } from "../runner/outline.ts";
 import type { RunSize } from "../runner/plan-context.ts";
 import { runAll } from "../runner/running-order.ts";
 import { type RunningEnvironments, run } from "./engine.ts";
 import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
+import { FailureWatch } from "./failure-watch.ts";
 import { concluded, type FinishedRun, finish, type Observer } from "./finished-run.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { checkHosts } from "./hosts.ts";
-import { knownFiles, knownReports } from "./known-reports.ts";
+import { knownFiles, withKnown } from "./known-reports.ts";
 import { runCall, withRepeatCalls } from "./repeat-calls.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
@@ -26,11 +28,14 @@ import { asShard, finishIdle } from "./shards/idle-shard.ts";
 import { filesOf, hashOf, listSetting, type ShardPlan } from "./shards/shard-plan.ts";
 import type { TargetPart, TargetParts } from "./target-parts.ts";
 
+const DELIVERIES_LEFT_OUT = "the deliveries were not tested, because --bail ended the run at its first failure";
+
 export interface RunChoices extends EngineChoices, ShardChoices {
   readonly only?: readonly string[];
   readonly except?: readonly string[];
   /** Counts from the start of the process. Each command, and each call of the API, has its own. */
   readonly budgetMs?: number | undefined;
+  readonly bail?: boolean;
   readonly known?: readonly string[];
   readonly failOnLimits?: boolean;
   readonly reportDir: string;
@@ -49,32 +54,39 @@ interface Work {
 }
 
 interface BegunWork extends Work {
-  readonly compared: (report: Report) => Report;
+  readonly known: KnownFile[] | undefined;
+  /** Another part follows this one. */
+  readonly hasNext: boolean;
   readonly shard: ShardStart | undefined;
 }
 
-/** One for each part. After an abort, the remaining parts are missing. */
+/** One for each part. After an abort, or a failure with `bail`, the remaining parts are missing. */
 export async function runTarget(
   parts: TargetParts,
   given: RunChoices,
   observer: RunObserver,
 ): Promise<readonly FinishedRun[]> {
   const choices = withSharedSeed(given);
-  const work = { ...(await workOf(parts, choices)), compared: await knownReports(choices.known) };
+  const work = { ...(await workOf(parts, choices)), known: await knownFiles(choices.known) };
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
   const shard = await beginRunShard(parts, work, choices);
   const finished: FinishedRun[] = [];
   for (const part of parts) {
     const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - finished.length) };
-    finished.push(await runPart(part, { ...work, size, shard }, choices, observer));
-    if (observer.signal.aborted) break;
+    const hasNext = part !== parts.at(-1);
+    const one = await runPart(part, { ...work, size, shard, hasNext }, choices, observer);
+    finished.push(one);
+    if (observer.signal.aborted || (choices.bail && one.result === "fail")) break;
   }
   return finished;
 }
 
-async function beginRunShard(parts: TargetParts, { divisions }: Work, choices: RunChoices) {
+async function beginRunShard(
+  parts: TargetParts,
+  { divisions, known }: Pick<BegunWork, "divisions" | "known">,
+  choices: RunChoices,
+) {
   const { quick, rounds, concurrency, timeoutMs, budgetMs, failOnLimits } = choices;
-  const known = choices.shard && (await knownFiles(choices.known));
   const divided = parts.map((part) => ({ folder: part.folder ?? "", division: divisions.get(part) }));
   const settings = {
     "--quick": quick,
@@ -131,35 +143,56 @@ async function runPart(
   choices: RunChoices,
   observer: RunObserver,
 ): Promise<FinishedRun> {
-  const { scenarios, size, compared, shard } = work;
-  const { signal, progress, inspect } = observer;
+  const { scenarios, size, shard } = work;
   const directory = resolve(choices.reportDir, part.folder ?? "");
   await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
-  const isOwn = ownIn(part, work, choices);
-  if (shard && !scenarios.some(isOwn))
+  if (shard && !scenarios.some(ownIn(part, work, choices)))
     return await finishIdle({ ...part, shard, seed: size.seed, directory }, observer);
-  const conclude = (judgement: Judgement): Promise<FinishedRun> => {
-    const found = compared(reportOf(judgement));
-    const report = part.source === null ? withRepeatCalls(found, (id) => runCall(choices, size.seed, id)) : found;
-    return finish(asShard({ ...concluded(report, choices.failOnLimits), judgement, directory }), observer);
+  for (let bail = choices.bail ?? false; ; bail = false) {
+    const finished = await runOnce({ ...part, directory }, work, { ...choices, bail }, observer);
+    if (finished !== null) return finished;
+    warn("the last reading did not confirm the failure that ended the run, so the run starts again without --bail");
+  }
+}
+
+/** Null: `bail` left out scenarios, and then the whole history showed no failure. */
+async function runOnce(
+  part: TargetPart & { readonly directory: string },
+  work: BegunWork,
+  choices: RunChoices,
+  observer: RunObserver,
+): Promise<FinishedRun | null> {
+  const { scenarios, size, known, shard } = work;
+  const { signal, progress, inspect } = observer;
+  const { directory } = part;
+  const { bail = false, failOnLimits = false } = choices;
+  const watch = new FailureWatch({ bail, failOnLimits, known }, progress);
+  const conclude = async (judgement: Judgement): Promise<FinishedRun | null> => {
+    const found = withKnown(reportOf(judgement), known);
+    const called = part.source === null ? withRepeatCalls(found, (id) => runCall(choices, size.seed, id)) : found;
+    const { report, result } = concluded(called, failOnLimits);
+    if (watch.bail.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
+    const notes = [...report.notes, ...(bail && result === "fail" && work.hasNext ? [DELIVERIES_LEFT_OUT] : [])];
+    return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);
   };
-  let finished: FinishedRun | undefined;
+  let finished: FinishedRun | null | undefined;
   const judgement = await run(part.target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
     knowsFailures: Boolean(choices.known?.length),
     shard,
+    onEvent: watch.onEvent,
     // A shard starts and learns all that the whole run would, so that its scenarios get the same plans.
-    play: (stages, all, fitted) => runAll(stages, all, fitted, progress, isOwn),
+    play: (stages, all, fitted) => runAll(stages, all, fitted, progress, ownIn(part, work, choices), watch),
     timeoutMs: choices.timeoutMs ?? FIRST_TIMEOUT_MS,
     // A target that the run did not start keeps running anyway.
     ...(inspect &&
       part.target.file.start !== undefined && {
         whileUp: async (judged, copies) => {
           finished = await conclude(judged);
-          if (finished.result === "fail" && !signal.aborted) await inspect(finished, copies);
+          if (finished?.result === "fail" && !signal.aborted) await inspect(finished, copies);
         },
       }),
   });
-  return finished ?? (await conclude(judgement));
+  return finished === undefined ? await conclude(judgement) : finished;
 }

@@ -38,6 +38,7 @@ export function runCommand(): Command {
     .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)
+    .option("--bail", "end the run at the first failure, and write its reports")
     .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)
     .option("--dry-run", "send nothing, and say how many requests and which faults a run would have")
     .option(

@@ -124,8 +124,8 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[]): J
 export function judgeScenarios(
   { scenarios, lostAt }: RunHistory,
   invariants: readonly Invariant[],
+  exhaustion = new Set<string>(),
 ): readonly ScenarioVerdict[] {
-  const exhaustion = new Set<string>();
   const judgeOne = (history: History): ScenarioVerdict => {
     for (const refusal of refusalsOfNewOperations(history)) exhaustion.add(refusal);
     const verdict = judgeScenario(history, invariants, lostAt, exhaustion);
@@ -220,11 +220,15 @@ function skipped(history: History, reason: string): ScenarioVerdict {
   };
 }
 
-/** After a fault, the retries that the budget prevented could have repaired anything but a second effect. */
+/**
+ * After a fault, the retries that the budget prevented could have repaired anything but a second effect. `--bail` has
+ * its failure, so it takes no such risk without a fault either.
+ */
 function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
   return (
     verdict.result === "fail" &&
-    (history.faults.length === 0 || verdict.violations.some(({ harm }) => harm === "twice"))
+    ((history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
+      verdict.violations.some(({ harm }) => harm === "twice"))
   );
 }
 

@@ -1,5 +1,6 @@
 /** Reasons why a whole run is inconclusive, apart from its scenarios. */
 
+import { counted } from "../core/counted.ts";
 import type { RunHistory } from "../model/run/history.ts";
 import type { Result } from "../model/run/invariant.ts";
 import { undecidedReasons } from "./ledger/questions.ts";
@@ -19,6 +20,8 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   if (scenarios.length > 0 && scenarios.every(({ result }) => result === "skip")) {
     reasons.push("every scenario was skipped");
   }
+  const bailed = history.scenarios.filter(({ scenario }) => scenario.skipKind === "bail").length;
+  if (bailed > 0) reasons.push(`a scenario failed, and then --bail left out ${counted(bailed, "scenario")}`);
   reasons.push(...undeclaredCallReasons(history), ...undecidedReasons(history));
   const distinguishable = scenarios.map((scenario) => scenario.tellsReplays);
   if (distinguishable.includes(false) && !distinguishable.includes(true)) {

@@ -16,7 +16,7 @@ import { failpoint, link, PROCESSOR, PROCESSOR_LINK, SHORT_LEASE, TAKEOVER } fro
 import { wavesOf } from "./sizes.ts";
 import { warmUp } from "./warm-up.ts";
 
-export interface PhaseFaults {
+export interface PhaseFaults extends Pick<Scenario, "yield"> {
   /** The scenario's id. */
   readonly id: string;
   /**
@@ -47,6 +47,7 @@ export function faultsAt(faults: PhaseFaults): Scenario {
     title: `Faults ${when}`,
     requirement: `After any fault ${when}, a retry gets a final response, and the operation takes effect once`,
     exercises: EXERCISES,
+    yield: faults.yield ?? 0,
     faulty: true,
     isLong: true,
     isCore: (context) => coreInjections(context, faults).length > 0,

@@ -83,6 +83,10 @@ export class GroundTruthProbe {
     this.#isLate = true;
   }
 
+  get isLate(): boolean {
+    return this.#isLate;
+  }
+
   /** Reads the ground truth once. A failed reading is evidence too, so this rejects only when aborted. */
   async read(withinMs = READ_MS): Promise<GroundTruthReading> {
     const { signal, secrets } = this.#options;

@@ -43,6 +43,15 @@ export function comparedWith(report: Report, files: readonly (Report | KnownFile
   };
 }
 
+/** This defect fails a run whatever its cause is, and whatever the other scenarios show. */
+export function isCertainlyNew(defect: Defect, earlier: readonly KnownFile[]): boolean {
+  const failures = earlier.flatMap((one) => one.failures);
+  const isListed = failures.some(
+    (one) => one.invariant === defect.invariant && one.scenarios.includes(defect.scenario),
+  );
+  return !isListed && (failures.length === 0 || earlier.some((then) => isChecked(then, defect)));
+}
+
 /** One short file for all of them. It is sorted, so that a new version differs only where the failures do. */
 export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
   const all = files.map(shortFormOf);
@@ -149,7 +158,8 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
   const isOpen =
     report.attempts === 0 ||
     report.reasons.some((reason) => !knownReasons.includes(reasonIdentity(reason))) ||
-    report.scenarios.some(({ id, verdict }) => verdict === "inconclusive" && !wasOpen(id));
+    report.scenarios.some(({ id, verdict }) => verdict === "inconclusive" && !wasOpen(id)) ||
+    report.scenarios.some(({ skipKind }) => skipKind === "bail");
   return isOpen ? "inconclusive" : "pass";
 }
 

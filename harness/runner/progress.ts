@@ -2,4 +2,6 @@
 export interface Progress {
   step(text: string): void;
   scenario(number: number, of: number, title: string): void;
+  /** A scenario has failed, and the report will say so. */
+  failure?(text: string): void;
 }

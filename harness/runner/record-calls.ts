@@ -25,6 +25,13 @@ export async function recordCalls(stage: Stage): Promise<void> {
   journal.record({ type: "calls", at: now(), stage: name, outbound });
 }
 
+/** The calls up to now. Null: this run judges no calls. */
+export function callsSoFar(stage: Stage): Outbound | null {
+  const { dependencies } = stage.running;
+  const lesson = dependencies?.plans.lesson;
+  return dependencies && lesson ? outboundOf(stage, dependencies, lesson.footprints(), lesson.endedAt) : null;
+}
+
 async function untilQuiet(dependencies: Dependencies, signal: AbortSignal): Promise<void> {
   const hasJobs = dependencies.log.calls.some(
     ({ noun, isAwaited, isFired }) => noun !== null && !isAwaited && !isFired,

@@ -61,3 +61,8 @@ test("scenarios that an interrupted run did not reach stay in its total", async 
     second: "left out, because the run ended early",
   });
 });
+
+test("scenarios with a higher yield run first", async () => {
+  const skips = await skipsOf([scenario("plain"), scenario("rich", { yield: 2 }), scenario("poor", { yield: 1 })]);
+  expect(Object.keys(skips)).toEqual(["rich", "poor", "plain"]);
+});

@@ -19,7 +19,15 @@ import type { Stage } from "./stage.ts";
 /** One of them is `calm`, unless every scenario is `faulty`. The others run the faulty scenarios. */
 export type Stages = readonly [Stage, ...Stage[]];
 
+/** Follows the scenarios of a run, and may end them. */
+export interface ScenarioWatch {
+  readonly bail: AbortSignal;
+  /** Called when a scenario has ended. The next one in its lane waits for it. */
+  after(stage: Stage): Promise<void>;
+}
+
 interface Setting {
+  readonly watch: ScenarioWatch | undefined;
   readonly size: RunSize;
   readonly budget: Budget;
   readonly progress: Progress;
@@ -34,22 +42,26 @@ export async function runAll(
   given: RunSize,
   progress: Progress,
   isOwn: (scenario: Scenario) => boolean = () => true,
-  bail?: AbortSignal,
+  watch?: ScenarioWatch,
 ): Promise<void> {
   // A shard runs only its own scenarios, at the size of the whole run.
   const size = sizeFor(scenarios, given);
   for (const { background, timeoutMs } of stages) background.fit(size.takesTurns ?? false, timeoutMs);
   const waiting = new Set(scenarios.filter(isOwn));
-  const budget = new Budget(size.scenariosUntil, bail);
+  const budget = new Budget(size.scenariosUntil, watch?.bail);
   try {
-    await runWaiting(stages, waiting, { size, budget, progress });
+    await runWaiting(stages, waiting, { size, budget, progress, watch });
   } finally {
     for (const scenario of waiting) skip(stages[0], scenario, { reason: ENDED_EARLY, kind: "left-out" });
   }
 }
 
 /** Removes each scenario from `waiting` when its turn comes. */
-async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget, progress }: Setting): Promise<void> {
+async function runWaiting(
+  stages: Stages,
+  waiting: Set<Scenario>,
+  { size, budget, progress, watch }: Setting,
+): Promise<void> {
   const hasBudget = size.scenariosUntil !== undefined;
   const byHarm = (all: readonly Scenario[]) =>
     all.toSorted((one, other) => (hasBudget ? harmRankOf(one) - harmRankOf(other) : 0));
@@ -65,6 +77,7 @@ async function runWaiting(stages: Stages, waiting: Set<Scenario>, { size, budget
       const plan = budget.signal.aborted && !("skip" in planned) ? budget.skip : planned;
       if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
       await runOne(budget.timingRestarts(on), { ...scenario, exercises: exercisesOf(scenario, size) }, plan, budget);
+      if (scenarios.length > 1) await watch?.after(on);
     }
   };
   const isCore = (scenario: Scenario): boolean =>

@@ -19,6 +19,7 @@ setMaxListeners(0, controller.signal);
 const progress: EngineProgress = {
   step: (message) => tell({ type: "step", message }),
   scenario: (number, total, message) => tell({ type: "scenario", message, number, total }),
+  failure: (message) => tell({ type: "failure", message }),
 };
 
 redirectWarnings((message) => tell({ type: "warning", message }));

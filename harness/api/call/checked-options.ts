@@ -40,6 +40,7 @@ const explore: Record<keyof ExploreOptions, Rule> = {
 const run: Record<keyof RunOptions, Rule> = {
   ...explore,
   quick: BOOLEAN,
+  bail: BOOLEAN,
   seed: wholeNumber(0, SEED_MAX),
   rounds: wholeNumber(1, ROUNDS_MAX),
   concurrency: wholeNumber(2, CONCURRENCY_MAX),

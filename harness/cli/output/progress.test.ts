@@ -39,3 +39,19 @@ test.each(["0", "1"])("a log with an interval gets lines during one long step (v
   progress.end();
   expect(lines).toEqual(["judging\n", "still running: judging\n", "still running: judging\n"]);
 });
+
+test("a failure keeps its line, in a log and above the bar, and cannot control the terminal", () => {
+  vi.stubEnv("IDEMPROOF_VERBOSE", "0");
+  vi.stubEnv("TERM", "xterm");
+  const printed = (isTTY: boolean): string => {
+    let all = "";
+    const progress = progressOn({ isTTY, columns: 80, write: (text) => (all += text) });
+    progress.step("starting");
+    progress.failure("it broke\u001b[2J");
+    progress.end();
+    return all.replaceAll("\r\u001b[2K", "|");
+  };
+  expect(printed(false)).toMatch(/^starting\nfailed: it broke.*\n$/);
+  expect(printed(true)).toMatch(/^\|starting\|failed: it broke.*\n\|starting\|$/);
+  expect(printed(true) + printed(false)).not.toContain("\u001b");
+});

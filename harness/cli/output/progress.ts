@@ -1,12 +1,13 @@
-/** Progress on stderr: one bar on a terminal. A log gets a few lines, or with `--verbose` one for each step. */
+/** Progress on stderr: one bar on a terminal. A log gets a few lines, or with `--verbose` one for each step. Failures stay. */
 import { escaped } from "../../core/escaped.ts";
 import type { Progress } from "../../runner/progress.ts";
 import { isDumb } from "./color.ts";
 import { isVerbose } from "./verbose.ts";
 
 type Stream = { readonly isTTY?: boolean; readonly columns: number; write(text: string): unknown };
-type ShownProgress = Progress & { end(): void };
+type ShownProgress = Required<Progress> & { end(): void };
 
+const FAILED = "failed: ";
 const BAR_CHARACTERS = 20;
 /** Some CI servers end a job that has printed nothing for ten minutes. */
 const HEARTBEAT_MS = 240_000;
@@ -19,7 +20,9 @@ export function progressOn(stream: Stream, everyMs = HEARTBEAT_MS): ShownProgres
 }
 
 function barOn(stream: Stream): ShownProgress {
+  let drawn = "";
   const draw = (text: string): void => {
+    drawn = text;
     stream.write(`\r\u001b[2K${escaped(text).slice(0, Math.max(10, stream.columns - 1))}`);
   };
   return {
@@ -27,6 +30,10 @@ function barOn(stream: Stream): ShownProgress {
     scenario: (number, of, title) => {
       const done = Math.round(((number - 1) / of) * BAR_CHARACTERS);
       draw(`${"█".repeat(done)}${"░".repeat(BAR_CHARACTERS - done)} ${number}/${of} ${title}`);
+    },
+    failure: (text) => {
+      stream.write(`\r\u001b[2K${FAILED}${escaped(text)}\n`);
+      draw(drawn);
     },
     end: () => draw(""),
   };
@@ -49,6 +56,7 @@ function heartbeat(print: (text: string) => void, everyMs: number, printsAll: bo
       note(`[${number}/${of}] ${title}`, !hasScenario);
       hasScenario = true;
     },
+    failure: (text) => print(`${FAILED}${text}`),
     end: () => {
       clearInterval(timer);
       timer = undefined;

@@ -13,6 +13,8 @@ export interface SwitchableApi {
   requests: number;
   /** Later requests get no response. */
   requestsMax: number;
+  /** What `GET /ledger` shows of the markers of the orders. */
+  shown: (markers: readonly string[]) => readonly string[];
 }
 
 /** Each takes well under a second here. Only the first one fails if the API is broken. */
@@ -20,8 +22,11 @@ export const SHORT_SCENARIOS = ["retry-after-answer", "missing-key", "distinct-k
 
 export async function switchableApi(): Promise<SwitchableApi> {
   const responses = new Map<string, string>();
+  const markers: string[] = [];
   const server = createServer(async (request, response) => {
-    await text(request).catch(() => "");
+    const sent = await text(request).catch(() => "");
+    if (request.url === "/ledger")
+      return void response.end(JSON.stringify(api.shown(markers).map((operation) => ({ operation }))));
     api.requests += 1;
     if (api.requests > api.requestsMax) return;
     if (request.url === "/hooks") return void response.writeHead(204).end();
@@ -29,6 +34,7 @@ export async function switchableApi(): Promise<SwitchableApi> {
     const stored = api.isBroken ? undefined : responses.get(key);
     const body =
       key === "" ? '{"error":"the key is missing"}' : (stored ?? JSON.stringify({ id: `order-${api.requests}` }));
+    if (key !== "" && stored === undefined) markers.push(/"note":"(.*?)"/.exec(sent)?.[1] ?? "");
     if (key !== "") responses.set(key, body);
     const marker = stored === undefined ? {} : { "idempotent-replayed": "true" };
     response.writeHead(key === "" ? 400 : 201, { "content-type": "application/json", ...marker }).end(body);
@@ -46,6 +52,6 @@ export async function switchableApi(): Promise<SwitchableApi> {
       order: { request: { method: "POST", path: "/orders", body: { note: "${operation}" } }, success: [201] },
     },
   });
-  const api: SwitchableApi = { target, isBroken: false, requests: 0, requestsMax: Infinity };
+  const api: SwitchableApi = { target, isBroken: false, requests: 0, requestsMax: Infinity, shown: (all) => all };
   return api;
 }

@@ -42,7 +42,7 @@ export interface Scenario {
   readonly usesLinks?: boolean;
   /** It holds statements at the store proxy. Only for scenarios that are `faulty`. */
   readonly usesStoreProxy?: boolean;
-  /** Scenarios with a higher yield run earlier: about how many defects of the zoo it adds in ten seconds. Default: 0. */
+  /** The defects of the zoo and the generator that it adds to the scenarios before it, per ten seconds. Higher runs first. */
   readonly yield?: number;
   /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
   readonly needs?: readonly Need[];

@@ -23,6 +23,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     fix: "dependencies: { stripe: { preset: stripe } }",
     entry: "dependencies",
   },
+  bail: { topic: "scenarios after the first failure", fix: "run without --bail" },
   "no-time": { topic: "scenarios that had no time left", fix: "raise --budget" },
   quick: { topic: "long scenarios", fix: "run without --quick" },
   "one-replica": { topic: "races between replicas", fix: "start.replicas: 2", entry: "start.replicas" },

@@ -116,6 +116,10 @@ export class BackgroundClients {
     this.#asking.set(operation, work);
   }
 
+  has(operation: string): boolean {
+    return this.#asking.has(operation);
+  }
+
   get count(): number {
     return this.#asking.size;
   }

@@ -40,11 +40,14 @@ export class TableWatch {
   readonly #startMs: number;
   #lessons: Promise<Lessons | undefined> | null = null;
   #isQuiet = false;
+  #turn: Promise<unknown> = Promise.resolve();
 
   constructor(parts: Parts) {
     this.#parts = parts;
     this.#startMs = Date.now() - parts.stage.now() / 1000;
-    parts.stage.setups.onFinished((setups, fromMs) => this.#use((probe) => probe.noteSetups(setups, fromMs)));
+    parts.stage.setups.onFinished((setups, fromMs) =>
+      this.#inTurn(() => this.#use((probe) => probe.noteSetups(setups, fromMs))),
+    );
   }
 
   /** Records what is written while `send` runs. Resolves to false if it gives no sample. */
@@ -96,6 +99,19 @@ export class TableWatch {
 
   read(): Promise<TableReading> {
     return this.#read(() => (this.#parts.first ?? this).#lastLessons());
+  }
+
+  /** For the environment with the samples, while requests are in flight. Only changes that name an operation count. */
+  async readSoFar(): Promise<TableReading> {
+    const { untied: _, ...tied } = await this.#inTurn(() => this.#read(() => this.#learn()));
+    return { ...tied, quiet: true };
+  }
+
+  /** A log cannot tell its position while it is read. */
+  #inTurn<Value>(work: () => Promise<Value>): Promise<Value> {
+    const done = this.#turn.then(work);
+    this.#turn = done.catch(() => undefined);
+    return done;
   }
 
   async #read(learn: () => Promise<Lessons | undefined>): Promise<TableReading> {
