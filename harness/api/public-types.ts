@@ -125,6 +125,8 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
   readonly startAt?: Date | number | undefined;
   /** Keeps the history of every request, however much disk that takes. */
   readonly keepHistory?: boolean | undefined;
+  /** Serves the figures in the format of Prometheus, at `http://127.0.0.1:<port>/metrics`. */
+  readonly metricsPort?: number | undefined;
 }
 
 /** The fields of load.json, and a few more. */

@@ -194,6 +194,10 @@ test("the shards of a load add up, and the harm in the histories of a killed one
     report: { reasons: expect.arrayContaining([expect.stringContaining("2/2 is missing")]) },
   });
   expect(await merge<LoadReport>(["s"], { cwd: directory })).toMatchObject({ total: whole.report.total });
+  expect((await merged("s", "--baseline", "s/1")).report.baseline).toMatchObject({
+    now: { values: { rate: whole.report.figures.achievedRate } },
+    warnings: expect.arrayContaining(["the baseline is only one shard"]),
+  });
   expect((await command("merge", "s", "s/2")).code).toBe(2);
   await rm(join(directory, "s/2/load.json"));
   expect((await merged("s")).code).toBe(3);

@@ -52,6 +52,8 @@ export async function runLoad(mix: OperationMix, options: LoadOptions): Promise<
   onClosed = (window) => judge.add(window);
   closed.forEach(onClosed);
   await judge.ready;
+  const operations = load.measured.operations.map(({ name }) => name);
+  if (options.metrics !== undefined) options.metrics.measures = { meter: load.meter, operations, judge };
 
   {
     using _ = showLiveLine(load, judge, progress, (lost) => stop.abort(new Failure("target-lost", lost)));

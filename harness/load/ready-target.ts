@@ -1,4 +1,5 @@
 /** Starts the target of a load, and checks with plain requests that it works. */
+
 import { devNull } from "node:os";
 import { join } from "node:path";
 import { Failure } from "../core/fail.ts";
@@ -21,6 +22,7 @@ import { FAULT_IDS, type FaultId, usesToxiproxy, waysOf } from "./fault-list.ts"
 import { foundEffects } from "./found-effects.ts";
 import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.ts";
 import type { LoadPlan } from "./load-plan.ts";
+import type { MetricsServer } from "./metrics/metrics-server.ts";
 import { isInMix, type OperationMix } from "./traffic/operation-mix.ts";
 
 /** For requests before and after the load. */
@@ -35,6 +37,7 @@ export interface LoadOptions {
   readonly shard: ShardStart | undefined;
   readonly signal: AbortSignal;
   readonly progress: Progress;
+  readonly metrics?: MetricsServer | undefined;
 }
 
 export interface ReadyTarget extends AsyncDisposable {

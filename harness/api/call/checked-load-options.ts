@@ -36,6 +36,7 @@ const RULES: Record<keyof LoadOptions, Rule> = {
   operation: { expected: 'the name of an operation, or a mix such as "order=70,capture=30"', accepts: isText },
   latenessMs: timeoutMs,
   startAt: ruleOf("a Date, or milliseconds since 1970", z.union([z.date(), z.int().min(1e12).max(1e13)])),
+  metricsPort: wholeNumber(1, 65_535),
   keepHistory: ruleOf("true or false", z.boolean()),
 };
 

@@ -29,6 +29,7 @@ export interface LoadChoices extends EnvironmentChoices, ShardChoices {
   /** In milliseconds since 1970. */
   readonly startAt?: number;
   readonly keepHistory?: boolean;
+  readonly metricsPort?: number;
   readonly allowHost?: readonly string[];
   readonly reportDir: string;
 }

@@ -8,6 +8,7 @@ import { runLoad } from "../../load/load.ts";
 import type { LoadPlan } from "../../load/load-plan.ts";
 import { checkOperationsOf } from "../../load/thresholds.ts";
 import { type OperationMix, operationMixOf, weightsOf } from "../../load/traffic/operation-mix.ts";
+import type { MetricsServer } from "../../load/metrics/metrics-server.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
 import type { LoadReport } from "../../report/load-report.ts";
@@ -46,6 +47,7 @@ export async function loadTarget(
   const directory = resolve(choices.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await checkWindowsAreOurs(directory);
+  await using metrics = await metricsAt(choices.metricsPort);
   const baseline = choices.baseline === undefined ? undefined : await readBaseline(choices.baseline, directory);
   const settings = {
     ...Object.fromEntries(Object.entries(flagsOf(choices)).map(([flag, values]) => [flag, values.join(" ")])),
@@ -70,11 +72,19 @@ export async function loadTarget(
     shard,
     signal,
     progress,
+    metrics,
   });
   const report = await withEvidencePage(withComparison(found, baseline, plan.changeLimits), directory);
   onConcluded?.(report, directory);
   await saveLoad(report, directory);
   return report;
+}
+
+/** Few loads need prom-client, so only they load it. */
+async function metricsAt(port: number | undefined): Promise<MetricsServer | undefined> {
+  return port === undefined
+    ? undefined
+    : (await import("../../load/metrics/metrics-server.ts")).MetricsServer.start(port);
 }
 
 function startedForLoad(target: DescribedTarget): DescribedTarget {

@@ -139,6 +139,12 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     ];
     const report = await load(target, { stages, latenessMs: 60_000, cwd: target });
     expect(report).toMatchObject({ passed: true, total: { operations: 30 } });
+    const thresholds = ["rate > baseline + 500%"];
+    const again = { stages, latenessMs: 60_000, cwd: target, thresholds, reportDir: report.reportDir };
+    expect(await load(target, { ...again, baseline: report.reportDir })).toMatchObject({
+      result: "missed",
+      baseline: { before: { startedAt: report.startedAt }, file: expect.stringMatching(/load-baseline\.json$/) },
+    });
     await expect(load(target, { faults: ["kill"] })).rejects.toThrow("kill-replica");
   });
 });

@@ -69,6 +69,11 @@ export function loadCommand(): Command {
       millisecondsOf,
     )
     .option("--seed <number>", "seed for the traffic and the faults (default: a new one)", upTo(SEED_MAX, 0))
+    .option(
+      "--metrics-port <port>",
+      "serve the figures for Prometheus at http://127.0.0.1:<port>/metrics",
+      upTo(65_535),
+    )
     .option("--keep-history", "keep the history of every request, however much disk that takes");
   return addEnvironmentOptions(addShardOptions(command, "the load"))
     .option("--start-at <time>", "when to start, such as 2030-01-31T12:00:00Z; the same for all shards", startOf)

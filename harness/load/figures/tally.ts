@@ -60,6 +60,11 @@ export class Tally {
     return this.#latencies.getValueAtPercentile(percent);
   }
 
+  /** Only to be read. */
+  get latencies(): Histogram {
+    return this.#latencies;
+  }
+
   figures(atMs: number, durationMs: number): LoadFigures {
     const { operations, notStarted, completed, requests, shed, errors } = this;
     const rateOf = (count: number): number => (durationMs > 0 ? Math.round((count * 100_000) / durationMs) / 100 : 0);

@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { RawServer } from "../../dev/testing/raw-server.ts";
+import { Meter } from "../figures/meter.ts";
+import { MetricsServer } from "./metrics-server.ts";
+
+test("a busy port is an error, and a scrape adds up the steps so far", async () => {
+  const other = await RawServer.start();
+  const { port, url } = other;
+  await expect(MetricsServer.start(port)).rejects.toMatchObject({
+    code: "usage",
+    message: expect.stringContaining("another program listens there"),
+  });
+  await other[Symbol.asyncDispose]();
+  await using server = await MetricsServer.start(port);
+  const scrape = async () => (await (await fetch(new URL("/metrics", url))).text()).split("\n");
+  expect(await scrape()).toEqual([""]);
+  expect((await fetch(url)).status).toBe(404);
+
+  const meter = new Meter();
+  server.measures = { meter, operations: ['a"b'], judge: { progress: { duplicated: 2, hasViolations: true } } };
+  const [first, second] = [meter.begin("rate", 0, 1_000), meter.begin("rate", 1_000_000, 1_000)];
+  first.countRequest(1_000, false, false);
+  second.countRequest(1_001, false, false);
+  expect(await scrape()).toContain('idemproof_load_request_duration_seconds_count{operation="a\\"b"} 2');
+  first.countRequest(20_000_000, true, true);
+  expect(await scrape()).toEqual(
+    expect.arrayContaining([
+      'idemproof_load_requests_total{operation="a\\"b"} 3',
+      'idemproof_load_requests_shed_total{operation="a\\"b"} 1',
+      "# TYPE idemproof_load_request_duration_seconds histogram",
+      'idemproof_load_request_duration_seconds_bucket{operation="a\\"b",le="0.001"} 1',
+      'idemproof_load_request_duration_seconds_bucket{operation="a\\"b",le="10"} 2',
+      'idemproof_load_request_duration_seconds_bucket{operation="a\\"b",le="+Inf"} 3',
+      "idemproof_load_operations_duplicated 2",
+      "idemproof_load_violated 1",
+    ]),
+  );
+});
