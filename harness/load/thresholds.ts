@@ -25,11 +25,9 @@ const FORM =
 
 /** Throws a `usage` failure that lists the known names. */
 export function loadThresholdOf(text: string): LoadThreshold {
-  // k6 writes `{operation:order}` after the figure.
-  const [scope = "", before, after] = /^\s*([\w-]+)\s*:|\{\s*(?:\w+\s*:\s*)?([\w-]+)\s*\}/.exec(text) ?? [];
-  const operation = before ?? after;
+  const { operation, rest } = scopeOf(text);
   const [, name, sign = "", digits, unit = ""] =
-    /^\s*([a-z0-9.()]+)\s*([<>]=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ%/]*)\s*$/i.exec(text.replace(scope, "")) ?? [];
+    /^\s*([a-z0-9.()]+)\s*([<>]=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ%/]*)\s*$/i.exec(rest) ?? [];
   if (name === undefined || digits === undefined) throw mistake(text, `expected ${FORM}`);
   // k6 writes `p(99)`.
   const figure = oneOf(text, "figure", name.toLowerCase().replace(/[()]/g, ""), FIGURES);
@@ -41,8 +39,18 @@ export function loadThresholdOf(text: string): LoadThreshold {
   return { text, figure, ...(operation !== undefined && { operation }), isInclusive: sign.endsWith("="), limit };
 }
 
+/** The operation that a threshold names, and its text without that. */
+export function scopeOf(text: string): { readonly operation: string | undefined; readonly rest: string } {
+  // k6 writes `{operation:order}` after the figure.
+  const [scope = "", before, after] = /^\s*([\w-]+)\s*:|\{\s*(?:\w+\s*:\s*)?([\w-]+)\s*\}/.exec(text) ?? [];
+  return { operation: before ?? after, rest: text.replace(scope, "") };
+}
+
 /** Throws a `usage` failure if a threshold names an operation that the load does not send. */
-export function checkOperationsOf(thresholds: readonly LoadThreshold[], sent: readonly string[]): void {
+export function checkOperationsOf(
+  thresholds: readonly Pick<LoadThreshold, "text" | "operation">[],
+  sent: readonly string[],
+): void {
   for (const { text, operation } of thresholds) if (operation !== undefined) oneOf(text, "operation", operation, sent);
 }
 

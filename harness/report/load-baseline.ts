@@ -10,6 +10,8 @@ const values = z.record(z.enum(COMPARED), z.number()).nullable();
 const side = z.strictObject({
   startedAt: z.string(),
   values,
+  /** Of a mix. */
+  byOperation: z.record(z.string(), values).optional(),
   /** What decides the figures besides the service, in words, such as the number of connections. */
   conditions: z.record(z.string(), z.string()),
   /** Of the whole load. Null: the service decided it, as in a search or a closed loop. */

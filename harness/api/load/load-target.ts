@@ -6,9 +6,9 @@ import { shellWord } from "../../core/shell-word.ts";
 import { withComparison } from "../../load/baseline/comparison.ts";
 import { runLoad } from "../../load/load.ts";
 import type { LoadPlan } from "../../load/load-plan.ts";
+import type { MetricsServer } from "../../load/metrics/metrics-server.ts";
 import { checkOperationsOf } from "../../load/thresholds.ts";
 import { type OperationMix, operationMixOf, weightsOf } from "../../load/traffic/operation-mix.ts";
-import type { MetricsServer } from "../../load/metrics/metrics-server.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
 import type { LoadReport } from "../../report/load-report.ts";
@@ -94,9 +94,12 @@ function startedForLoad(target: DescribedTarget): DescribedTarget {
   return { ...target, file: { ...file, ...(start && { start }) }, contract: { ...contract, retentionMs } };
 }
 
-function checkTarget({ target: { file }, operations }: OperationMix, { shape, shard, thresholds }: LoadPlan): void {
+function checkTarget(
+  { target: { file }, operations }: OperationMix,
+  { shape, shard, thresholds, changeLimits }: LoadPlan,
+): void {
   const names = operations.map(({ name }) => name);
-  checkOperationsOf(thresholds, names);
+  checkOperationsOf([...thresholds, ...changeLimits], names);
   for (const name of shape.mode === "connections" ? names : []) {
     const found = file.operations[name]?.setup ? "a `setup`" : file.deliveries?.[name]?.queue && "a queue";
     if (found === undefined) continue;

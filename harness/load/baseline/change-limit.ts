@@ -1,11 +1,15 @@
 /** `--threshold 'p99 < baseline + 10%'`: a limit for the change from an earlier load. */
+
 import { microsIn, mistake, oneOf } from "../../bench/threshold-text.ts";
 import { COMPARED, type ComparedFigure } from "../../report/load-baseline.ts";
 import { isShare } from "../../report/reporters/baseline-lines.ts";
+import { scopeOf } from "../thresholds.ts";
 
 export interface ChangeLimit {
   readonly text: string;
   readonly figure: ComparedFigure;
+  /** It limits only this operation of a mix. */
+  readonly operation?: string;
   readonly isInclusive: boolean;
   /** The limit is the figure of the baseline times `factor`, plus `addend`. */
   readonly factor: number;
@@ -21,12 +25,20 @@ export function isChangeLimit(text: string): boolean {
 
 /** Throws a `usage` failure that shows the form. */
 export function changeLimitOf(text: string): ChangeLimit {
-  const [, name, sign = "", direction, digits, unit = ""] = PATTERN.exec(text) ?? [];
+  const { operation, rest } = scopeOf(text);
+  const [, name, sign = "", direction, digits, unit = ""] = PATTERN.exec(rest) ?? [];
   if (name === undefined) throw mistake(text, `expected ${FORM}`);
   const figure = oneOf(text, "figure", name.toLowerCase().replace(/[()]/g, ""), COMPARED);
   const expected = figure === "rate" ? ">" : "<";
   if (!sign.startsWith(expected)) throw mistake(text, `found ${sign}, expected ${expected} for ${figure}`);
-  const equal = { text, figure, isInclusive: sign.endsWith("="), factor: 1, addend: 0 };
+  const equal = {
+    text,
+    figure,
+    ...(operation !== undefined && { operation }),
+    isInclusive: sign.endsWith("="),
+    factor: 1,
+    addend: 0,
+  };
   if (digits === undefined) return equal;
   const amount = Number(`${direction}${digits}`);
   if (unit === "%")

@@ -1,7 +1,7 @@
 /** What a comparison takes from a load.json, and whether two loads are comparable. */
 import type { ComparedLoad } from "../../report/load-baseline.ts";
-import type { LoadReport } from "../../report/load-report.ts";
-import { rateText } from "../../report/reporters/load-words.ts";
+import type { LoadFigures, LoadReport } from "../../report/load-report.ts";
+import { percentText, rateText } from "../../report/reporters/load-words.ts";
 
 /** With other traffic, the same service has other figures. Other conditions may leave them as they are. */
 const TRAFFIC: ReadonlySet<string> = new Set(["kind of load", "operation"]);
@@ -16,16 +16,18 @@ export interface Difference {
 
 export function comparedLoad(report: LoadReport): ComparedLoad {
   const { figures, total, load, machine, startedAt, disruptions } = report;
-  const { latencyMicros, achievedRate, errors, shed, requests } = figures;
+  const parts = Object.entries(figures.byOperation ?? {}).map(([name, part]) => [name, valuesOf(part)]);
   const isOffered = load.mode === "rate" || load.mode === "stages";
   const faults = new Set(disruptions.map(({ id }) => id).filter((id) => id !== "overload"));
+  const shares = Object.entries(load.shares ?? {}).map(([name, share]) => `${name} ${percentText(share)}`);
   const { duplicates, retries, mismatches } = load.mix;
   return {
     startedAt,
-    values: latencyMicros && { rate: achievedRate, ...latencyMicros, errors: errors / requests, shed: shed / requests },
+    values: valuesOf(figures),
+    ...(parts.length > 0 && { byOperation: Object.fromEntries(parts) }),
     conditions: {
       target: report.target,
-      operation: report.operation,
+      operation: shares.length > 1 ? shares.sort().join(", ") : report.operation,
       "kind of load": load.mode === "connections" ? `${load.connections} connections` : load.mode,
       ...(load.mode !== "search" && { duration: `${Math.round(figures.durationMs / 1000)} s` }),
       pace: load.pace,
@@ -37,6 +39,19 @@ export function comparedLoad(report: LoadReport): ComparedLoad {
     offered: isOffered ? { rate: total.offeredRate, operations: total.operations + total.notStarted } : null,
     doubt: doubtOf(report),
   };
+}
+
+function valuesOf({ latencyMicros, achievedRate, errors, shed, requests }: LoadFigures): ComparedLoad["values"] {
+  return latencyMicros && { rate: achievedRate, ...latencyMicros, errors: errors / requests, shed: shed / requests };
+}
+
+/** Of one operation, or of the whole load. Null: it sent no such request. */
+export function valuesIn(
+  { values, byOperation, conditions }: ComparedLoad,
+  operation?: string,
+): ComparedLoad["values"] {
+  if (operation === undefined || conditions["operation"] === operation) return values;
+  return byOperation?.[operation] ?? null;
 }
 
 function doubtOf({ shard, ending, reasons, figures, load, held }: LoadReport): string | null {

@@ -55,6 +55,17 @@ test.each<[string, LoadReport]>([
   expect(report).toMatchObject({ result: "inconclusive", baseline: { warnings: [warning] } });
 });
 
+test("a limit for one operation of a mix looks only at that operation", () => {
+  const mixWith = (refundMs: number): LoadReport => {
+    const byOperation = { order: loadWith(100).figures, refund: loadWith(refundMs).figures };
+    return loadWith(100, { figures: { ...loadWith(100).figures, byOperation } });
+  };
+  const resultOf = (limit: string, before: LoadReport) => compared(mixWith(200), limit, before).result;
+  expect(resultOf("refund: p99 < baseline + 10%", mixWith(100))).toBe("missed");
+  expect(resultOf("order: p99 < baseline + 10%", mixWith(100))).toBe("pass");
+  expect(resultOf("refund: p99 < baseline + 10%", loadWith(900))).toBe("inconclusive");
+});
+
 test("another target gives only a warning", () => {
   expect(compared(loadWith(50), "p99 < baseline", loadWith(100, { target: "old" }))).toMatchObject({
     result: "pass",

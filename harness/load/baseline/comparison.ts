@@ -4,7 +4,7 @@ import type { LoadReport } from "../../report/load-report.ts";
 import { changeText, valueText } from "../../report/reporters/baseline-lines.ts";
 import { thresholdText } from "../../report/reporters/load-words.ts";
 import { type ChangeLimit, keepsLimit } from "./change-limit.ts";
-import { comparedLoad, differencesOf } from "./compared-load.ts";
+import { comparedLoad, differencesOf, valuesIn } from "./compared-load.ts";
 
 type Judged = LoadReport["thresholds"][number];
 
@@ -38,11 +38,11 @@ export function withComparison(
 
 /** `decisive`: why the loads are so different that a kept limit proves nothing. */
 function judgeLimit(limit: ChangeLimit, comparison: Comparison | undefined, decisive: string | undefined): Judged {
-  const { text, figure } = limit;
+  const { text, figure, operation } = limit;
   const unknown = (reason: string): Judged => ({ text, result: "unknown", reason });
   if (comparison === undefined) return unknown("there is no baseline: add --baseline <load.json>");
-  const [before, now] = [comparison.before.values?.[figure], comparison.now.values?.[figure]];
-  if (before === undefined || now === undefined) return unknown("one of the two loads sent no request");
+  const [before, now] = [comparison.before, comparison.now].map((load) => valuesIn(load, operation)?.[figure]);
+  if (before === undefined || now === undefined) return unknown("one of the two loads sent no such request");
   const change = before === now ? "" : ` (${changeText(figure, before, now)})`;
   const found = `measured ${valueText(figure, now)}${change}, and the baseline has ${valueText(figure, before)}`;
   if (comparison.now.doubt !== null) return unknown(`${found}, but this load ${comparison.now.doubt}`);

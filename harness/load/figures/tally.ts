@@ -60,6 +60,11 @@ export class Tally {
     return this.#latencies.getValueAtPercentile(percent);
   }
 
+  /** Of a mix: the operations that it has counted so far. */
+  get parts(): ReadonlyMap<string, Tally> | null {
+    return this.#parts;
+  }
+
   /** Only to be read. */
   get latencies(): Histogram {
     return this.#latencies;

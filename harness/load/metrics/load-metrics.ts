@@ -25,7 +25,10 @@ const COUNTERS = [
 export function registryOf({ meter, operations, judge }: Measures): Registry {
   const registry = new Registry();
   const named = (name: string, help: string) => ({ name: PREFIX + name, help, registers: [registry] });
-  const all: Tallies = operations.map((name) => [name, meter.steps]);
+  const all: Tallies = operations.map((name) => [
+    name,
+    operations.length === 1 ? meter.steps : meter.steps.flatMap((step) => step.parts?.get(name) ?? []),
+  ]);
   for (const [count, name, help] of COUNTERS) {
     const counter = new Counter({ ...named(name, help), labelNames: ["operation"] });
     for (const [operation, tallies] of all)

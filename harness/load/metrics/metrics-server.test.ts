@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { RawServer } from "../../dev/testing/raw-server.ts";
 import { Meter } from "../figures/meter.ts";
+import { registryOf } from "./load-metrics.ts";
 import { MetricsServer } from "./metrics-server.ts";
 
 test("a busy port is an error, and a scrape adds up the steps so far", async () => {
@@ -35,4 +36,12 @@ test("a busy port is an error, and a scrape adds up the steps so far", async () 
       "idemproof_load_violated 1",
     ]),
   );
+});
+
+test("each operation of a mix has its own series, from zero", async () => {
+  const meter = new Meter(true);
+  meter.countRequest(meter.begin("rate", 0, 1_000), "order", 0, 1_000, false, false);
+  const judge = { progress: { duplicated: 0, hasViolations: false } };
+  const text = await registryOf({ meter, operations: ["order", "refund"], judge }).metrics();
+  expect(text).toContain('_requests_total{operation="order"} 1\nidemproof_load_requests_total{operation="refund"} 0');
 });

@@ -16,11 +16,8 @@ export interface AutocannonOptions {
   readonly durationMs: number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /**
-   * Gives the transport the first request of a new operation. If it cannot do so at once, it returns a promise that
-   * resolves when the operation is over. The connection then waits for that, or for a request.
-   */
-  readonly startOperation: (transport: Transport) => unknown;
+  /** Gives the transport the first request of a new operation before it returns, or the connection rests. */
+  readonly startOperation: (transport: Transport) => void;
   /** Takes the requests that come when autocannon has ended. */
   readonly afterwards: Transport;
 }
@@ -75,12 +72,7 @@ function keepBusy(client: autocannon.Client, replica: Replicas[number], queue: R
   });
 
   async function sendAll(): Promise<void> {
-    while (!queue.isOver) {
-      const waiting = queue.take();
-      if (waiting instanceof Promise) {
-        await waiting;
-        continue;
-      }
+    for (let waiting = queue.take(); waiting !== undefined; waiting = queue.take()) {
       inFlight = waiting;
       let outcome: Outcome | null = null;
       try {
@@ -95,43 +87,29 @@ function keepBusy(client: autocannon.Client, replica: Replicas[number], queue: R
   }
 }
 
-/** The requests that wait for a free connection, and the connections that wait for a request. */
+/** The requests that wait for a free connection. */
 class RequestQueue {
-  isOver = false;
+  #isOver = false;
   readonly #options: AutocannonOptions;
   readonly #requests: Waiting[] = [];
-  readonly #idle = new Set<() => void>();
 
   constructor(options: AutocannonOptions) {
     this.#options = options;
   }
 
-  readonly #transport: Transport = (turn, write) => {
-    if (this.isOver) return this.#options.afterwards(turn, write);
-    if (this.#idle.size > 0) this.#idle.values().next().value?.();
-    return new Promise((settle) => this.#requests.push({ turn, write, settle }));
-  };
+  readonly #transport: Transport = (turn, write) =>
+    this.#isOver
+      ? this.#options.afterwards(turn, write)
+      : new Promise((settle) => this.#requests.push({ turn, write, settle }));
 
-  /** A promise: ask again when it resolves. */
-  take(): Waiting | Promise<void> {
-    const operation = this.#requests.length === 0 ? this.#options.startOperation(this.#transport) : null;
-    return this.#requests.shift() ?? this.#untilRequestOr(operation);
+  take(): Waiting | undefined {
+    if (this.#requests.length === 0 && !this.#isOver) this.#options.startOperation(this.#transport);
+    return this.#requests.shift();
   }
 
   end(): void {
-    this.isOver = true;
+    this.#isOver = true;
     for (const { turn, write, settle } of this.#requests.splice(0))
       settle(Promise.resolve().then(() => this.#options.afterwards(turn, write)));
-  }
-
-  #untilRequestOr(operation: unknown): Promise<void> {
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        this.#idle.delete(wake);
-        resolve();
-      };
-      this.#idle.add(wake);
-      if (operation instanceof Promise) void operation.then(() => setImmediate(wake));
-    });
   }
 }

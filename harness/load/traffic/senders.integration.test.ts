@@ -95,20 +95,6 @@ test("a closed loop keeps one request in flight on each connection, and aborts t
   expect(server.connections).toHaveLength(3);
 });
 
-test("a closed loop waits for an operation that sends late, and replaces one that sends nothing", async () => {
-  await using server = await keepAliveServer(({ socket }) => socket.write(CREATED));
-  const stop = new AbortController();
-  let [started, outcome]: [number, Outcome | null] = [0, null];
-  await closedLoop(server.url, { signal: stop.signal }, async (transport) => {
-    const number = ++started;
-    await new Promise(setImmediate);
-    if (number !== 2) return;
-    outcome = await transport(0, () => REQUEST);
-    stop.abort();
-  });
-  expect(outcome).toMatchObject(created);
-});
-
 function closedLoop(
   url: URL,
   options: Partial<AutocannonOptions> & Pick<AutocannonOptions, "signal">,

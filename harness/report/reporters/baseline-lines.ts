@@ -2,6 +2,8 @@
 import { COMPARED, type ComparedFigure, type Comparison } from "../load-baseline.ts";
 import { percentText, rateText, timeText } from "./load-words.ts";
 
+type Values = Readonly<Record<ComparedFigure, number>>;
+
 export function isShare(figure: ComparedFigure): boolean {
   return figure === "errors" || figure === "shed";
 }
@@ -26,15 +28,27 @@ export function baselineTitle({ file, before }: Comparison): string {
   return `Change from the load of ${before.startedAt.slice(0, 16).replace("T", " ")} UTC (${file})`;
 }
 
-/** With its head. Empty if one of the loads sent nothing. */
-export function changeTable({ before: { values: before }, now: { values: now } }: Comparison): readonly string[][] {
-  if (before === null || now === null) return [];
+/** With its head, and the change of each operation that both loads sent. Empty if one of the loads sent nothing. */
+export function changeTable({ before, now }: Comparison): readonly string[][] {
+  if (before.values === null || now.values === null) return [];
+  const valueRow = (name: string, values: Values): string[] => [
+    name,
+    ...COMPARED.map((one) => valueText(one, values[one])),
+  ];
   return [
     ["", ...COMPARED],
-    ["baseline", ...COMPARED.map((figure) => valueText(figure, before[figure]))],
-    ["now", ...COMPARED.map((figure) => valueText(figure, now[figure]))],
-    ["change", ...COMPARED.map((figure) => changeText(figure, before[figure], now[figure]))],
+    valueRow("baseline", before.values),
+    valueRow("now", now.values),
+    changeRow("change", before.values, now.values),
+    ...Object.entries(now.byOperation ?? {}).flatMap(([name, values]) => {
+      const earlier = before.byOperation?.[name];
+      return earlier && values ? [changeRow(`change of ${name}`, earlier, values)] : [];
+    }),
   ];
+}
+
+function changeRow(name: string, before: Values, now: Values): string[] {
+  return [name, ...COMPARED.map((figure) => changeText(figure, before[figure], now[figure]))];
 }
 
 export function warningLines({ warnings }: Comparison): readonly string[] {

@@ -19,7 +19,11 @@ export function loadMarkdown(given: LoadReport): string {
     table(stepTable(report)),
     table(operationTable(report).map((row) => row.map((text, column) => (column === 0 ? cell(text) : text)))),
     ...(baseline
-      ? [[cell(`${baselineTitle(baseline)}:`)], table(changeTable(baseline)), list(warningLines(baseline))]
+      ? [
+          [cell(`${baselineTitle(baseline)}:`)],
+          table(changeTable(baseline).map((row) => row.map(cell))),
+          list(warningLines(baseline)),
+        ]
       : []),
     list([
       ...report.disruptions.map(disruptionText),
