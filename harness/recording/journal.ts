@@ -1,8 +1,7 @@
 /** Writes the history of a run while it happens: one line of JSON for each event. */
-import { once } from "node:events";
-import { createWriteStream, type WriteStream } from "node:fs";
 import { Failure } from "../core/fail.ts";
 import type { Event } from "../model/run/event.ts";
+import { LastingFile } from "./lasting-file.ts";
 
 /** Each write wakes another thread, which takes a core away from the target. A killed run loses this much. */
 const WRITE_WITHIN_MS = 100;
@@ -12,9 +11,8 @@ const UNIT_BYTES_MAX = 3;
 const NEWLINE = 0x0a;
 
 export class Journal implements AsyncDisposable {
-  readonly #stream: WriteStream;
+  readonly #file: LastingFile;
   readonly path: string;
-  #failure: Error | null = null;
   /** Lines that are not written yet. They wait as bytes, because the garbage collector would copy strings. */
   readonly #waiting = Buffer.allocUnsafeSlow(WRITE_BYTES);
   #waitingBytes = 0;
@@ -24,10 +22,7 @@ export class Journal implements AsyncDisposable {
   constructor(path: string, onEvent?: (event: Event) => void) {
     if (onEvent !== undefined) this.listen(onEvent);
     this.path = path;
-    this.#stream = createWriteStream(path, { flags: "w", highWaterMark: 1024 * 1024 });
-    this.#stream.on("error", (error) => {
-      this.#failure = error;
-    });
+    this.#file = new LastingFile(path, () => this.#flush());
   }
 
   /** Throws if an earlier event could not be written, because a run without its history proves nothing. */
@@ -43,16 +38,17 @@ export class Journal implements AsyncDisposable {
 
   /** The same for an event that is JSON already. */
   recordText(line: string): void {
-    if (this.#failure) {
-      throw new Failure("not-ready", `the history cannot be written to ${this.path}: ${this.#failure.message}`, {
-        cause: this.#failure,
+    const { failure } = this.#file;
+    if (failure) {
+      throw new Failure("not-ready", `the history cannot be written to ${this.path}: ${failure.message}`, {
+        cause: failure,
       });
     }
     const bytesMax = UNIT_BYTES_MAX * line.length + 1;
     if (this.#waitingBytes + bytesMax > WRITE_BYTES) this.#flush();
     if (bytesMax > WRITE_BYTES) {
       // Such as the ground truth of a long run.
-      this.#stream.write(`${line}\n`);
+      this.#file.write(Buffer.from(`${line}\n`));
       return;
     }
     if (this.#waitingBytes === 0) setTimeout(() => this.#flush(), WRITE_WITHIN_MS);
@@ -70,14 +66,11 @@ export class Journal implements AsyncDisposable {
   #flush(): void {
     const lines = this.#waiting.subarray(0, this.#waitingBytes);
     this.#waitingBytes = 0;
-    // After a failure the stream is destroyed. The next call of `record` reports the failure.
-    if (lines.length > 0 && !this.#stream.destroyed) this.#stream.write(Buffer.from(lines));
+    if (lines.length > 0) this.#file.write(Buffer.from(lines));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#flush();
-    if (this.#stream.destroyed) return;
-    this.#stream.end();
-    await once(this.#stream, "close").catch(() => undefined);
+    await this.#file[Symbol.asyncDispose]();
   }
 }

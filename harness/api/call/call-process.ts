@@ -1,9 +1,10 @@
 /** The process of one call of the API. It does one job, sends progress and the report to the caller, and ends. */
 import { setMaxListeners } from "node:events";
-import { Failure, messageOf } from "../../core/fail.ts";
+import { Failure } from "../../core/fail.ts";
 import { redirectWarnings } from "../../core/warning.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Progress as EngineProgress } from "../../runner/progress.ts";
+import { bugText, onUncaught } from "../bug.ts";
 import type { Progress } from "../public-types.ts";
 import { withOptionNames } from "./checked-options.ts";
 import { doJob } from "./do-job.ts";
@@ -11,6 +12,9 @@ import type { Ending, FromCall, Job, ToCall } from "./messages.ts";
 
 /** After an abort or the report, the process has this long to end cleanly. */
 const ENDING_MS_MAX = 30_000;
+
+/** As the command line after a bug. */
+const UNFINISHED = 5;
 
 const controller = new AbortController();
 // Every server of the run listens to it.
@@ -23,7 +27,7 @@ const progress: EngineProgress = {
 };
 
 redirectWarnings((message) => tell({ type: "warning", message }));
-process.on("uncaughtException", (error) => send(endingFor(error), quit));
+onUncaught((error) => send(bugEnding(error), quit));
 process.on("disconnect", quit);
 // The caller may have gone while this program was loading.
 if (!process.connected) quit();
@@ -43,11 +47,12 @@ async function work(job: Job): Promise<void> {
 }
 
 function endingFor(error: unknown): Ending {
-  if (error instanceof Failure) {
-    return { error: { code: error.code, message: withOptionNames(withoutEnvironment(error.message)) } };
-  }
-  const details = withoutEnvironment((error instanceof Error && error.stack) || messageOf(error));
-  return { error: { code: "internal", message: `this is a bug of idemproof, please report it: ${details}` } };
+  if (!(error instanceof Failure)) return bugEnding(error);
+  return { error: { code: error.code, message: withOptionNames(withoutEnvironment(error.message)) } };
+}
+
+function bugEnding(error: unknown): Ending {
+  return { error: { code: "internal", message: bugText(error) } };
 }
 
 function tell(news: Progress): void {
@@ -61,5 +66,5 @@ function send(message: FromCall, then: () => void = () => undefined): void {
 
 /** The reaper then ends what the run has started. */
 function quit(): never {
-  process.exit(1);
+  process.exit(UNFINISHED);
 }

@@ -11,6 +11,7 @@ import type { Ending, FromCall, Job, JobReport, ToCall } from "./messages.ts";
 
 /** Enough for the error with which Node.js has ended. */
 const STDERR_CHARACTERS_MAX = 2_000;
+const OUT_OF_HEAP = "ran out of memory: raise its heap with NODE_OPTIONS=--max-old-space-size=<MiB>";
 
 /** Settles when the process has ended. It uses no timer, since the caller's timers may be fake. */
 export async function call<Returned extends JobReport>(
@@ -50,7 +51,9 @@ function send(child: ChildProcess, message: ToCall): void {
 function endingOf(child: ChildProcess, listener: (progress: Progress) => void): Promise<Ending> {
   let ending: Ending | undefined;
   let stderr = "";
+  let isOutOfHeap = false;
   child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+    isOutOfHeap ||= (stderr + text).includes("heap out of memory");
     stderr = (stderr + text).slice(-STDERR_CHARACTERS_MAX);
   });
   // Under `node --watch`, Node.js sends messages of its own too.
@@ -60,7 +63,10 @@ function endingOf(child: ChildProcess, listener: (progress: Progress) => void): 
   });
   return new Promise((resolve) => {
     const lost = (how: string): Ending => ({
-      error: { code: "internal", message: `the process of the call ${how}\n${stderr}`.trim() },
+      error: {
+        code: "internal",
+        message: `the process of the call ${isOutOfHeap ? OUT_OF_HEAP : `${how}\n${stderr}`}`.trim(),
+      },
     });
     child.on("error", (error) => resolve(lost(`did not start (${error.message})`)));
     child.on("close", (code, signal) =>

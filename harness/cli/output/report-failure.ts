@@ -1,7 +1,8 @@
 /** The message and the exit code of a command that ended without a verdict. */
 
+import { bugText } from "../../api/bug.ts";
 import { escapedLines } from "../../core/escaped.ts";
-import { Failure, type FailureCode, messageOf } from "../../core/fail.ts";
+import { Failure, type FailureCode } from "../../core/fail.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { exitCodes } from "../exit.ts";
 
@@ -23,8 +24,7 @@ export function reportFailure(error: unknown): number {
     console.error("idemproof: interrupted");
     return exitCodes.interrupted;
   }
-  console.error(`idemproof: this is a bug in Idemproof, please report it: ${safe(messageOf(error))}`);
-  if (error instanceof Error && error.stack) console.error(safe(error.stack));
+  console.error(`idemproof: ${safe(bugText(error))}`);
   return exitCodes.harness;
 }
 

@@ -36,7 +36,7 @@ export class JudgeThread implements AsyncDisposable {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
     });
     this.#worker = worker;
-    this.#findings = new Promise((resolve) => {
+    this.#findings = new Promise((resolve, reject) => {
       worker.on("message", (message: FromJudge) => {
         if (message.type === "finished") resolve(message.findings);
         if (message.type !== "progress") return;
@@ -44,11 +44,14 @@ export class JudgeThread implements AsyncDisposable {
         if (message.reasonToStop !== null) onStop(message.reasonToStop);
       });
       worker.on("error", (error) => {
+        // An error from another thread keeps its name, but not its class. A full disk is no bug either.
+        if (error.name !== "Failure" && !("syscall" in error)) return reject(error);
         const reason = `the judge failed: ${messageOf(error)}`;
         onStop(reason);
         resolve(gapOf(reason));
       });
     });
+    this.#findings.catch((error: unknown) => onStop(`the judge failed: ${messageOf(error)}`));
     this.ready = Promise.race([new Promise((resolve) => worker.once("message", resolve)), this.#findings]);
   }
 
@@ -56,7 +59,7 @@ export class JudgeThread implements AsyncDisposable {
     this.#worker.postMessage({ type: "closed", window } satisfies ToJudge);
   }
 
-  /** Call it after the last `add`. `isHurried`: do not wait for late effects. */
+  /** Call it after the last `add`. `isHurried`: do not wait for late effects. Rejects after a bug. */
   finish(lastMarker: string | null, isHurried: boolean): Promise<Findings> {
     this.#worker.postMessage({ type: "finish", lastMarker, isHurried } satisfies ToJudge);
     return this.#findings;

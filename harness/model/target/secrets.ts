@@ -26,6 +26,9 @@ const REDACTED = "[redacted]";
 /** The environment belongs to the whole process, and so do the values that target files take from it. */
 const fromEnvironment = new Set<string>();
 
+/** Those of every run of this process. */
+const ofRuns = new Set<string>();
+
 export function keepSecret(values: readonly string[]): void {
   for (const value of values) for (const part of [value, ...hostsIn(value)]) fromEnvironment.add(part);
 }
@@ -73,6 +76,11 @@ export function withoutEnvironment(text: string): string {
   return fromEnvironment.size === 0 ? text : redacted(text, environmentSecrets());
 }
 
+/** For an error that can come from anywhere. */
+export function withoutKnownSecrets(text: string): string {
+  return redacted(text, longestFirst([...ofRuns, ...environmentSecrets()]));
+}
+
 export function environmentSecrets(): readonly string[] {
   return longestFirst([...fromEnvironment].flatMap(spellings));
 }
@@ -87,6 +95,7 @@ export function secretsOf(file: TargetFile, urls: readonly string[] = []): reado
     .filter((text) => isLongEnough(text) && !names.has(text))
     .concat([...fromEnvironment])
     .flatMap(spellings);
+  for (const secret of secrets) ofRuns.add(secret);
   return longestFirst(secrets);
 }
 

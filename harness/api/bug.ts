@@ -1,0 +1,14 @@
+/** Errors that the user cannot correct. This file loads no package, so it also works when one is missing. */
+import { messageOf } from "../core/fail.ts";
+import { withoutKnownSecrets } from "../model/target/secrets.ts";
+
+/** The message, with the stack and without secrets. */
+export function bugText(error: unknown): string {
+  const stack = error instanceof Error && error.stack ? `\n${error.stack}` : "";
+  return withoutKnownSecrets(`this is a bug in Idemproof, please report it: ${messageOf(error)}${stack}`);
+}
+
+/** Also gets unhandled rejections, whatever `--unhandled-rejections` says. */
+export function onUncaught(listener: (error: unknown) => void): void {
+  process.on("uncaughtException", listener).on("unhandledRejection", listener);
+}

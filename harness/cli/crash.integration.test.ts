@@ -1,0 +1,80 @@
+import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { idemproof } from "../dev/testing/command.ts";
+import { leftAfter, TEST_RUN } from "../dev/testing/processes.ts";
+import { inSmallHeap, moduleAt } from "../dev/testing/small-heap.ts";
+import { writeTargetFolder } from "../dev/testing/target-folder.ts";
+import { temporaryFiles } from "../dev/testing/temporary-files.ts";
+
+const RUN = ["run", "--quick", "--only", "retry-after-answer", "--report-dir", "out"];
+const BUG = "this is a bug in Idemproof, please report it: planted with [redacted]";
+const ERROR = 'new Error("planted with alice-token")';
+
+/** A script for `--import`. It runs `bug` right after the first response is recorded, long before that is written. */
+function afterFirstResponse(bug: string): string {
+  return `import { Journal } from ${moduleAt("recording/journal")};
+    const { record } = Journal.prototype;
+    Journal.prototype.record = function (event) {
+      record.call(this, event);
+      if (event.type === "completed") queueMicrotask(() => { ${bug} });
+    };`;
+}
+
+async function planted(script: string, options = "") {
+  const directory = await writeTargetFolder(await temporaryFiles({ "bug.mjs": script }), {});
+  const [mark, temporary] = [randomUUID(), await temporaryFiles()];
+  const env = {
+    NODE_OPTIONS: `--import ${join(directory, "bug.mjs")} ${options}`,
+    [TEST_RUN]: mark,
+    TMPDIR: temporary,
+  };
+  return { directory, env, left: () => leftAfter(60_000, { mark, directory: temporary }) };
+}
+
+test.each([
+  ["an uncaught error", `throw ${ERROR}`, ""],
+  ["an unhandled rejection", `Promise.reject(${ERROR})`, "--unhandled-rejections=warn"],
+])(
+  "%s exits with 5, hides secrets, keeps the history, and leaves nothing",
+  { tags: "linux" },
+  async (_, bug, options) => {
+    const { left, ...place } = await planted(afterFirstResponse(bug), options);
+    const { code, stderr } = await idemproof([...RUN, "target.yaml"], place);
+    expect(stderr).toContain(BUG);
+    expect(stderr).not.toContain("alice-token");
+    expect(code).toBe(5);
+    const lines = (await readFile(join(place.directory, "out", "history.ndjson"), "utf8")).trim().split("\n");
+    expect(lines.map((line) => JSON.parse(line).type)).toContain("completed");
+    expect(await left()).toEqual([]);
+  },
+);
+
+test("an error in the thread that judges a load exits with 5", async () => {
+  const place = await planted(`import { isMainThread } from "node:worker_threads"; if (!isMainThread) throw ${ERROR};`);
+  const { code, stderr } = await idemproof(["load", "target.yaml", "--rate", "5", "--duration", "1s"], place);
+  expect(stderr).toContain(BUG);
+  expect(code).toBe(5);
+});
+
+test("a package that cannot be loaded exits with 5", async () => {
+  const hook = `export const resolve = (name, context, next) => next(name === "commander" ? "missing" : name, context)`;
+  const url = JSON.stringify(`data:text/javascript,${encodeURIComponent(hook)}`);
+  const place = await planted(`import { register } from "node:module"; register(${url});`);
+  expect(await idemproof(["--version"], place)).toMatchObject({ code: 5, stderr: expect.stringContaining("missing") });
+});
+
+test.each([
+  ["an uncaught error", `throw ${ERROR}`, BUG],
+  ["a full heap", "for (const all = []; ; ) all.push(new Array(1e6).fill(1.5));", "ran out of memory: raise its heap"],
+])("%s in a call of the API is an internal error, and leaves nothing", { tags: "linux" }, async (_, bug, words) => {
+  const { directory, env, left } = await planted(afterFirstResponse(bug), "--max-old-space-size=128");
+  const options = JSON.stringify({ cwd: directory, quick: true, only: ["retry-after-answer"] });
+  const body = `return tested.run("target.yaml", ${options}).catch(({ code, message }) => ({ code, message }))`;
+  expect(await inSmallHeap("api/index", body, env)).toEqual({
+    code: "internal",
+    message: expect.stringContaining(words),
+  });
+  expect(await left()).toEqual([]);
+});

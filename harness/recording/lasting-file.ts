@@ -1,0 +1,61 @@
+/** A file that another thread writes. If the process exits first, as after a crash, the rest is written at the exit. */
+import { once } from "node:events";
+import { createWriteStream, openSync, type WriteStream, writeSync } from "node:fs";
+
+const open = new Set<LastingFile>();
+process.on("exit", () => {
+  for (const file of open) file.writeRest();
+});
+
+export class LastingFile implements AsyncDisposable {
+  /** Why the file cannot be written. */
+  failure: Error | null = null;
+  readonly #descriptor: number = -1;
+  readonly #stream: WriteStream | undefined;
+  readonly #beforeExit: () => void;
+  /** In order. They follow `#writtenBytes`. */
+  readonly #unconfirmed: Buffer[] = [];
+  #writtenBytes = 0;
+
+  /** `beforeExit`: the last chance to call `write`. */
+  constructor(path: string, beforeExit: () => void) {
+    this.#beforeExit = beforeExit;
+    try {
+      this.#descriptor = openSync(path, "w");
+    } catch (error) {
+      this.failure = error as Error;
+      return;
+    }
+    this.#stream = createWriteStream(path, { fd: this.#descriptor, highWaterMark: 1024 * 1024 })
+      .on("error", (error) => {
+        this.failure = error;
+      })
+      .on("close", () => open.delete(this));
+    open.add(this);
+  }
+
+  write(bytes: Buffer): void {
+    if (this.#stream?.writable !== true) return;
+    this.#unconfirmed.push(bytes);
+    this.#stream.write(bytes, () => {
+      this.#writtenBytes += this.#unconfirmed.shift()?.length ?? 0;
+    });
+  }
+
+  /** A write that is still under way puts the same bytes at the same place. */
+  writeRest(): void {
+    this.#beforeExit();
+    if (this.#stream?.destroyed) return;
+    const rest = Buffer.concat(this.#unconfirmed);
+    try {
+      writeSync(this.#descriptor, rest, 0, rest.length, this.#writtenBytes);
+    } catch {
+      // The process is exiting for another reason, which it has reported.
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#stream === undefined || this.#stream.destroyed) return;
+    await once(this.#stream.end(), "close").catch(() => undefined);
+  }
+}
