@@ -7,6 +7,8 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Duplex, Readable, Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
+import { messageOf } from "../core/fail.ts";
+import { correctSearch, type EngineSearch } from "./engine-search.ts";
 
 interface Container {
   withLabels(labels: Readonly<Record<string, string>>): this;
@@ -110,15 +112,29 @@ interface Testcontainers {
 const NAME = "testcontainers";
 const VERSION = "11.14";
 
+let search: EngineSearch | undefined;
+
 /** Looks beside this package, where the command was called, and in `NODE_PATH`. */
 export async function testcontainers(): Promise<Testcontainers> {
   for (const place of [import.meta.url, pathToFileURL(join(process.cwd(), "package.json"))]) {
     const path = resolved(place);
-    if (path !== null) return (await import(pathToFileURL(path).href)) as Testcontainers;
+    if (path === null) continue;
+    const loaded = (await import(pathToFileURL(path).href)) as Testcontainers;
+    search ??= corrected(path);
+    return loaded;
   }
   throw new Error(
     `found no package ${NAME}, expected it beside idemproof: run npm install --no-save ${NAME}@${VERSION}`,
   );
+}
+
+function corrected(path: string): EngineSearch {
+  try {
+    return correctSearch(path);
+  } catch (error) {
+    const found = `found a version of ${NAME} that Idemproof does not know (${messageOf(error).split("\n")[0]})`;
+    throw new Error(`${found}: run npm install --no-save ${NAME}@${VERSION}`, { cause: error });
+  }
 }
 
 function resolved(place: string | URL): string | null {
@@ -129,13 +145,17 @@ function resolved(place: string | URL): string | null {
   }
 }
 
-/** Throws when no engine responds. testcontainers tries DOCKER_HOST and the usual sockets. */
+/** Throws when no engine responds. It tries `DOCKER_HOST`, or else the usual sockets. */
 export async function engine(): Promise<Engine> {
   const { getContainerRuntimeClient } = await testcontainers();
   try {
     return (await getContainerRuntimeClient()).container.dockerode;
   } catch (error) {
-    const place = process.env["DOCKER_HOST"] ?? "the usual sockets (DOCKER_HOST is not set)";
+    const place = process.env["DOCKER_HOST"] || "the usual sockets (DOCKER_HOST is not set)";
+    if (search?.hasResponse) {
+      const found = `found a Docker engine at ${place} that ${NAME} cannot use`;
+      throw new Error(`${found}: DEBUG=${NAME} shows the reason`, { cause: error });
+    }
     throw new Error(
       `found no Docker engine that responds at ${place}, expected a running one: start Docker, or set DOCKER_HOST`,
       { cause: error },

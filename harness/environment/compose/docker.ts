@@ -40,7 +40,7 @@ export async function findDocker(): Promise<Docker> {
   const own = Object.entries(ownEnvironment()).filter(
     ([name]) => !PROJECT_VARIABLE.test(name) && name !== "DOCKER_CONTEXT",
   );
-  const address = host ? (process.env["DOCKER_HOST"] ?? `tcp://${host}:${port}`) : `unix://${socketPath}`;
+  const address = host ? process.env["DOCKER_HOST"] || `tcp://${host}:${port}` : `unix://${socketPath}`;
   return { engine: found, env: { ...Object.fromEntries(own), DOCKER_HOST: address } };
 }
 

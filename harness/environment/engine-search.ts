@@ -1,0 +1,47 @@
+/**
+ * Corrects how testcontainers looks for a Docker engine. It has no options for this, so two of its modules are changed
+ * after they are loaded.
+ */
+import { readdirSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+
+/** The only strategy that reads `DOCKER_HOST`. */
+const NAMED_HOST = "configuration-strategy.js";
+
+interface Strategy {
+  readonly prototype: { getResult(): Promise<unknown> };
+}
+
+interface HostResolver {
+  resolveHost(...search: unknown[]): Promise<string>;
+}
+
+export interface EngineSearch {
+  /** An engine has responded. The search may have failed after that. */
+  hasResponse: boolean;
+}
+
+/** `entry`: the main file of the package. Call it once, before the first search. */
+export function correctSearch(entry: string): EngineSearch {
+  const load = createRequire(entry);
+  const folder = join(dirname(entry), "container-runtime");
+  // After a failure testcontainers tries the usual sockets, and the run would start on another engine.
+  if (process.env["DOCKER_HOST"]) {
+    const others = readdirSync(join(folder, "strategies")).filter((name) => /-strategy\.js$/.test(name));
+    for (const name of others.filter((one) => one !== NAMED_HOST)) {
+      for (const { prototype } of Object.values<Strategy>(load(join(folder, "strategies", name)))) {
+        prototype.getResult = async () => undefined;
+      }
+    }
+  }
+  const search = { hasResponse: false };
+  const resolver: HostResolver = load(join(folder, "utils", "resolve-host.js"));
+  const { resolveHost } = resolver;
+  resolver.resolveHost = (...given) => {
+    search.hasResponse = true;
+    // Inside a container it asks for the default bridge, and gives up an engine that has none. A stack needs none.
+    return resolveHost(...given).catch(() => "localhost");
+  };
+  return search;
+}
