@@ -13,7 +13,7 @@ export interface Mistake {
 
 /** A mistake on one line: `operations.create-order.success: found 201, expected a list …`. */
 export function lineOf({ path, problem }: Mistake): string {
-  return path.length === 0 ? problem : `${path.map(String).join(".")}: ${problem}`;
+  return path.length === 0 ? problem : `${path.map((name) => shortened(String(name))).join(".")}: ${problem}`;
 }
 
 const FOUND_CHARACTERS_MAX = 80;
@@ -31,7 +31,10 @@ export function found(value: unknown): string {
   if (value === null) return "an empty value (null)";
   const plain = typeof value === "number" ? String(value) : (JSON.stringify(value, withoutSecrets) ?? String(value));
   // It looks like an ordinary space.
-  const text = plain.replaceAll("\u00a0", "\\u00a0");
+  return shortened(plain.replaceAll("\u00a0", "\\u00a0"));
+}
+
+function shortened(text: string): string {
   return text.length > FOUND_CHARACTERS_MAX ? `${text.slice(0, FOUND_CHARACTERS_MAX)}…` : text;
 }
 

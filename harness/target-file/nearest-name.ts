@@ -1,7 +1,11 @@
 /** Finds the known name that a mistyped name was most likely meant to be. */
 
+/** A longer text is no typing mistake, and would take long to compare. */
+const NAME_CHARACTERS_MAX = 500;
+
 /** Undefined if no known name is similar enough to suggest it. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
+  if (name.length > NAME_CHARACTERS_MAX) return undefined;
   const similar = known
     .map((candidate) => ({ candidate, edits: editsBetween(plain(name), plain(candidate)) }))
     .filter(({ candidate, edits }) => edits <= editsAllowed(name) || startsAlike(name, candidate));

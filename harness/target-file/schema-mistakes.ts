@@ -12,8 +12,16 @@ import { unknownName } from "./unknown-name.ts";
 
 type Issue = z.core.$ZodIssue;
 
+/** Each mistake costs a search of the schema. A message lists far fewer. */
+const WORDED_MAX = 200;
+
 export function schemaMistakes(issues: readonly Issue[], form: Form, input: unknown): readonly Mistake[] {
-  const mistakes = issues.flatMap((issue) => mistakesOf(issue, { root: form, forms: [form], base: [], input }));
+  const mistakes: Mistake[] = [];
+  for (const mistake of mistakesOfAll(issues, { root: form, forms: [form], base: [], input })) {
+    if (mistakes.push(mistake) < WORDED_MAX) continue;
+    mistakes.unshift({ path: [], problem: `found ${WORDED_MAX} mistakes, and stopped looking for more` });
+    break;
+  }
   return mistakes.filter((mistake) => !isMisspelt(mistake, mistakes, input));
 }
 
@@ -35,13 +43,19 @@ interface Place {
   readonly input: unknown;
 }
 
-function mistakesOf(issue: Issue, place: Place): readonly Mistake[] {
+function* mistakesOfAll(issues: readonly Issue[], place: Place): Iterable<Mistake> {
+  for (const issue of issues) yield* mistakesOf(issue, place);
+}
+
+function mistakesOf(issue: Issue, place: Place): Iterable<Mistake> {
   const path = [...place.base, ...issue.path];
   const forms = place.forms.flatMap((form) => formsAt(form, issue.path));
   const value = valueIn(place.input, path);
   switch (issue.code) {
-    case "unrecognized_keys":
-      return issue.keys.map((name) => unknownName([...path, name], formsWith(forms, value, issue.keys), place.root));
+    case "unrecognized_keys": {
+      const fitting = formsWith(forms, value, new Set(issue.keys));
+      return issue.keys.slice(0, WORDED_MAX).map((name) => unknownName([...path, name], fitting, place.root));
+    }
     case "invalid_key": {
       const expected = titleOfNames(place, issue.path) ?? issue.issues.map(({ message }) => message).join(" and ");
       return [{ path, isName: true, problem: `found the name ${found(issue.path.at(-1))}, expected ${expected}` }];
@@ -59,7 +73,7 @@ function titleOfNames({ forms }: Place, path: readonly PropertyKey[]): string | 
 }
 
 /** The mistakes by the option that the value is nearest to. If no option is nearest, one mistake names them all. */
-function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, value: unknown): readonly Mistake[] {
+function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, value: unknown): Iterable<Mistake> {
   const options = place.forms.flatMap((form) => form.anyOf ?? []);
   const ranked = errors
     .map((issues, index) => ({ issues, form: options[index] ?? {} }))
@@ -74,7 +88,7 @@ function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, va
     const expected = `${orWords(candidates)}${quotesToRemove(candidates, value)}`;
     return [{ path: place.base, problem: `found ${foundAt(place.base, value)}, expected ${expected}` }];
   }
-  return nearest.issues.flatMap((issue) => mistakesOf(issue, { ...place, forms: [nearest.form] }));
+  return mistakesOfAll(nearest.issues, { ...place, forms: [nearest.form] });
 }
 
 /** The number of mistakes, with half a point for a misspelt name. Infinite if the value is of another kind. */
@@ -84,15 +98,15 @@ function distanceFrom(form: Form, issues: readonly Issue[]): number {
   }
   return issues.reduce((sum, issue) => {
     if (issue.code !== "unrecognized_keys") return sum + 1;
-    const misspelt = issue.keys.filter((name) => nearestName(name, namesIn(form)) !== undefined);
+    const misspelt = issue.keys.slice(0, WORDED_MAX).filter((name) => nearestName(name, namesIn(form)) !== undefined);
     return sum + issue.keys.length - misspelt.length / 2;
   }, 0);
 }
 
 /** Of a union, the options that know all the other names of a map. All options if there is no such one. */
-function formsWith(forms: readonly Form[], value: unknown, unknown: readonly string[]): readonly Form[] {
+function formsWith(forms: readonly Form[], value: unknown, unknown: ReadonlySet<string>): readonly Form[] {
   const options = forms.flatMap((form) => form.anyOf ?? [form]);
-  const others = Object.keys(value ?? {}).filter((name) => !unknown.includes(name));
+  const others = Object.keys(value ?? {}).filter((name) => !unknown.has(name));
   const fitting = options.filter((option) => others.every((name) => namesIn(option).includes(name)));
   return fitting.length > 0 ? fitting : options;
 }

@@ -1,6 +1,6 @@
 /** The mistake of a name that the schema does not know, with a hint at what was meant or where the name belongs. */
 import { type Form, namesIn, placesOf } from "./form.ts";
-import type { Mistake } from "./mistake.ts";
+import { found, type Mistake } from "./mistake.ts";
 import { nearestName } from "./nearest-name.ts";
 
 /** `forms` are those that the map with the name may take, `root` is the form of the whole file. */
@@ -9,7 +9,7 @@ export function unknownName(path: readonly PropertyKey[], forms: readonly Form[]
   const known = [...new Set(forms.flatMap(namesIn))];
   const meant = nearestName(name, known);
   const hint = meant === undefined ? placeHint(name, root) : `; did you mean ${meant}?`;
-  const problem = `found the unknown name ${JSON.stringify(name)}, expected one of ${known.join(", ")}${hint}`;
+  const problem = `found the unknown name ${found(name)}, expected one of ${known.join(", ")}${hint}`;
   return { path, isName: true, problem, ...(meant !== undefined && { meant }) };
 }
 

@@ -13,6 +13,7 @@ import {
   type YAMLMap,
 } from "yaml";
 import { messageOf } from "../core/fail.ts";
+import { duplicateNames } from "./duplicate-names.ts";
 import { COMMENT } from "./foreign-text.ts";
 import { isDeeperThan, isTextDeeperThan } from "./nesting.ts";
 import { brokenReferences, isMerge } from "./yaml-references.ts";
@@ -36,6 +37,8 @@ const TOO_DEEP = `found values nested more than ${DEPTH_MAX} deep`;
 export class YamlSource {
   readonly #document: Document | null;
   readonly #lines = new LineCounter();
+  /** By name, for the maps that were searched. */
+  readonly #pairs = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
   /** Undefined if the text cannot be read. */
   readonly value: unknown;
   readonly problems: readonly PlacedProblem[];
@@ -71,7 +74,8 @@ export class YamlSource {
       return null;
     }
     const options = { lineCounter: this.#lines, prettyErrors: false, merge: true, logLevel: "error" } as const;
-    const document = parseDocument(text, options);
+    const document = parseDocument(text, { ...options, uniqueKeys: false });
+    document.errors = [...document.errors, ...duplicateNames(document)].sort((one, other) => one.pos[0] - other.pos[0]);
     for (const { offset, problem } of syntaxProblems(document, text)) {
       problems.push({ ...this.#position(offset), problem });
     }
@@ -111,7 +115,9 @@ export class YamlSource {
 
   /** The pair with a name: the map's own, or else one that `<<` merges in. */
   #pairIn(map: YAMLMap, name: string): Pair | undefined {
-    const own = map.items.findLast((pair) => nameOf(pair) === name);
+    const pairs = this.#pairs.get(map) ?? new Map(map.items.map((pair) => [nameOf(pair), pair]));
+    this.#pairs.set(map, pairs);
+    const own = pairs.get(name);
     if (own) return own;
     for (const { value } of map.items.filter(isMerge)) {
       const source = this.#resolve(isNode(value) ? value : null);
