@@ -42,7 +42,7 @@ export function stepGroups<One extends { readonly statement: Statement }>(batch:
     if (isStep(one.statement)) groups.push([]);
   }
   const rest = groups.pop() ?? [];
-  groups.at(-1)?.push(...rest);
+  for (const one of rest) groups.at(-1)?.push(one);
   return groups;
 }
 

@@ -6,6 +6,7 @@ import type { Socket } from "node:net";
 import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
 import type { HeldSession, SessionEvents, Step, StepResult } from "./held-session.ts";
 import { COMMIT, isEnd, lockedBy } from "./statement.ts";
+import { readOrClose } from "./unreadable.ts";
 import { type Upstream, Wire } from "./wire.ts";
 
 export interface ProxiedStore {
@@ -39,8 +40,8 @@ export class ProxiedSession implements HeldSession {
     this.database = name;
     this.#events = events;
     this.#wire = new Wire(client, upstream, {
-      clientSent: (bytes) => this.#clientSent(bytes),
-      storeSent: (bytes) => this.#storeSent(bytes),
+      clientSent: (bytes) => this.#read(() => this.#clientSent(bytes)),
+      storeSent: (bytes) => this.#read(() => this.#storeSent(bytes)),
       ended: (byStore) => this.cut(byStore),
     });
     this.#dialect = new StoreDialect(this.#wire);
@@ -120,6 +121,10 @@ export class ProxiedSession implements HeldSession {
     this.#working?.resolve({ result: "the connection ended", hasFailed: true });
     this.#working = null;
     this.#events.onEnded(this, lacksResponse || (byStore && !this.#dialect.hasSaidGoodbye));
+  }
+
+  #read(read: () => void): void {
+    readOrClose(this.database, read, () => this.cut(true));
   }
 
   #clientSent(bytes: Buffer): void {

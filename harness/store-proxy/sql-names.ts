@@ -21,7 +21,8 @@ interface Level {
   next: Use | null;
 }
 
-const TOKEN = /(?:group|order) by\b|(?:[\p{L}\d_$][\p{L}\d_$-]*\.)*[\p{L}\d_$]+|::|\S/gu;
+/** No name has more than 64 characters. */
+const TOKEN = /(?:group|order) by\b|(?:[\p{L}\d_$][\p{L}\d_$-]{0,63}\.)*[\p{L}\d_$]+|::|\S/gu;
 const NAME = /^[\p{L}\d_]/u;
 const QUERY = /^(select|with|values|update|delete|merge)$/;
 const MODIFIER = /^(only|lateral|ignore|low_priority|table)$/;
@@ -60,7 +61,8 @@ export function sqlNames(text: string): SqlNames {
 /** `claimed as (…)` and `claimed (key) as (…)`. */
 function definesSubquery(tokens: readonly string[], at: number): boolean {
   if (!/^(with|recursive|,)$/.test(tokens[at - 1] ?? "")) return false;
-  const end = tokens[at + 1] === "(" ? tokens.indexOf(")", at) : at;
+  let end = tokens[at + 1] === "(" ? at + 2 : at;
+  while (end > at && end < tokens.length && tokens[end] !== ")" && tokens[end] !== "(") end += 1;
   return tokens[end + 1] === "as" && /^(\(|not|materialized)$/.test(tokens[end + 2] ?? "");
 }
 

@@ -3,8 +3,10 @@
  * is not understood counts as touching everything.
  */
 
+import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../core/quoted.ts";
 import { isPlainFunction, readsNoData } from "./sql-builtins.ts";
 import { type SqlNames, sqlNames } from "./sql-names.ts";
+import { READ_BYTES_MAX } from "./unreadable.ts";
 
 export type StatementKind = "read" | "write" | "begin" | "commit" | "rollback" | "none";
 
@@ -45,11 +47,31 @@ const ROW_LOCK = /\bfor (no key |key )?(update|share)\b|\block in share mode\b/;
 /** Statements are few and sent often. */
 const known = new Map<string, Statement>();
 const KNOWN_MAX = 2_000;
+/** A longer text is not remembered. */
+export const KNOWN_CHARACTERS_MAX = 16 * 1024;
+/** For a statement without its texts. A parser needs a hundred times as much memory. */
+const PARSED_CHARACTERS_MAX = 256 * 1024;
+const SHOWN_CHARACTERS = 200;
+
+/** It conflicts with everything. */
+export function unknownStatement(text: string): Statement {
+  return { ...NOTHING, text, kind: "write", touchesAll: true, locks: true };
+}
+
+/** Null: the SQL can be read. `bare`: gives it without its texts. */
+export function overlongStatement(sql: string, bare: (sql: string) => string = withoutTexts): Statement | null {
+  if (sql.length <= PARSED_CHARACTERS_MAX) return null;
+  if (Buffer.byteLength(sql) < READ_BYTES_MAX && bare(sql).length <= PARSED_CHARACTERS_MAX) return null;
+  // A text that the cut leaves open would show its value.
+  const [start = ""] = plainText(bare(sql.slice(0, SHOWN_CHARACTERS))).split(/['$]/);
+  return unknownStatement(`${start}… (too long to read)`);
+}
 
 export function readStatement(sql: string): Statement {
   const before = known.get(sql);
   if (before !== undefined) return before;
-  const statement = read(sql);
+  const statement = overlongStatement(sql) ?? read(sql);
+  if (sql.length > KNOWN_CHARACTERS_MAX) return statement;
   if (known.size >= KNOWN_MAX) known.clear();
   known.set(sql, statement);
   return statement;
@@ -87,12 +109,17 @@ function withoutSchemas(names: readonly string[]): readonly string[] {
 }
 
 /** Names in quotes, texts of three kinds, and comments. Each may contain what looks like another one. */
-const QUOTED =
-  /"[^"]*"|\be'(?:[^'\\]|\\[\s\S]|'')*'|'(?:[^']|'')*'|\$((?:[a-z_]\w*)?)\$[\s\S]*?\$\1\$|--[^\n]*|\/\*[\s\S]*?\*\//gi;
+const OPENERS = /["']|\be'|(?<![\w$])\$(?:[a-z_]\w*)?\$|--|\/\*/gi;
+
+function endOfPart(sql: string, open: string, from: number): number {
+  if (open === "--") return lineEnd(sql, from);
+  if (open.endsWith("'")) return afterQuotes(sql, from + open.length - 1, { hasEscapes: open.length > 1 });
+  return afterMark(sql, open === "/*" ? "*/" : open, from + open.length);
+}
 
 /** The same SQL with `?` for each text. Some clients write values into the SQL. */
 export function withoutTexts(sql: string): string {
-  return sql.replace(QUOTED, (part) => {
+  return withQuotedParts(sql, OPENERS, endOfPart, (part) => {
     if (part.startsWith('"')) return part.slice(1, -1);
     return part.startsWith("--") || part.startsWith("/*") ? " " : "?";
   });

@@ -65,7 +65,7 @@ holds("packets of MySQL are found wherever the stream is cut", streams, ([payloa
   const written = payloads.map((payload) => packet(0, payload));
   expect(
     inPieces(written, size)
-      .flatMap((piece) => reader.read(piece))
+      .flatMap((piece) => [...reader.read(piece)])
       .map(({ payload }) => payload),
   ).toEqual(payloads);
 });

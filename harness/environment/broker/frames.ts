@@ -1,4 +1,5 @@
 /** Splits a stream of AMQP 0-9-1 into frames (section 4.2 of the protocol). */
+import { ByteQueue } from "../../core/byte-queue.ts";
 
 /** Type, channel, and size come before the payload. */
 const HEAD_BYTES = 7;
@@ -8,7 +9,8 @@ const END = 0xce;
 const GREETING = Buffer.from("AMQP");
 const GREETING_BYTES = 8;
 
-export const FRAME = { method: 1, header: 2, body: 3 } as const;
+export const FRAME = { method: 1, header: 2, body: 3, heartbeat: 8 } as const;
+const TYPES: readonly number[] = Object.values(FRAME);
 
 export interface Frame {
   readonly type: number;
@@ -19,25 +21,24 @@ export interface Frame {
 }
 
 export class FrameSplitter {
-  #rest: Buffer = Buffer.alloc(0);
+  readonly #waiting = new ByteQueue();
 
   /** The frames that are complete with these bytes. */
   *add(chunk: Buffer): Iterable<Frame> {
-    this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    this.#waiting.push(chunk);
     for (;;) {
-      const length = this.#nextLength();
-      if (length === null || this.#rest.length < length) return;
-      const bytes = this.#rest.subarray(0, length);
-      this.#rest = this.#rest.subarray(length);
+      const head = this.#waiting.peek(HEAD_BYTES);
+      const bytes = head && this.#waiting.take(lengthOf(head));
+      if (bytes === null) return;
       yield frameOf(bytes);
     }
   }
+}
 
-  #nextLength(): number | null {
-    if (this.#rest.length < HEAD_BYTES) return null;
-    if (this.#rest.subarray(0, GREETING.length).equals(GREETING)) return GREETING_BYTES;
-    return HEAD_BYTES + this.#rest.readUInt32BE(3) + END_BYTES;
-  }
+function lengthOf(head: Buffer): number {
+  if (head.subarray(0, GREETING.length).equals(GREETING)) return GREETING_BYTES;
+  if (!TYPES.includes(head.readUInt8(0))) throw new RangeError("it is no frame of AMQP 0-9-1");
+  return HEAD_BYTES + head.readUInt32BE(3) + END_BYTES;
 }
 
 /** A frame with a method, as it is sent. */

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createConnection, createServer, type Server, type Socket } from "node:net";
 import type { Address } from "../../probes/address.ts";
+import { readOrClose } from "../../store-proxy/unreadable.ts";
 import { DeliveryWatch, type OnDelivery } from "./delivery-watch.ts";
 import { type Frame, FrameSplitter } from "./frames.ts";
 
@@ -51,12 +52,19 @@ export class Listener implements AsyncDisposable {
   #pass(from: Socket, to: Socket, look: (frame: Frame) => readonly Frame[]): void {
     const splitter = new FrameSplitter();
     this.#sockets.add(from);
-    from.on("data", (chunk: Buffer) => {
+    const pass = (chunk: Buffer): void => {
       const passed = [...splitter.add(chunk)].flatMap(look).map(({ bytes }) => bytes);
       if (passed.length === 0 || to.write(Buffer.concat(passed))) return;
       from.pause();
       to.once("drain", () => from.resume());
-    });
+    };
+    from.on("data", (chunk: Buffer) =>
+      readOrClose(
+        "the broker",
+        () => pass(chunk),
+        () => from.destroy(),
+      ),
+    );
     // An error is followed by "close".
     from.on("error", () => undefined);
     from.once("end", () => to.end());

@@ -73,7 +73,8 @@ export class BinaryLog implements ChangeLog {
 
   async *read(): AsyncIterable<readonly Commit[]> {
     await this.#untilArrived(await this.position(), ARRIVAL_MS);
-    const logged = this.#stream?.commits.splice(0) ?? [];
+    if (this.#stream?.failure) throw this.#stream.failure;
+    const logged = this.#stream?.takeCommits() ?? [];
     await this.#learnTables(logged);
     let passed = 0;
     const commits = logged.map(({ position, arrivedMs, rows }): Commit => {
@@ -109,7 +110,8 @@ export class BinaryLog implements ChangeLog {
   async #untilArrived(position: bigint, patienceMs: number): Promise<void> {
     const from = performance.now();
     while (this.#stream !== undefined && this.#stream.reached < position) {
-      const { error } = this.#stream;
+      const { error, failure } = this.#stream;
+      if (failure !== null) throw failure;
       if (performance.now() - from > (error === null ? ARRIVAL_MS : patienceMs)) {
         throw error ?? new Error(`the binary log did not arrive within ${ARRIVAL_MS} ms`);
       }

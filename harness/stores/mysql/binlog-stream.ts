@@ -1,6 +1,7 @@
 /** Follows the binary log of a server as a replica does, also across its restarts. */
 import { randomInt } from "node:crypto";
 import ZongJi, { type AnyBinlogEvent, type RowData } from "@vlasky/zongji";
+import { bytesIn, checkChanges } from "../../probes/tables/change-limits.ts";
 import { EXACT_VALUES } from "./session.ts";
 
 const RECONNECT_MS = 100;
@@ -30,14 +31,17 @@ export function positionOf({ filename, position }: LogPlace): bigint {
 }
 
 export class BinlogStream implements Disposable {
-  /** Those that the caller has not removed yet. */
-  readonly commits: LoggedCommit[] = [];
   /** All commits up to here have arrived. */
   reached = 0n;
   /** Why the stream last broke off, or null if it has moved on since. */
   error: Error | null = null;
+  /** Why the stream has ended for good: an event could not be read, or too many rows arrived. */
+  failure: unknown = null;
   /** A session has logged a write as a statement, without its rows. */
   hasStatements = false;
+  readonly #commits: LoggedCommit[] = [];
+  /** Of the rows that have arrived since the last `takeCommits`. */
+  #held = { rows: 0, bytes: 0 };
   readonly #url: string;
   readonly #database: string;
   /** The server ends the stream of another replica with the same id. */
@@ -59,11 +63,24 @@ export class BinlogStream implements Disposable {
     this.#connect();
   }
 
+  /** Those that have arrived since the last call. */
+  takeCommits(): readonly LoggedCommit[] {
+    this.#held = { rows: 0, bytes: 0 };
+    return this.#commits.splice(0);
+  }
+
   #connect(): void {
     const replica = new ZongJi({ uri: this.#url, ...EXACT_VALUES });
     this.#replica = replica;
     this.#rows = [];
-    replica.on("binlog", (event) => replica === this.#replica && this.#take(event));
+    replica.on("binlog", (event) => {
+      try {
+        if (replica === this.#replica) this.#take(event);
+      } catch (error) {
+        this[Symbol.dispose]();
+        [this.failure, this.#rows, this.#commits.length] = [error, [], 0];
+      }
+    });
     replica.on("error", (error) => {
       if (replica !== this.#replica) return;
       this[Symbol.dispose]();
@@ -81,7 +98,7 @@ export class BinlogStream implements Disposable {
     const ended = this.#endedBy(event);
     const position = positionOf(place);
     if (ended !== null) {
-      if (ended.length > 0) this.commits.push({ position, arrivedMs: Date.now(), rows: ended });
+      if (ended.length > 0) this.#commits.push({ position, arrivedMs: Date.now(), rows: ended });
       [this.#rows, this.#resumeAt] = [[], place];
     }
     if (position > this.reached) [this.reached, this.error] = [position, null];
@@ -93,7 +110,11 @@ export class BinlogStream implements Disposable {
     for (const row of event.rows as RowData[]) {
       if (kind === "updaterows") this.#rows.push({ table, ...(row as Omit<LoggedRow, "table">) });
       else this.#rows.push({ table, before: null, after: null, [kind === "writerows" ? "after" : "before"]: row });
+      const { before = null, after = null } = this.#rows.at(-1) ?? {};
+      this.#held.bytes += bytesIn(after ?? before);
     }
+    this.#held.rows += event.rows.length;
+    checkChanges(this.#held.rows, this.#held.bytes);
   }
 
   /** The rows that this event commits. Null: it ends no transaction. */

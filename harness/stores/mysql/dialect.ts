@@ -7,8 +7,18 @@ import { isStep, together, wholeOf } from "../../store-proxy/batch.ts";
 import type { Command, Dialect, Part } from "../../store-proxy/dialect.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
 import { lockedBy, type Statement } from "../../store-proxy/statement.ts";
+import { readText } from "../../store-proxy/unreadable.ts";
 import type { Wire } from "../../store-proxy/wire.ts";
-import { errorPacket, type Packet, PacketReader, packet, plainGreeting, queryPacket } from "./packets.ts";
+import {
+  errorPacket,
+  FULL_BYTES,
+  type Packet,
+  PacketReader,
+  packet,
+  plainGreeting,
+  queryPacket,
+  renumber,
+} from "./packets.ts";
 import { type ResponseKind, ResponseReader } from "./response.ts";
 import {
   batchParts,
@@ -132,7 +142,7 @@ export class MysqlDialect implements Dialect {
   /** In a batch of MySQL each statement commits by itself, as if it had been sent alone. */
   #split({ bytes, statements }: Request): Part | null {
     const isBatch = this.#allowsBatches && bytes[4] === COMMAND.query && statements.length > 1;
-    const parts = isBatch ? batchParts(bytes.subarray(5)) : null;
+    const parts = isBatch && bytes.length < FULL_BYTES ? batchParts(bytes.subarray(5)) : null;
     if (parts === null) return null;
     const sequence = { last: 0 };
     const requests = parts.map(
@@ -176,12 +186,12 @@ export class MysqlDialect implements Dialect {
     if (code === COMMAND.quit) this.hasSaidGoodbye = true;
     if (code === COMMAND.setOption) this.#allowsBatches = payload[1] === 0;
     if (WITHOUT_RESPONSE.includes(code)) return { ...plain, kind: null };
-    if (code === COMMAND.prepare) return { ...plain, kind: "prepared", prepares: payload.subarray(1).toString() };
+    if (code === COMMAND.prepare) return { ...plain, kind: "prepared", prepares: readText(payload.subarray(1)) };
     if (code === COMMAND.fetch) return { ...plain, kind: "rows" };
     if (code !== COMMAND.query && code !== COMMAND.execute) return { ...plain, kind: "single" };
     const isQuery = code === COMMAND.query;
-    const sql = isQuery ? payload.subarray(1).toString() : (this.#prepared.get(payload.readUInt32LE(1)) ?? "");
-    const identity = isQuery ? sql : `${sql} ${payload.subarray(5).toString("latin1")}`;
+    const sql = isQuery ? readText(payload.subarray(1)) : (this.#prepared.get(payload.readUInt32LE(1)) ?? "");
+    const identity = isQuery ? sql : `${sql} ${readText(payload.subarray(5), "latin1")}`;
     return { bytes, statements: mysqlStatements(sql), identity, kind: "results" };
   }
 
@@ -246,10 +256,8 @@ export class MysqlDialect implements Dialect {
     }
     const [expected] = this.#expected;
     const isComplete = expected?.answer.add(one);
-    if (expected?.batch !== undefined) {
-      expected.batch.sequence.last += 1;
-      one.bytes[3] = expected.batch.sequence.last % 256;
-    }
+    const sequence = expected?.batch?.sequence;
+    if (sequence !== undefined) sequence.last = renumber(one, sequence.last);
     if (expected?.isOwn !== true) this.#wire.toClient(one.bytes);
     if (expected === undefined || !isComplete) return;
     this.#expected.shift();

@@ -1,31 +1,51 @@
 /** Packets of MySQL and MariaDB: three bytes of length, one of sequence, and the payload. */
+import { ByteQueue } from "../../core/byte-queue.ts";
 
 export interface Packet {
-  /** With its header. */
+  /** With its header, and with the packets that continue it. */
   readonly bytes: Buffer;
+  /** A change to it reaches `bytes` unless the packet is continued. */
   readonly payload: Buffer;
   /** 0: a client begins a command. */
   readonly sequence: number;
 }
 
 const HEADER_BYTES = 4;
+/** A packet with a payload of this size is continued by the next one. */
+export const FULL_BYTES = 0xff_ffff;
 
 /** Cuts a stream into packets. */
 export class PacketReader {
-  #rest: Buffer = Buffer.alloc(0);
+  readonly #waiting = new ByteQueue();
+  #parts: Buffer[] = [];
 
-  read(bytes: Buffer): readonly Packet[] {
-    this.#rest = this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]);
-    const packets: Packet[] = [];
-    while (this.#rest.length >= HEADER_BYTES) {
-      const end = HEADER_BYTES + this.#rest.readUIntLE(0, 3);
-      if (this.#rest.length < end) break;
-      const whole = this.#rest.subarray(0, end);
-      packets.push({ bytes: whole, payload: whole.subarray(HEADER_BYTES), sequence: whole[3] ?? 0 });
-      this.#rest = this.#rest.subarray(end);
+  *read(bytes: Buffer): Iterable<Packet> {
+    this.#waiting.push(bytes);
+    for (;;) {
+      const length = this.#waiting.peek(HEADER_BYTES)?.readUIntLE(0, 3);
+      const part = length === undefined ? null : this.#waiting.take(HEADER_BYTES + length);
+      if (part === null) return;
+      this.#parts.push(part);
+      if (length === FULL_BYTES) continue;
+      const parts = this.#parts.splice(0);
+      const whole = joined(parts);
+      yield { bytes: whole, payload: joined(parts.map((one) => one.subarray(HEADER_BYTES))), sequence: whole[3] ?? 0 };
     }
-    return packets;
   }
+}
+
+function joined(parts: readonly Buffer[]): Buffer {
+  return parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts);
+}
+
+/** Gives it the sequence numbers after `last`, and returns the last of them. */
+export function renumber({ bytes }: Packet, last: number): number {
+  let sequence = last;
+  for (let at = 0; at < bytes.length; at += HEADER_BYTES + FULL_BYTES) {
+    sequence = (sequence + 1) % 256;
+    bytes[at + 3] = sequence;
+  }
+  return sequence;
 }
 
 export function packet(sequence: number, payload: Buffer): Buffer {

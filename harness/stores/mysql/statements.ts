@@ -1,13 +1,14 @@
 /** Reads the SQL of MySQL and MariaDB, and says where the proxy can add a transaction without changing its meaning. */
+import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../../core/quoted.ts";
 import { statementsIn, together } from "../../store-proxy/batch.ts";
-import { readStatement, type Statement } from "../../store-proxy/statement.ts";
+import { overlongStatement, readStatement, type Statement } from "../../store-proxy/statement.ts";
 
 /** Functions that read nothing but the clock. They get a name that the reader of statements knows. */
 const CLOCK =
   /\b(utc_timestamp|current_timestamp|sysdate|timestampdiff|timestampadd|date_add|date_sub|unix_timestamp)\s*\(/gi;
 
 /** Texts, names, and comments. Unlike in standard SQL, a backslash escapes a quote, and `#` begins a comment. */
-const QUOTED = /'(?:[^'\\]+|\\[\s\S]|'')*(?:'|\\?$)|"[^"]*"|`[^`]*`|(?:#|--\s)[^\n]*|\/\*[\s\S]*?\*\//g;
+const OPENERS = /['"`#]|--\s|\/\*/g;
 /** Other statements may commit by themselves, as a procedure does after each of its writes. */
 const ATOMIC = /^(insert|update|delete|replace|with|select)\b/;
 /** `begin` would release these locks. */
@@ -20,8 +21,10 @@ const SIMPLE =
   /^(insert|update|delete|replace|with|select|set|do|call|begin$|start transaction|commit|rollback|savepoint|release|lock tables?|unlock tables?)/;
 
 export function mysqlStatements(sql: string): readonly Statement[] {
+  const overlong = overlongStatement(sql, (whole) => withParts(whole, standardQuoted));
+  if (overlong !== null) return [overlong];
   const statements = readAll(sql);
-  const hidesCode = sql.includes("!") && (sql.match(QUOTED) ?? []).some((part) => part.search(CODE_IN_COMMENT) === 0);
+  const hidesCode = sql.includes("!") && hasPart(sql, (part) => part.search(CODE_IN_COMMENT) === 0);
   return hidesCode ? statements.map((one) => ({ ...one, kind: "write", touchesAll: true, locks: true })) : statements;
 }
 
@@ -30,8 +33,8 @@ export function batchParts(bytes: Buffer): readonly { readonly sql: Buffer; read
   const text = bytes.toString("latin1");
   // A setting of the session decides whether this backslash escapes the quote.
   if (CODE_IN_COMMENT.test(text) || text.includes("\\'")) return null;
-  if ((text.match(QUOTED) ?? []).some((part) => part.startsWith('"') && part.includes("\\"))) return null;
-  const masked = text.replace(QUOTED, (part) => "?".repeat(part.length)).replace(/;\s*$/, "");
+  if (hasPart(text, (part) => part.startsWith('"') && part.includes("\\"))) return null;
+  const masked = withParts(text, (part) => "?".repeat(part.length)).replace(/;\s*$/, "");
   const parts = [...`${masked};`.matchAll(/[^;]*;/g)].map(({ index, 0: part }) => {
     const sql = bytes.subarray(index, index + part.length - 1);
     return { sql, statement: together(mysqlStatements(sql.toString())) };
@@ -39,9 +42,28 @@ export function batchParts(bytes: Buffer): readonly { readonly sql: Buffer; read
   return parts.length > 1 && parts.every(({ statement }) => SIMPLE.test(statement.text)) ? parts : null;
 }
 
+function withParts(sql: string, replace: (part: string) => string): string {
+  return withQuotedParts(sql, OPENERS, endOfPart, replace);
+}
+
+function hasPart(sql: string, isMeant: (part: string) => boolean): boolean {
+  let isFound = false;
+  withParts(sql, (part) => {
+    isFound ||= isMeant(part);
+    return "";
+  });
+  return isFound;
+}
+
+function endOfPart(sql: string, open: string, from: number): number {
+  if (open === "#" || open.startsWith("--")) return lineEnd(sql, from);
+  if (open !== "'") return afterMark(sql, open === "/*" ? "*/" : open, from + open.length);
+  const end = afterQuotes(sql, from, { hasEscapes: true });
+  return end < 0 ? sql.length : end;
+}
+
 function readAll(sql: string): readonly Statement[] {
-  const standard = sql
-    .replace(QUOTED, standardQuoted)
+  const standard = withParts(sql, standardQuoted)
     .replace(CLOCK, "now(")
     .replace(/\b0x[0-9a-f]+\b/gi, "?")
     .replace(/\binsert\s+ignore\s+into\b/gi, "insert into");

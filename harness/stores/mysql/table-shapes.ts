@@ -65,7 +65,7 @@ function textOf(value: unknown, type: string): string | null {
     return typeof value === "object" && !Array.isArray(value) ? JSON.stringify(value) : String(value);
   }
   const hex = value.toString("hex");
-  if (type.startsWith("bit(")) return BigInt(`0x${hex}`).toString();
+  if (type.startsWith("bit(")) return BigInt(`0x0${hex}`).toString();
   // The log leaves out the zeros at the end of a value of fixed length.
   if (type === "uuid") return hex.padEnd(32, "0").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
   return hex.padEnd(2 * Number(/^binary\((\d+)/.exec(type)?.[1] ?? 0), "0");

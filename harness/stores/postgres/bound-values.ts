@@ -1,4 +1,5 @@
 /** The values of a Bind message as text, so that a key or an id can be found however the driver encodes it. */
+import { readText } from "../../store-proxy/unreadable.ts";
 
 const BINARY = 1;
 const UUID_BYTES = 16;
@@ -16,7 +17,7 @@ export function boundValues(body: Buffer): readonly string[] {
     const bytes = body.subarray(at + 4, at + 4 + Math.max(0, length));
     // A single format applies to all values.
     const isBinary = formats > 0 && int16(formats === 1 ? 2 : 2 + 2 * values.length) === BINARY;
-    values.push(length < 0 ? "null" : [bytes.toString("latin1"), ...(isBinary ? readingsOf(bytes) : [])].join(" "));
+    values.push(length < 0 ? "null" : [readText(bytes, "latin1"), ...(isBinary ? readingsOf(bytes) : [])].join(" "));
     at += 4 + bytes.length;
   }
   return values;

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { changesIn, commitsIn, expectBounds } from "../../dev/testing/change-logs.ts";
+import { inSmallHeap, moduleAt } from "../../dev/testing/small-heap.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { openChangeLog } from "./change-log.ts";
@@ -161,4 +162,20 @@ test("a user without the right to replicate is told why there is no log", async 
   await run("create role reader login");
   const url = server.url.replace("postgres@", "reader@");
   expect(await openChangeLog(url, { signal, isOwnDatabase: false, isOwnServer: false })).toMatch(/replication/i);
+});
+
+test.each([
+  ["select n, null from generate_series(0, 500000) n", "found more than 500000 changed rows"],
+  ["select n, repeat('x', 1e6::int) from generate_series(1, 100) n", "MiB of changed rows, an eighth of the heap"],
+])("one transaction beyond a limit is refused before it is read: %s", async (rows, words) => {
+  await run("create table if not exists bulk (n int, content text)");
+  const body = `const { PostgresSession } = await import(${moduleAt("stores/postgres/session")});
+    const url = ${JSON.stringify(server.url)};
+    const log = await tested.openChangeLog(url, { signal: new AbortController().signal, isOwnServer: false });
+    const session = await PostgresSession.open(url);
+    await session.query(${JSON.stringify(`insert into bulk ${rows}`)});
+    const found = await log.read().next().then(() => "read", ({ message }) => message);
+    await Promise.all([session.end(), log[Symbol.asyncDispose]()]);
+    return found;`;
+  expect(await inSmallHeap("stores/postgres/change-log", body)).toContain(words);
 });

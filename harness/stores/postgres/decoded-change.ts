@@ -1,4 +1,5 @@
 /** Reads a line of `test_decoding`, such as `table public.orders: INSERT: id[bigint]:1 name[text]:'O''Hara'`. */
+import { afterQuotes, nextMatch } from "../../core/quoted.ts";
 import type { Cell } from "../written-row.ts";
 
 export interface DecodedChange {
@@ -11,23 +12,39 @@ export interface DecodedChange {
   readonly after: readonly Cell[] | null;
 }
 
-const NAME = String.raw`(?:"(?:[^"]|"")*"|[^\s".:[]+)`;
-const CHANGE = new RegExp(String.raw`^table (${NAME}\.${NAME}): (INSERT|UPDATE|DELETE):`);
-const CELL = new RegExp(String.raw` new-tuple:| (${NAME})\[(.+?)\]:(?:'([^']*(?:''[^']*)*)'|(\S+))`, "gs");
+/** No name has more than 63 bytes. */
+const QUOTED = '"(?:[^"]|""){1,63}"';
+const NAME = `(?:${QUOTED}|[^ ".:,[]{1,63})`;
+const HEAD = new RegExp(String.raw`^table (${NAME}\.${NAME})(?:: (INSERT|UPDATE|DELETE):|: TRUNCATE:|, )`);
+/** A type may have a schema and brackets, as in `app."My Type"[]`. */
+const TYPE = String.raw`(?:${NAME}\.)?(?:${QUOTED}|[^"[\]]{1,200})(?:\[\])?`;
+const CELL = new RegExp(String.raw` (old-key:|new-tuple:|\(no-tuple-data\))| (${NAME})\[(${TYPE})\]:('|[^ ]+)`, "y");
 const KINDS = { INSERT: "insert", UPDATE: "update", DELETE: "delete" } as const;
 
-/** Null: the line is not a row change. */
+/** Null: the line is not a row change. Throws if it is one that cannot be read, because it must not go unnoticed. */
 export function decodedChange(line: string): DecodedChange | null {
-  const [head = "", table, verb] = CHANGE.exec(line) ?? [];
-  if (table === undefined) return null;
+  if (!line.startsWith("table ")) return null;
+  const [head = "", table, verb] = HEAD.exec(line) ?? [];
+  if (table === undefined) throw unreadable("a table");
+  if (verb === undefined) return null;
   const kind = KINDS[verb as keyof typeof KINDS];
   let before: Cell[] | null = null;
   let cells: Cell[] = [];
-  for (const [, column, type = "", quoted, plain = "null"] of line.slice(head.length).matchAll(CELL)) {
-    if (column === undefined) [before, cells] = [cells, []];
-    else if (quoted !== undefined) cells.push({ column, type, text: quoted.replaceAll("''", "'") });
-    else if (plain !== "unchanged-toast-datum") cells.push({ column, type, text: plain === "null" ? null : plain });
+  for (let at = head.length; at < line.length; ) {
+    const [part, mark, column, type = "", value = ""] = nextMatch(CELL, line, at) ?? [];
+    const from = at + (part?.length ?? 0);
+    at = value === "'" ? afterQuotes(line, from - 1) : from;
+    if (part === undefined || at < 0) throw unreadable(table);
+    if (mark === "new-tuple:") [before, cells] = [cells, []];
+    if (column === undefined || value === "unchanged-toast-datum") continue;
+    const text = value === "'" ? line.slice(from, at - 1).replace(/''/g, "'") : value;
+    cells.push({ column, type, text: value === "null" ? null : text });
   }
   if (kind !== "delete") return { table, kind, before, after: cells };
   return { table, kind, before: cells.length === 0 ? null : cells, after: null };
+}
+
+/** Without the line, which may hold secrets. */
+function unreadable(table: string): Error {
+  return new Error(`PostgreSQL logged a change of ${table} in a form that Idemproof cannot read`);
 }

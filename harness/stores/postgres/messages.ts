@@ -4,6 +4,9 @@
  * the first messages of a client have no type.
  */
 
+import { ByteQueue } from "../../core/byte-queue.ts";
+import { readText } from "../../store-proxy/unreadable.ts";
+
 export interface Message {
   /** The letter that names the message; empty for the untyped messages by which a client begins. */
   readonly type: string;
@@ -12,13 +15,12 @@ export interface Message {
 }
 
 const LENGTH_BYTES = 4;
+/** The limits of PostgreSQL itself. */
+const BYTES_MAX = { startup: 10_004, typed: 2 ** 30 + 4 };
 const NONE = Buffer.alloc(0);
 
 export class MessageReader {
-  #rest: Buffer = NONE;
-  /** Chunks behind `#rest`. They are joined once a message is complete, so that a long message costs one copy. */
-  #chunks: Buffer[] = [];
-  #missing = 0;
+  readonly #waiting = new ByteQueue();
   #isTyped: boolean;
 
   /** `isTyped`: false for what a client sends first; call `beginTyped` after its startup message. */
@@ -33,25 +35,16 @@ export class MessageReader {
 
   /** Gives every message that these bytes complete. Ask for them one by one: `beginTyped` may come in between. */
   *read(bytes: Buffer): Generator<Message> {
-    if (bytes.length < this.#missing) {
-      this.#chunks.push(bytes);
-      this.#missing -= bytes.length;
-      return;
-    }
-    this.#rest = Buffer.concat([this.#rest, ...this.#chunks, bytes]);
-    this.#chunks = [];
-    this.#missing = 0;
+    this.#waiting.push(bytes);
     for (;;) {
       const typeBytes = this.#isTyped ? 1 : 0;
-      const headBytes = typeBytes + LENGTH_BYTES;
-      if (this.#rest.length < headBytes) return;
-      const end = typeBytes + Math.max(LENGTH_BYTES, this.#rest.readUInt32BE(typeBytes));
-      if (this.#rest.length < end) {
-        this.#missing = end - this.#rest.length;
-        return;
+      const length = this.#waiting.peek(typeBytes + LENGTH_BYTES)?.readUInt32BE(typeBytes);
+      if (length === undefined) return;
+      if (length < LENGTH_BYTES || length > BYTES_MAX[this.#isTyped ? "typed" : "startup"]) {
+        throw new RangeError(`it claims a length of ${length} bytes`);
       }
-      const whole = this.#rest.subarray(0, end);
-      this.#rest = this.#rest.subarray(end);
+      const whole = this.#waiting.take(typeBytes + length);
+      if (whole === null) return;
       yield { type: typeBytes === 0 ? "" : String.fromCharCode(whole[0] ?? 0), bytes: whole };
     }
   }
@@ -69,7 +62,7 @@ export class BodyReader {
 
   text(): string {
     const end = this.#bytes.indexOf(0, this.#at);
-    const text = this.#bytes.toString("utf8", this.#at, end < 0 ? this.#bytes.length : end);
+    const text = readText(this.#bytes.subarray(this.#at, end < 0 ? this.#bytes.length : end));
     this.#at = end < 0 ? this.#bytes.length : end + 1;
     return text;
   }

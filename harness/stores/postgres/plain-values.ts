@@ -1,4 +1,5 @@
 /** Rewrites the values that PostgreSQL prints in forms of its own: `money` as a decimal, and an array as JSON. */
+import { afterQuotes, type PartEnd, withQuotedParts } from "../../core/quoted.ts";
 
 export interface ValueForm {
   readonly isArray: boolean;
@@ -8,16 +9,20 @@ export interface ValueForm {
   readonly moneyScale: number | null;
 }
 
-const ARRAY_PART = /[{},]|"((?:[^"\\]|\\.)*)"|[^{},"]+/gs;
+const ELEMENT = /["{}]|[^{},"]+/g;
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i;
-const BRACKETS = new Map(Object.entries({ "{": "[", "}": "]", ",": ",", NULL: "null" }));
+
+const BRACKETS = new Map(Object.entries({ "{": "[", "}": "]", NULL: "null" }));
+
+const endOfElement: PartEnd = (text, open, from) =>
+  open === '"' ? afterQuotes(text, from, { hasEscapes: true }) : from + open.length;
 
 export function plainValue(text: string, { isArray, isNumber, moneyScale }: ValueForm): string {
   const plain = (value: string): string => (moneyScale === null ? value : decimalOf(value, moneyScale));
   if (!isArray) return plain(text);
   // An array that does not begin at 1 has its bounds in front: `[0:1]={a,b}`.
-  return text.slice(text.indexOf("{")).replace(ARRAY_PART, (part, quoted: string | undefined) => {
-    const element = plain(quoted?.replace(/\\(.)/gs, "$1") ?? part);
+  return withQuotedParts(text.slice(text.indexOf("{")), ELEMENT, endOfElement, (part) => {
+    const element = plain(part.startsWith('"') ? part.slice(1, -1).replace(/\\(.)/gs, "$1") : part);
     return BRACKETS.get(part) ?? (isNumber && JSON_NUMBER.test(element) ? element : JSON.stringify(element));
   });
 }

@@ -2,7 +2,16 @@
 import { loadModule, type Node, parseSync, type RawStmt, type TransactionStmtKind } from "libpg-query";
 import { statementsIn } from "../../store-proxy/batch.ts";
 import type { SqlNames } from "../../store-proxy/sql-names.ts";
-import { NOTHING, plainText, type Statement, type StatementKind, statementOf } from "../../store-proxy/statement.ts";
+import {
+  KNOWN_CHARACTERS_MAX,
+  NOTHING,
+  overlongStatement,
+  plainText,
+  type Statement,
+  type StatementKind,
+  statementOf,
+  unknownStatement,
+} from "../../store-proxy/statement.ts";
 
 // Only the store proxy imports this file, when a target with PostgreSQL starts.
 await loadModule();
@@ -44,13 +53,18 @@ const SHARED_RESOURCES: readonly (readonly [RegExp, string])[] = [
 const known = new Map<string, Omit<SqlStatement, "sql">>();
 const KNOWN_MAX = 2_000;
 
+/** The scanner of PostgreSQL reads such a row of operators again for each comment that begins in it. */
+const SLOW_TO_SCAN = /\/\*[-+*/%<>=~!@#^&|`?]{500}/;
+
 /** The statements of one message. There is at least one. */
 export function postgresStatements(sql: string): readonly SqlStatement[] {
+  const overlong = overlongStatement(sql);
+  if (overlong !== null) return [{ sql, type: "", statement: overlong }];
   const text = plainText(sql);
   if (!text.includes(";")) return [one(sql, text)];
   const nodes = parsed(sql);
   // PostgreSQL refuses the whole message too, unless it is newer than the parser.
-  if (nodes === null) return [{ sql, type: "", statement: unknown(statementsIn(text).join(";")) }];
+  if (nodes === null) return [{ sql, type: "", statement: unknownStatement(statementsIn(text).join(";")) }];
   const bytes = Buffer.from(sql);
   const parts = nodes.map(({ stmt_location: from = 0, stmt_len: length }) =>
     bytes.toString("utf8", from, length ? from + length : undefined),
@@ -64,7 +78,7 @@ function one(sql: string, text: string): SqlStatement {
     found = read(sql, text);
     if (known.size >= KNOWN_MAX) known.clear();
     // Another value can repair a syntax error.
-    if (found.type !== "") known.set(text, found);
+    if (found.type !== "" && text.length <= KNOWN_CHARACTERS_MAX) known.set(text, found);
   }
   return { sql, ...found };
 }
@@ -73,7 +87,7 @@ function read(sql: string, text: string): Omit<SqlStatement, "sql"> {
   const nodes = text === "" ? [] : parsed(sql);
   if (nodes?.length === 0) return { type: "empty", statement: NOTHING };
   const node = nodes?.length === 1 ? nodes[0]?.stmt : undefined;
-  if (node === undefined) return { type: "", statement: unknown(text) };
+  if (node === undefined) return { type: "", statement: unknownStatement(text) };
   const [type = ""] = Object.keys(node);
   const kind = SETTINGS.has(type) ? "none" : transactionKindOf(node);
   if (kind !== undefined) return { type, statement: { ...NOTHING, text, kind } };
@@ -89,16 +103,13 @@ function transactionKindOf(node: Node): StatementKind | undefined {
 }
 
 function parsed(sql: string): readonly RawStmt[] | null {
+  if (SLOW_TO_SCAN.test(sql)) return null;
   try {
     return parseSync(sql).stmts ?? [];
   } catch {
     // The caller treats it as a statement that may do anything.
     return null;
   }
-}
-
-function unknown(text: string): Statement {
-  return { ...NOTHING, text, kind: "write", touchesAll: true, locks: true };
 }
 
 type Found = Record<keyof SqlNames, string[]> & { takesLocks: boolean; createsTable: boolean };

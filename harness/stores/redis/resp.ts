@@ -2,72 +2,80 @@
  * Splits a stream of Redis's protocol (RESP 2 and 3) into whole values, however the network cut the bytes. A command is
  * an array of texts, or one line.
  */
+import { ByteQueue } from "../../core/byte-queue.ts";
+import { readText } from "../../store-proxy/unreadable.ts";
 
 const NEWLINE = "\r\n";
+/** Redis accepts 64 KiB for a command of one line. Only a script can make it send a longer line. */
+const LINE_BYTES_MAX = 16 * 1024 * 1024;
+/** By the first character: how many values follow the line, for each that it counts. */
+const MEMBERS: Readonly<Record<string, number>> = { "*": 1, "~": 1, ">": 1, "%": 2, "|": 2 };
 
 export class RespReader {
-  #chunks: Buffer[] = [];
-  #size = 0;
-  /** Fewer bytes than this cannot complete the next value. */
+  readonly #waiting = new ByteQueue();
+  /** The bytes of the current value that were read already. */
+  #parts: Buffer[] = [];
+  /** Values that the current one still lacks, counting itself and all levels. */
+  #missing = 1;
+  /** Fewer waiting bytes than this cannot complete the next part. */
   #least = 1;
 
   /** Gives every value that these bytes complete, each as it was sent. */
   *read(bytes: Buffer): Generator<Buffer> {
-    this.#chunks.push(bytes);
-    this.#size += bytes.length;
-    if (this.#size < this.#least) return;
-    let rest: Buffer = Buffer.concat(this.#chunks);
-    while (rest.length > 0) {
-      const { end, least } = ending(rest, 0);
-      if (end === null) {
-        this.#least = least;
+    this.#waiting.push(bytes);
+    while (this.#waiting.length >= this.#least) {
+      const rest = this.#waiting.peek(this.#waiting.length) ?? bytes;
+      const part = this.#waiting.take(this.#advance(rest));
+      if (part !== null) this.#parts.push(part);
+      if (this.#missing > 0) return;
+      this.#missing = 1;
+      yield Buffer.concat(this.#parts.splice(0));
+    }
+  }
+
+  /** Returns how many bytes of the current value it has passed. */
+  #advance(bytes: Buffer): number {
+    let at = 0;
+    this.#least = 1;
+    while (this.#missing > 0) {
+      const { end, members } = partAt(bytes, at);
+      if (end > bytes.length) {
+        this.#least = end - at;
         break;
       }
-      yield rest.subarray(0, end);
-      rest = rest.subarray(end);
-      this.#least = 1;
+      this.#missing += members - 1;
+      at = end;
     }
-    this.#chunks = rest.length === 0 ? [] : [rest];
-    this.#size = rest.length;
+    return at;
   }
 }
 
-interface Ending {
-  /** The offset after the last byte of the value. Null: bytes are missing. */
-  readonly end: number | null;
-  /** How long the stream must be at least to hold the whole value. */
-  readonly least: number;
-}
-
-function ending(bytes: Buffer, from: number): Ending {
+/** A line, with its text if it announces one. An `end` beyond the bytes says how many are needed at least. */
+function partAt(bytes: Buffer, from: number): { readonly end: number; readonly members: number } {
   const line = bytes.indexOf(NEWLINE, from);
-  if (line < 0) return { end: null, least: bytes.length + 1 };
+  if (line < 0 && bytes.length - from > LINE_BYTES_MAX) throw new RangeError("its line does not end");
+  if (line < 0) return { end: bytes.length + 1, members: 0 };
   const type = String.fromCharCode(bytes[from] ?? 0);
-  const afterLine = line + NEWLINE.length;
-  const count = Number(bytes.toString("latin1", from + 1, line));
-  if ("$=!".includes(type)) {
-    const end = count < 0 ? afterLine : afterLine + count + NEWLINE.length;
-    return end > bytes.length ? { end: null, least: end } : { end, least: 0 };
-  }
-  const parts = "*~>".includes(type) ? count : type === "%" ? 2 * count : type === "|" ? 2 * count + 1 : 0;
-  let end = afterLine;
-  for (let part = 0; part < parts; part += 1) {
-    const inner = end < bytes.length ? ending(bytes, end) : { end: null, least: end + 1 };
-    if (inner.end === null) return inner;
-    end = inner.end;
-  }
-  return { end, least: 0 };
+  const end = line + NEWLINE.length;
+  const isText = "$=!".includes(type);
+  if (!isText && MEMBERS[type] === undefined) return { end, members: 0 };
+  const digits = bytes.toString("latin1", from + 1, line);
+  if (!/^(-1|\d{1,10})$/.test(digits)) throw new RangeError("its length is not a number");
+  const count = Number(digits);
+  if (count < 0) return { end, members: 0 };
+  if (isText) return { end: end + count + NEWLINE.length, members: 0 };
+  // Attributes come before the value that they describe.
+  return { end, members: count * (MEMBERS[type] ?? 0) + (type === "|" ? 1 : 0) };
 }
 
-/** The words of a command. */
+/** The words of a command, which `RespReader` has given. */
 export function wordsOf(command: Buffer): readonly string[] {
-  if (command[0] !== "*".charCodeAt(0)) return command.toString("utf8").trim().split(/\s+/);
+  if (command[0] !== "*".charCodeAt(0)) return readText(command).trim().split(/\s+/);
   const words: string[] = [];
-  for (let at = command.indexOf(NEWLINE) + 2; at < command.length; ) {
-    const line = command.indexOf(NEWLINE, at);
-    const length = Number(command.toString("latin1", at + 1, line));
-    words.push(command.toString("utf8", line + 2, line + 2 + length));
-    at = line + 2 + length + 2;
+  for (let at = command.indexOf(NEWLINE) + NEWLINE.length; at < command.length; ) {
+    const { end } = partAt(command, at);
+    words.push(readText(command.subarray(command.indexOf(NEWLINE, at) + NEWLINE.length, end - NEWLINE.length)));
+    at = end;
   }
   return words;
 }
@@ -81,7 +89,7 @@ export function replyText(reply: Buffer): string {
   const first = reply.toString("utf8", 1, line < 0 ? reply.length : line);
   if (type === "-" || type === "!") return `error ${first}`;
   if (type === "_" || first === "-1") return "null";
-  if (type === "$" || type === "=") return shortened(reply.toString("utf8", line + 2, reply.length - 2));
+  if (type === "$" || type === "=") return shortened(readText(reply.subarray(line + 2, reply.length - 2)));
   if ("*~%>".includes(type)) return first === "0" ? "empty" : `${first} values`;
   return first;
 }

@@ -1,0 +1,31 @@
+/** The bytes of a stream that wait for the rest of their message. A long message costs one copy, however it was cut. */
+export class ByteQueue {
+  #chunks: Buffer[] = [];
+  #length = 0;
+
+  get length(): number {
+    return this.#length;
+  }
+
+  push(bytes: Buffer): void {
+    this.#chunks.push(bytes);
+    this.#length += bytes.length;
+  }
+
+  /** Begins with the first `count` bytes, and may have more. Null: they have not arrived yet. */
+  peek(count: number): Buffer | null {
+    if (this.#length < count) return null;
+    if ((this.#chunks[0]?.length ?? 0) < count) this.#chunks = [Buffer.concat(this.#chunks)];
+    return this.#chunks[0] ?? null;
+  }
+
+  /** Removes the first `count` bytes. Null: they have not arrived yet. */
+  take(count: number): Buffer | null {
+    const first = this.peek(count);
+    if (first === null) return null;
+    if (first.length === count) this.#chunks.shift();
+    else this.#chunks[0] = first.subarray(count);
+    this.#length -= count;
+    return first.subarray(0, count);
+  }
+}
