@@ -7,6 +7,9 @@ import { excerpt } from "../model/target/operation.ts";
 import { csvRecords } from "./csv.ts";
 import { GROUND_TRUTH_CHARACTERS_MAX, GROUND_TRUTH_ROWS_MAX, type Reading, type Row, tooManyRows } from "./reading.ts";
 
+/** The names of the columns, and one row too many. */
+const LINES_MAX = GROUND_TRUTH_ROWS_MAX + 2;
+
 export interface CommandPlace {
   /** The folder of the target file. */
   readonly directory: string;
@@ -23,6 +26,7 @@ export async function readCommand(
   const options = { cwd: directory, timeout: timeoutMs, maxBuffer: GROUND_TRUTH_CHARACTERS_MAX, signal };
   const { stdout } = await promisify(execFile)("/bin/sh", ["-c", filledIn(command, names)], options).catch((error) => {
     signal.throwIfAborted();
+    if ((error as NodeJS.ErrnoException).code === "ERR_CHILD_PROCESS_STDIO_MAXBUFFER") throw tooManyRows();
     const { stderr = "", killed } = error as { readonly stderr?: string; readonly killed?: boolean };
     const how = killed
       ? `did not finish within ${timeoutMs} ms`
@@ -39,14 +43,14 @@ export async function readCommand(
 export function rowsIn(text: string): Reading {
   const trimmed = text.trim();
   if (trimmed.startsWith("[") || trimmed.startsWith("{")) return jsonRows(trimmed);
-  const [columns = [], ...records] = csvRecords(trimmed);
+  const [columns = [], ...records] = csvRecords(trimmed, LINES_MAX);
   const rows = records.map((fields) => Object.fromEntries(columns.map((name, index) => [name, fields[index] ?? ""])));
   return { columns, rows };
 }
 
 function jsonRows(text: string): Reading {
   const whole = parseJson(text);
-  const found = Array.isArray(whole) ? whole : text.split("\n").map((line) => parseJson(line));
+  const found = Array.isArray(whole) ? whole : text.split("\n", LINES_MAX).map((line) => parseJson(line));
   if (!found.every(isRow)) {
     throw new Error(
       `the command printed ${excerpt(text)}, expected JSON objects, or CSV with the names of its columns`,

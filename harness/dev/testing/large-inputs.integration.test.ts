@@ -46,7 +46,16 @@ test("a reply of Redis may be deep and long", async () => {
 });
 
 test.each([
-  ["90,000 unknown names", Array.from({ length: 90_000 }, (_, at) => `n${at}: 1\n`).join(""), "stopped looking"],
+  ["too many rows", "echo operation; yes a | head -n 30000000"],
+  ["too many bytes", "yes a"],
+])("a command that prints %s is refused", async (_, command) => {
+  const body = `return tested.readCommand("${command}", { directory: ".", names: {} }, new AbortController().signal, 90_000)
+    .catch(({ message }) => message)`;
+  expect(await inSmallHeap("probes/command", body)).toContain("found more than 200000 rows or 67108864 characters");
+});
+
+test.each([
+  ["30,000 unknown names", Array.from({ length: 30_000 }, (_, at) => `n${at}: 1\n`).join(""), "stopped looking"],
   ["a name of 1 MB", `{ "${"n".repeat(1e6)}": 1 }`, 'found the unknown name "nnn'],
   ["one byte too many", `#${"n".repeat(2 ** 20)}`, "at most"],
   ["one level too many", `name: ${"[".repeat(65)}${"]".repeat(65)}`, "nested more than 64 deep"],
