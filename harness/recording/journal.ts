@@ -60,7 +60,7 @@ export class Journal implements AsyncDisposable {
   /** Resolves when the file has every event so far, or when it cannot be written. */
   written(): Promise<void> {
     this.#flush();
-    return new Promise((resolve) => this.#stream.write("", () => resolve()));
+    return this.#file.written();
   }
 
   #flush(): void {

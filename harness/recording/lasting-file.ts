@@ -42,6 +42,12 @@ export class LastingFile implements AsyncDisposable {
     });
   }
 
+  /** Resolves when the file has all bytes so far, or when it cannot be written. */
+  async written(): Promise<void> {
+    const stream = this.#stream;
+    if (stream?.writable) await new Promise((resolve) => stream.write("", resolve));
+  }
+
   /** A write that is still under way puts the same bytes at the same place. */
   writeRest(): void {
     this.#beforeExit();
