@@ -5,13 +5,14 @@ import { copies, numbered, times } from "../harness/plan/attempts.ts";
 import { burstOfKeys } from "../harness/plan/bursts.ts";
 import { needed } from "../harness/plan/need.ts";
 import { retentionUpTo, SLOW } from "../harness/plan/needs.ts";
+import { isQuick } from "../harness/plan/quick-run.ts";
 import { scaled } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** A run does not wait for a longer retention. */
 const RETENTION_MS_MAX = 30_000;
 const KEYS_AT_ONCE = 5;
-const EXPIRING_KEYS = 100;
+const EXPIRING_KEYS = { usual: 100, quick: 30 };
 
 const scenario: Scenario = {
   id: "cleanup-during-bursts",
@@ -30,7 +31,10 @@ const scenario: Scenario = {
       caller: context.callers[0],
     });
     return [
-      { do: "start", attempts: numbered(scaled(context, EXPIRING_KEYS), plain("expiring")) },
+      {
+        do: "start",
+        attempts: numbered(scaled(context, EXPIRING_KEYS[isQuick(context) ? "quick" : "usual"]), plain("expiring")),
+      },
       { do: "join" },
       { do: "wait", ms: retentionMs },
       // From here on the target removes these records.

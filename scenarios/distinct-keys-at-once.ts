@@ -6,6 +6,8 @@ import { barrierOf } from "../harness/plan/bursts.ts";
 
 /** The target executes every operation of such a burst, so there are fewer of these bursts. */
 const ROUNDS_PER_BURST = 10;
+/** Any two of these requests show a target that confuses equal bodies. */
+const EQUAL_BODIES_MAX = 10;
 
 const scenario: Scenario = {
   id: "distinct-keys-at-once",
@@ -15,8 +17,9 @@ const scenario: Scenario = {
 
   plan(context) {
     const { rounds, bursts, endpoints, callers } = context;
-    const size = bursts.at(-1) ?? 2;
-    const many = (round: number, kind: string, shared: Partial<AttemptPlan>): Step => ({
+    const largest = bursts.at(-1) ?? 2;
+    const few = Math.min(largest, EQUAL_BODIES_MAX);
+    const many = (round: number, kind: string, size: number, shared: Partial<AttemptPlan>): Step => ({
       do: "burst",
       barrier: barrierOf(context, round),
       attempts: times(size, (number) => ({
@@ -28,9 +31,9 @@ const scenario: Scenario = {
     });
     const withoutBody = endpoints.find(({ hasBody }) => !hasBody);
     return times(Math.ceil(rounds / ROUNDS_PER_BURST), (round) => [
-      many(round, "own-body", {}),
-      ...(context.repeatsReference ? [many(round, "same-body", { reference: `same-body-r${round}` })] : []),
-      ...(withoutBody ? [many(round, "no-body", { endpoint: withoutBody.name })] : []),
+      many(round, "own-body", largest, {}),
+      ...(context.repeatsReference ? [many(round, "same-body", few, { reference: `same-body-r${round}` })] : []),
+      ...(withoutBody ? [many(round, "no-body", few, { endpoint: withoutBody.name })] : []),
     ]).flat();
   },
 };

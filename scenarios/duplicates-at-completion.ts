@@ -37,11 +37,7 @@ const scenario: Scenario = {
     const endpoint = needed(slowEndpoint(context));
     const { rounds, callers } = context;
     // The interleaving scenarios find such a race between two statements deterministically.
-    const keys = keysAtOnce(
-      context,
-      context.isCoreOnly && !("skip" in context.interleavings) ? KEYS / 2 : KEYS,
-      1 + WAVES,
-    );
+    const keys = keysAtOnce(context, context.isCoreOnly ? KEYS / 2 : KEYS, 1 + WAVES);
     const steps = times(Math.max(ROUNDS_MIN, Math.ceil(rounds / PLAIN_ROUNDS)), (round): readonly Step[] => {
       const attempts = slowly(numbered(keys, { operation: `r${round}`, endpoint: endpoint.name, caller: callers[0] }));
       const wave: readonly Step[] = [

@@ -34,7 +34,7 @@ const scenario: Scenario = {
     const largest = Math.max(...bursts);
     const roundsOfLargest = Math.max(
       context.isCoreOnly ? 1 : Math.min(rounds, LARGEST_ROUNDS_MIN),
-      Math.ceil(rounds / 2),
+      Math.floor(rounds / 2),
     );
     const race = (operation: string, endpoint: string, size: number, round: number): readonly Step[] => {
       const attempt: AttemptPlan = { operation, endpoint, caller: callers[0] };

@@ -42,18 +42,14 @@ const scenario: Scenario = {
       caller: callers[0],
       key,
     });
-    /** One pair of keys for each suffix: the plain key, and the same with the suffix. */
-    const pairs = (word: string): readonly (readonly [AttemptPlan, AttemptPlan])[] =>
-      suffixes.map((suffix, index) => {
-        const key = `${word}${index + 1}-${UNIQUE}`;
-        return [withKey(`${word}-${index + 1}`, key), withKey(`${word}-${index + 1}${suffix}`, `${key}${suffix}`)];
-      });
-    const plainFirst = pairs("plain-first");
-    const suffixFirst = pairs("suffix-first");
-    const first = [...plainFirst.map(([plain]) => plain), ...suffixFirst.map(([, suffixed]) => suffixed)];
-    const second = [...plainFirst.map(([, suffixed]) => suffixed), ...suffixFirst.map(([plain]) => plain)];
-    const key = `at-once-${UNIQUE}`;
-    const atOnce = ["", ...suffixes].map((suffix) => withKey(`at-once${suffix}`, `${key}${suffix}`));
+    /** The plain key, and the same key with each suffix. */
+    const family = (word: string): readonly AttemptPlan[] =>
+      ["", ...suffixes].map((suffix) => withKey(`${word}${suffix}`, `${word}-${UNIQUE}${suffix}`));
+    const plainFirst = family("plain-first");
+    const suffixFirst = family("suffix-first");
+    const first = [...plainFirst.slice(0, 1), ...suffixFirst.slice(1)];
+    const second = [...plainFirst.slice(1), ...suffixFirst.slice(0, 1)];
+    const atOnce = family("at-once");
     return [
       { do: "persist", attempts: first },
       { do: "persist", attempts: second },

@@ -20,6 +20,12 @@ const scenario: Scenario = {
   needs: [
     SLOW,
     need(
+      "a `contract.fingerprint` other than `none`",
+      ({ contract }) => contract.fingerprint !== "none",
+      "the contract compares no payloads (contract.fingerprint), so another payload is only another duplicate",
+      "not-promised",
+    ),
+    need(
       "`operations.*.outcome`",
       (context) => slowEndpoint(context)?.fields.length !== 0,
       "the operation that can be made slow has no outcome field that could be changed",

@@ -4,6 +4,7 @@
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
+import { everyPlaceAt } from "../harness/plan/failpoints.ts";
 import { RESTART } from "../harness/plan/needs.ts";
 
 const scenario: Scenario = {
@@ -14,13 +15,17 @@ const scenario: Scenario = {
   faulty: true,
   needs: [RESTART],
 
-  plan({ callers, endpoints, replicas, samples }) {
+  plan(context) {
+    const { callers, endpoints, replicas, samples } = context;
+    // A restart is the slowest step of a run, and the faults after the commit kill a replica too.
+    const skipsKill = context.isCoreOnly && replicas > 1 && everyPlaceAt(context, ["committed"]).length > 0;
+    const numbers = skipsKill ? [2] : times(replicas, (number) => number);
     const attemptsOf = (number: number): readonly AttemptPlan[] =>
       endpoints.flatMap(({ name }) =>
         numbered(Math.ceil(samples / replicas), { operation: `${name}-${number}`, endpoint: name, caller: callers[0] }),
       );
     // The clients retry after each restart: on a busy machine, several restarts can outlast a short retention.
-    const restarts = times(replicas, (number): readonly Step[] => {
+    const restarts = numbers.map((number): readonly Step[] => {
       const attempts = onReplica(number - 1, attemptsOf(number));
       // Some are killed: a process that saves its state only when it is asked to end loses it then.
       const fault = number % 2 === 1 ? "kill-replica" : "stop-replica";
@@ -30,7 +35,7 @@ const scenario: Scenario = {
         { do: "send", attempts },
       ];
     });
-    return [...restarts.flat(), { do: "send", attempts: times(replicas, attemptsOf).flat() }, { do: "observe" }];
+    return [...restarts.flat(), { do: "send", attempts: numbers.flatMap(attemptsOf) }, { do: "observe" }];
   },
 };
 

@@ -38,10 +38,11 @@ const scenario: Scenario = {
   plan(context) {
     const leaseMs = assumedLeaseMs(context.contract);
     const caller = context.callers[0];
+    const keys = keysAtOnce(context, context.isCoreOnly ? KEYS / 2 : KEYS, RACERS_PER_KEY);
     const endpoints = placesAt(context, [HOLDING]).map(({ endpoint }) => endpoint.name);
     if (endpoints.length > 0) {
       return times(isQuick(context) ? 1 : 2, (round) => {
-        const attempts = times(keysAtOnce(context, KEYS, RACERS_PER_KEY), (number) => ({
+        const attempts = times(keys, (number) => ({
           operation: `hung-${round}-${number}`,
           endpoint: endpoints[number % endpoints.length] ?? "",
           caller,
@@ -50,11 +51,7 @@ const scenario: Scenario = {
       }).flat();
     }
     const slow = needed(slowEndpoint(context));
-    return killedHolders(
-      numbered(keysAtOnce(context, KEYS, RACERS_PER_KEY), { operation: "killed", endpoint: slow.name, caller }),
-      slow.slowMs,
-      leaseMs,
-    );
+    return killedHolders(numbered(keys, { operation: "killed", endpoint: slow.name, caller }), slow.slowMs, leaseMs);
   },
 };
 

@@ -19,7 +19,7 @@ export type Approach = (operations: readonly AttemptPlan[], leaseMs: number) => 
 const CLIENT_TIMEOUT_MS = 400;
 /** Faults of the kinds `alone` and `held` are injected into this replica. */
 const FAULTY_REPLICA = 0;
-/** Time for a replica that was frozen or delayed to finish what it still can. */
+/** Time for a replica that was frozen or delayed to finish what it still can. One that failed or died has finished. */
 const AFTERMATH_MS = 400;
 /** Each operation that waits for a kill holds a connection, and a pool may be small. */
 const OPERATIONS_PER_KILL = 4;
@@ -46,7 +46,9 @@ export function groupSteps(context: PlanContext, injections: readonly Injection[
       { do: "persist", attempts: onReplica(other, all) },
     ]),
     { do: "join" },
-    { do: "wait", ms: AFTERMATH_MS },
+    ...(injections.every(({ cell }) => cell === failing || cell.isLethal)
+      ? []
+      : [{ do: "wait", ms: AFTERMATH_MS } as const]),
     // Every operation is finished, so that a retry gets the same response as before, at once or after a short wait.
     { do: "persist", attempts: all },
     { do: "observe" },

@@ -30,7 +30,9 @@ export async function serveWith(
   const options = { ...settings, pool, steps };
   const app = await buildApp({ ...options, http2: false });
   await app.listen({ port: settings.port, host: "127.0.0.1" });
-  const second = settings.http2Port === null ? null : await buildApp({ ...options, http2: true });
+  // One cleanup is enough for a process.
+  const withoutCleanUp = { ...options, steps: { ...steps, cleanUp: async () => 0 } };
+  const second = settings.http2Port === null ? null : await buildApp({ ...withoutCleanUp, http2: true });
   if (second) await second.listen({ port: settings.http2Port ?? 0, host: "127.0.0.1" });
 
   const close = async (): Promise<void> => {
