@@ -16,13 +16,13 @@ export const FIRST_TIMEOUT_MS = 20_000;
 export function fitRun<Options extends FitOptions>(given: Options, fit: Fit | undefined): Options {
   if (fit === undefined) return given;
   const { recipe, progress } = given;
-  const { speed, timeoutMs } = fit;
+  const { speed, sizing, timeoutMs } = fit;
   const size = { ...given.size, ...fit.size };
-  progress.step(loadText(speed, { size, timeoutMs }));
+  progress.step(loadText(speed, { size, timeoutMs, sizing }));
   return {
     ...given,
     size,
     timeoutMs,
-    ...(recipe && { recipe: { ...recipe, size: { ...recipe.size, ...fit.size }, timeoutMs, speed } }),
+    ...(recipe && { recipe: { ...recipe, size: { ...recipe.size, ...fit.size }, timeoutMs, speed, sizing } }),
   };
 }

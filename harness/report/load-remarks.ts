@@ -6,6 +6,12 @@ import type { ReplaySettings } from "../model/run/replay-settings.ts";
 /** A smaller slowdown is within the noise of its measurement. */
 const BUSY_SLOWDOWN = 2;
 
+const CHOSEN_BY = {
+  measurement: "",
+  "earlier-run": " as in the last run",
+  "target-file": " by the target file",
+} as const;
+
 export function loadRemarks({
   recipe,
 }: {
@@ -16,7 +22,7 @@ export function loadRemarks({
 
 export function loadText(
   { latencyMs, setupMs, slowdown }: Speed,
-  { size, timeoutMs }: Pick<ReplaySettings, "size" | "timeoutMs">,
+  { size, timeoutMs, sizing }: Pick<ReplaySettings, "size" | "timeoutMs" | "sizing">,
 ): string {
   const choices = [
     `bursts of ${size.concurrency}`,
@@ -25,9 +31,12 @@ export function loadText(
     `timeout ${timeoutMs / 1000} s`,
   ];
   const findings = [
-    `a request took ${Math.ceil(latencyMs)} ms`,
-    ...(setupMs > 0 ? [`its setup ${Math.ceil(setupMs)} ms`] : []),
+    ...(sizing === undefined
+      ? [`a request took ${Math.ceil(latencyMs)} ms`, ...(setupMs > 0 ? [`its setup ${Math.ceil(setupMs)} ms`] : [])]
+      : [`size ${sizing.name}${CHOSEN_BY[sizing.by]}: a request is ${Math.ceil(sizing.workMs)} ms of work`]),
     ...(slowdown >= BUSY_SLOWDOWN ? ["busy machine"] : []),
   ];
-  return `load: ${choices.join(", ")} (${findings.join(", ")})`;
+  const mayChange = sizing?.isNearLimit && sizing.by !== "target-file";
+  const advice = mayChange ? `; near a limit → \`size: ${sizing.name}\` keeps it on every machine` : "";
+  return `load: ${choices.join(", ")} (${findings.join(", ")})${advice}`;
 }

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { z } from "zod";
 import { redacted, secretsOf } from "../target/secrets.ts";
 import type { DescribedTarget, Target } from "../target/target.ts";
-import { loadLimitsSchema, speedSchema } from "./load.ts";
+import { loadLimitsSchema, sizingSchema, speedSchema } from "./load.ts";
 
 const source = z.discriminatedUnion("kind", [
   z.strictObject({
@@ -50,6 +50,7 @@ export const replaySettingsSchema = z.strictObject({
   timeoutMs: z.int(),
   /** The measurement from which the run took the sizes and the timeout that no flag had set. */
   speed: speedSchema.optional(),
+  sizing: sizingSchema.optional(),
   /** The command that replays a violation of the run, without the violation's id at its end. */
   command: z.string(),
 });

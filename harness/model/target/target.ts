@@ -9,6 +9,7 @@ import { caller } from "./caller.ts";
 import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
 import { field, text } from "./schema-text.ts";
+import { SIZE_NAMES } from "./size.ts";
 import { delivery } from "./target-delivery.ts";
 import { dependencies } from "./target-dependencies.ts";
 import { groundTruthKeys } from "./target-ground-truth.ts";
@@ -117,6 +118,12 @@ export const targetSchema = z
       .array(limit)
       .optional()
       .describe("Harms that the publisher documents. They are reported, and fail a run only with `--fail-on-limits`"),
+    size: z
+      .enum(SIZE_NAMES)
+      .optional()
+      .describe(
+        "How large the bursts are, and how many keys a scenario uses. Default: measured before the first scenario",
+      ),
     patienceMs: z
       .int()
       .min(1_000)

@@ -5,7 +5,6 @@ import { expect, onTestFinished, test } from "vitest";
 import { ietf07 } from "../../contracts/ietf-07.ts";
 import { serving, stageAt } from "../../dev/testing/stage.ts";
 import { calibrate } from "./calibrate.ts";
-import { FAST_MS } from "./fitted-load.ts";
 import { measureSpeed } from "./measure-speed.ts";
 
 async function stageWith(statusOf: (key: string) => string) {
@@ -40,7 +39,7 @@ test("a target that fails every plain request is not ready", async () => {
 
 test("the speed needs requests of its own only if no plain request was fast", async () => {
   const { stage, keys } = await stageWith(() => "201");
-  expect(await measureSpeed(stage, { create: FAST_MS })).toMatchObject({ latencyMs: FAST_MS });
+  expect(await measureSpeed(stage, { create: 5 })).toMatchObject({ latencyMs: 5 });
   expect(keys).toEqual([]);
   expect((await measureSpeed(stage, { create: 60_000 })).latencyMs).toBeLessThan(60_000);
   expect(keys).not.toEqual([]);

@@ -14,7 +14,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
-import type { Speed } from "../../model/run/load.ts";
+import type { Sizing, Speed } from "../../model/run/load.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { RunSize } from "../plan-context.ts";
 import type { Stages } from "../running-order.ts";
@@ -22,12 +22,14 @@ import type { Stage } from "../stage.ts";
 import { watchTables } from "../tables/watch-tables.ts";
 import { type FittedLoad, type FixedLoad, fittedLoad } from "./fitted-load.ts";
 import { keyFormOf } from "./key-quotes.ts";
+import { keepSize, lastSizeOf } from "./last-size.ts";
 import { learnCalls } from "./learn-calls.ts";
 import { learnSetups } from "./learn-setups.ts";
 import { learnStatements, type StatementLesson } from "./learn-statements.ts";
 import { teachCalls, teachSetups, teachStatements } from "./lessons.ts";
 import { measureSpeed, warmUpReplicas } from "./measure-speed.ts";
 import { checkPlainRequests, type Found } from "./readiness.ts";
+import { sizingOf } from "./sizing.ts";
 
 /** How long to watch for statements that the target sends on a timer. */
 const BACKGROUND_MS = 600;
@@ -53,6 +55,7 @@ export interface Calibration extends Found, AsyncDisposable {
 
 export interface Fit extends FittedLoad {
   readonly speed: Speed;
+  readonly sizing: Sizing;
 }
 
 /**
@@ -110,7 +113,10 @@ async function fitTo(
 async function fitOf(stage: Stage, { size, fitsExcept }: PlannedRun, { bestMs }: Found): Promise<Fit | null> {
   if (fitsExcept === undefined) return null;
   const speed = await measureSpeed(stage, bestMs, size.inFlightMax);
-  return { speed, ...fittedLoad(speed, size, fitsExcept) };
+  const { target } = stage;
+  const sizing = sizingOf(speed, { declared: target.file.size, last: await lastSizeOf(target) });
+  if (sizing.by === "measurement") await keepSize(target, sizing.name);
+  return { speed, sizing, ...fittedLoad(speed, sizing.name, size, fitsExcept) };
 }
 
 function changed([first, ...others]: Stages, changeOf: (stage: Stage) => Partial<Stage>): Stages {

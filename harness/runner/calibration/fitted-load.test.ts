@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
 import type { Speed } from "../../model/run/load.ts";
 import { type FixedLoad, fittedLoad } from "./fitted-load.ts";
+import { sizingOf } from "./sizing.ts";
 
 function loadAt(ms: number, speed: Partial<Speed> = {}, fixed: FixedLoad = {}) {
   const usual = { seed: 1, rounds: 50, samples: 5, concurrency: 50 };
-  return fittedLoad({ latencyMs: ms, costMs: ms, setupMs: 0, slowdown: 1, ...speed }, usual, fixed);
+  const measured = { latencyMs: ms, costMs: ms, setupMs: 0, slowdown: 1, ...speed };
+  return fittedLoad(measured, sizingOf(measured).name, usual, fixed);
 }
 
 test("a fast target keeps the usual load", () => {

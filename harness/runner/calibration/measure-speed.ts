@@ -10,8 +10,8 @@ import { times } from "../../plan/attempts.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
-import { FAST_MS, isFast } from "./fitted-load.ts";
 import { firstCallerOf } from "./plain-request.ts";
+import { FAST_MS, FRESH_SHARE, SLOW_MS, workMsOf } from "./sizing.ts";
 
 const SINGLES = 3;
 /** The first wave may have to fill a connection pool. */
@@ -36,14 +36,18 @@ export async function measureSpeed(
     const sampler = new Sampler(stage, "speed", endpoint);
     const known = sampler.alone(bestMs[endpoint] ?? Infinity);
     const waveSize = Math.min(WAVE_SIZE, inFlightMax);
-    speeds.push(isFast(known) ? known : await speedOf(sampler, waveSize, () => (slowdown ??= machineSlowdown())));
+    speeds.push(
+      isClearlyFast(known) ? known : await speedOf(sampler, known, waveSize, () => (slowdown ??= machineSlowdown())),
+    );
   }
-  const worst = (name: keyof Speed): number => Math.round(10 * Math.max(...speeds.map((one) => one[name]))) / 10;
+  // Operations that needed no wave are fast by any measure.
+  const worst = (name: keyof Speed): number => Math.round(10 * Math.max(...speeds.map((one) => one[name] ?? 0))) / 10;
   return {
     latencyMs: worst("latencyMs"),
     costMs: worst("costMs"),
     setupMs: worst("setupMs"),
     slowdown: worst("slowdown"),
+    ...(speeds.some(({ cpuMs }) => cpuMs !== undefined) && { cpuMs: worst("cpuMs") }),
   };
 }
 
@@ -54,16 +58,28 @@ export async function warmUpReplicas(stage: Stage): Promise<void> {
   for (const replica of stage.running.urls.keys()) await sampler.time(1, replica);
 }
 
-async function speedOf(sampler: Sampler, waveSize: number, slowdownOf: () => Promise<number>): Promise<Speed> {
-  const latencyMs = await sampler.best(SINGLES, 1, (ms) => isFast(sampler.alone(ms)));
-  if (isFast(sampler.alone(latencyMs))) return sampler.alone(latencyMs);
+/** No other measurement could change its size. */
+function isClearlyFast(speed: Speed): boolean {
+  return workMsOf(speed, 2) <= FAST_MS;
+}
+
+async function speedOf(
+  sampler: Sampler,
+  known: Speed,
+  waveSize: number,
+  slowdownOf: () => Promise<number>,
+): Promise<Speed> {
+  const isShort = (ms: number): boolean => ms <= SLOW_MS;
+  const latencyMs = isShort(known.latencyMs) ? known.latencyMs : await sampler.best(SINGLES, 1, isShort);
   const slowdown = await slowdownOf();
-  const costOf = (waveMs: number): number => Math.min(latencyMs, Math.max(0, waveMs - latencyMs) / (waveSize - 1));
-  // On a busy machine, or after a cold start, a wave can be as quick as a single request was. The CPU time shows that.
-  const leastMs = (): number => (sampler.cpuMs ?? 0) * CPU_SHARE * slowdown;
-  const isGood = (ms: number): boolean => Math.max(costOf(ms), leastMs()) / slowdown <= FAST_MS;
-  const waveMs = await sampler.best(WAVES, waveSize, isGood);
-  return { ...sampler.alone(latencyMs), costMs: Math.max(costOf(waveMs), leastMs()), slowdown };
+  const speedAt = (waveMs: number): Speed => {
+    const cpuMs = sampler.cpuMs === null ? undefined : sampler.cpuMs * CPU_SHARE;
+    const addedMs = Math.min(latencyMs, Math.max(0, waveMs - latencyMs) / Math.max(1, waveSize - 1));
+    // On a busy machine, or after a cold start, a wave can be as quick as a single request was.
+    const costMs = Math.max(addedMs, sampler.requestCpuMs * CPU_SHARE * slowdown);
+    return { ...sampler.alone(latencyMs), costMs, slowdown, ...(cpuMs !== undefined && { cpuMs }) };
+  };
+  return speedAt(await sampler.best(WAVES, waveSize, (ms) => isClearlyFast(speedAt(ms))));
 }
 
 /** Compares the time that a short computation takes with the CPU time that it gets. */
@@ -85,14 +101,22 @@ class Sampler {
   readonly #endpoint: string;
   #samples = 0;
   setupMs: number;
-  /** The least CPU time that a request of a wave took. Null: it is not known. */
-  cpuMs: number | null = null;
+  /** The least CPU times that one operation of a wave took. Null: they are not known. */
+  #cpu: { readonly requestMs: number; readonly setupMs: number } | null = null;
 
   constructor(stage: Stage, scenario: string, endpoint: string) {
     this.#stage = stage;
     this.#builder = new AttemptBuilder(stage, scenario);
     this.#endpoint = endpoint;
     this.setupMs = stage.setups.meanMs;
+  }
+
+  get requestCpuMs(): number {
+    return this.#cpu?.requestMs ?? 0;
+  }
+
+  get cpuMs(): number | null {
+    return this.#cpu && Math.max(this.#cpu.requestMs, this.#cpu.setupMs * FRESH_SHARE);
   }
 
   /** The speed as far as a single request of this duration shows it. */
@@ -117,16 +141,22 @@ class Sampler {
       count,
       (number): AttemptPlan => ({ operation: `${endpoint}-${this.#samples}-${number}`, endpoint, caller, replica }),
     );
+    const cpuMs = (): number | null => (count > 1 ? (this.#stage.running.cpuMs?.() ?? null) : null);
+    const beforeSetup = cpuMs();
     const began = performance.now();
     await this.#builder.prepare(plans);
     this.setupMs = Math.min(this.setupMs, (performance.now() - began) / count);
-    const cpuMs = (): number | null => (count > 1 ? (this.#stage.running.cpuMs?.() ?? null) : null);
     const before = cpuMs();
     const from = performance.now();
     await settleAll(plans.map((plan) => sendAttempt(this.#stage, this.#builder.build(plan))));
     const tookMs = performance.now() - from;
     const after = cpuMs();
-    if (before !== null && after !== null) this.cpuMs = Math.min(this.cpuMs ?? Infinity, (after - before) / count);
+    if (beforeSetup !== null && before !== null && after !== null) {
+      this.#cpu = {
+        requestMs: Math.min(this.#cpu?.requestMs ?? Infinity, (after - before) / count),
+        setupMs: Math.min(this.#cpu?.setupMs ?? Infinity, (before - beforeSetup) / count),
+      };
+    }
     return tookMs;
   }
 }

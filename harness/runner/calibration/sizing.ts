@@ -1,0 +1,55 @@
+/**
+ * Chooses the size of a run. What a pass means must not depend on how busy the machine is, so the rule uses CPU time
+ * where it can. Any limit has services near it, so a size stays until the measurement clearly says otherwise.
+ */
+import type { Sizing, Speed } from "../../model/run/load.ts";
+import { SIZE_NAMES, type SizeName } from "../../model/target/size.ts";
+
+/** A target that needs at most this long for a request gets the full size. */
+export const FAST_MS = 15;
+/** A busy machine does not make a request seem this much slower than it is. */
+export const SLOW_MS = 50;
+
+export const SIZES = {
+  full: { workMsMax: FAST_MS, concurrency: 50, share: 1 },
+  medium: { workMsMax: SLOW_MS, concurrency: 10, share: 0.25 },
+  small: { workMsMax: Infinity, concurrency: 4, share: 0.1 },
+} as const;
+
+/** Of the requests of a run, about this share needs a new `setup`. */
+export const FRESH_SHARE = 0.3;
+/** A handler that only waits slows a run too, because some requests go one at a time. */
+const WAITING_SHARE = 0.02;
+/** Two measurements of one service differ by less than this factor. */
+const NOISE = 2;
+
+interface Earlier {
+  /** `size` in the target file. */
+  readonly declared?: SizeName | undefined;
+  /** The size that the last run of this file had on this machine. */
+  readonly last?: SizeName | undefined;
+}
+
+export function sizingOf(speed: Speed, { declared, last }: Earlier = {}): Sizing {
+  const workMs = Math.round(10 * workMsOf(speed)) / 10;
+  const [largest, measured, smallest] = [rankOf(speed, 1 / NOISE), rankOf(speed, 1), rankOf(speed, NOISE)];
+  const possible = SIZE_NAMES.slice(largest, smallest + 1);
+  const facts = { workMs, isNearLimit: possible.length > 1 };
+  if (declared !== undefined) return { ...facts, name: declared, by: "target-file" };
+  const name = SIZE_NAMES[measured] ?? "small";
+  const stays = last !== undefined && last !== name && possible.includes(last);
+  return stays ? { ...facts, name: last, by: "earlier-run" } : { ...facts, name, by: "measurement" };
+}
+
+/** The place in `SIZE_NAMES`, if every time were `factor` times as long. */
+function rankOf(speed: Speed, factor: number): number {
+  const workMs = workMsOf(speed, factor);
+  return SIZE_NAMES.findIndex((name) => workMs <= SIZES[name].workMsMax);
+}
+
+/** Response times count only if they are long, as when requests queue for one worker, or if the CPU time is unknown. */
+export function workMsOf({ latencyMs, costMs, setupMs, slowdown, cpuMs }: Speed, factor = 1): number {
+  const elapsedMs = (factor * Math.max(costMs, setupMs * FRESH_SHARE, latencyMs * WAITING_SHARE)) / slowdown;
+  if (cpuMs === undefined) return elapsedMs;
+  return Math.max(factor * cpuMs, elapsedMs > SLOW_MS ? elapsedMs : 0);
+}
