@@ -86,18 +86,30 @@ test("a change has the time of its statement", async () => {
   await expectBounds(log, async () => run("insert into ticks values (1)"));
 });
 
-test("an insert that replaces a row shows it, and one that gives way shows nothing", async () => {
-  const { path, run } = await service(`create table t (id integer primary key, key text unique, n int);
-    insert into t values (1, 'a', 10), (2, 'b', 20)`);
+test("an insert that gives way leaves `total_changes()` as it is", async () => {
+  const { path, run } = await service("create table t (key text primary key); insert into t values ('a')");
   await using log = await opened(path);
-  run(`insert or ignore into t values (1, 'x', 0); insert into t values (3, 'c', 30);
+  run(`create temp table counts as select total_changes() as before; insert or ignore into t values ('a');
+    insert into t select 'changed' from counts where total_changes() > before`);
+  expect(await changesIn(log)).toEqual([]);
+});
+
+test.each([0, 10_000])(
+  "an insert that replaces a row shows it, and one that gives way does not (%i more rows)",
+  async (more) => {
+    const { path, run } = await service(`create table t (id integer primary key, key text unique, n int);
+    insert into t values (1, 'a', 10), (2, 'b', 20);
+    with recursive r(i) as (select 0 union all select i + 1 from r) insert into t (id) select -i from r limit ${more}`);
+    await using log = await opened(path);
+    run(`insert or ignore into t values (1, 'x', 0); insert into t values (3, 'c', 30);
     insert or replace into t values (1, 'a', 9); replace into t (key, n) values ('b', 19);
     insert into t values (9, 'c', 0) on conflict (key) do update set n = 29`);
-  const changes = (await commitsIn(log)).flatMap((commit) => commit.changes);
-  expect(changes.map(({ kind, before, after }) => `${kind} ${before?.["n"] ?? ""}>${after?.["n"] ?? ""}`)).toEqual([
-    ...["insert >30", "update 10>9", "delete 20>", "insert >19", "update 30>29"],
-  ]);
-});
+    const changes = (await commitsIn(log)).flatMap((commit) => commit.changes);
+    expect(changes.map(({ kind, before, after }) => `${kind} ${before?.["n"] ?? ""}>${after?.["n"] ?? ""}`)).toEqual([
+      ...["insert >30", "update 10>9", "delete 20>", "insert >19", "update 30>29"],
+    ]);
+  },
+);
 
 test("the log survives the housekeeping of a restart, and fails if a table is replaced", async () => {
   const { path, run } = await service("create table t (n int); create table old (n int); create index i on t (n)");

@@ -3,8 +3,9 @@
  * transaction. They cannot see where a transaction ends, so each change counts as a commit at the time of its statement.
  */
 import { unskewedMs } from "../../environment/skewed-clock.ts";
-import { type ChangeLog, type Commit, identityOf, type RowChange } from "../../probes/tables/change-log.ts";
+import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
 import type { TextRow } from "./file-process.ts";
+import { KnownRows } from "./known-rows.ts";
 import { quoted, rowText, type StoredTable, storedTables, TABLES, VIRTUAL_TABLES, valuesOf } from "./table-shapes.ts";
 import type { WatchedFile } from "./watched-file.ts";
 
@@ -21,44 +22,54 @@ const BATCH_ROWS = 20_000;
 const EPOCH_DAY = 2_440_587.5;
 const DAY_MS = 86_400_000;
 
-/** `conflict`: a row that an insert is about to meet. `insert or replace` deletes it without firing a trigger. */
-const KINDS = ["insert", "update", "delete", "conflict"] as const;
+/** The rows of a table of at most this size are copied into the log at the start. */
+const COPIED_ROWS_MAX = 10_000;
+
+/** `present`: no change, but a row that `insert or replace` may delete later. */
+const KINDS = ["insert", "update", "delete", "present"] as const;
 
 export async function openTriggerLog(file: WatchedFile): Promise<ChangeLog> {
   const tables = await storedTables(file);
-  await file.write([CREATE, ...tables.flatMap(triggersOf)]);
+  const beyondLimit = await file.read(
+    tables.map(({ shape }) => `select 1 from watched.${quoted(shape.name)} limit 1 offset ${COPIED_ROWS_MAX}`),
+  );
+  const statements = tables.flatMap((table, source) => loggingOf(table, source, beyondLimit[source]?.length === 1));
+  await file.write([CREATE, ...statements]);
   return new TriggerLog(file, tables);
 }
 
-function triggersOf(table: StoredTable, source: number): readonly string[] {
+function loggingOf(table: StoredTable, source: number, isLarge: boolean): readonly string[] {
   const name = quoted(table.shape.name);
+  const [before, after, present] = ["old", "new", "met"].map((row) => rowText(table, row));
+  const logged = (kind: string, rows: string): string =>
+    `${LOG} (source, kind, day, old, new) select ${source}, '${kind}', julianday('now'), ${rows}`;
+  const trigger = (kind: string, event: string, rows: string): string =>
+    `create trigger watched.${TRIGGER}_${source}_${kind} ${event} on ${name} begin insert into ${logged(kind, rows)}; end`;
+  const changes = [
+    trigger("insert", "after insert", `null, ${after}`),
+    trigger("update", "after update", `${before}, ${after}`),
+    trigger("delete", "after delete", `${before}, null`),
+  ];
+  if (table.uniqueKeys.length === 0) return changes;
+  if (!isLarge)
+    return [...changes, `insert into watched.${logged("present", `${present}, null from watched.${name} met`)}`];
+  // Only for a large table: this also writes if the insert gives way, which a service can notice in `total_changes()`.
   const keys = table.uniqueKeys.map((key) => key.map(quoted).map((column) => `met.${column} = new.${column}`));
-  const [before, after] = [rowText(table, "old"), rowText(table, "new")];
-  const met = `from ${name} met where ${keys.map((key) => key.join(" and ")).join(" or ") || "0"}`;
-  const parts = {
-    insert: ["after insert", `null, ${after}`],
-    update: ["after update", `${before}, ${after}`],
-    delete: ["after delete", `${before}, null`],
-    conflict: ["before insert", `${rowText(table, "met")}, null ${met}`],
-  };
-  return KINDS.map((kind) => {
-    const [event, rows] = parts[kind];
-    return `create trigger watched.${TRIGGER}_${source}_${kind} ${event} on ${name} begin
-      insert into ${LOG} (source, kind, day, old, new) select ${source}, '${kind}', julianday('now'), ${rows}; end`;
-  });
+  const meets = keys.map((key) => key.join(" and ")).join(" or ");
+  return [...changes, trigger("present", "before insert", `${present}, null from ${name} met where ${meets}`)];
 }
 
 class TriggerLog implements ChangeLog {
   omitted: readonly string[] = [];
   readonly #file: WatchedFile;
   readonly #tables: readonly StoredTable[];
-  /** By table: the rows that inserts have met since its last change, by their identities. */
-  readonly #met = new Map<StoredTable, Map<string, NonNullable<RowChange["before"]>>>();
+  readonly #known: readonly KnownRows[];
   #readUntil = 0n;
 
   constructor(file: WatchedFile, tables: readonly StoredTable[]) {
     this.#file = file;
     this.#tables = tables;
+    this.#known = tables.map((table) => new KnownRows(table));
   }
 
   tables() {
@@ -94,36 +105,20 @@ class TriggerLog implements ChangeLog {
   }
 
   #commitIn([position, source, logged, day, old, written]: TextRow): Commit | [] {
-    const table = this.#tables[Number(source)];
+    const [table, known] = [this.#tables[Number(source)], this.#known[Number(source)]];
     const kind = KINDS.find((one) => one === logged);
-    if (table === undefined || kind === undefined) return [];
+    if (table === undefined || known === undefined || kind === undefined) return [];
     const [before = null, after = null] = [old, written].map((text) => (text ? valuesOf(table, text) : null));
-    const met = this.#met.get(table) ?? new Map();
-    if (kind === "conflict") {
-      if (before !== null) this.#met.set(table, met.set(identityOf(table.shape, before), before));
+    if (kind === "present") {
+      if (before !== null) known.remember(before);
       return [];
     }
-    this.#met.delete(table);
-    const change = { table: table.shape, kind, before, after };
     const atMs = unskewedMs(Math.round((Number(day) - EPOCH_DAY) * DAY_MS));
-    const changes = kind === "insert" ? replacing(change, [...met.values()], table) : [change];
+    const changes = known.completed({ table: table.shape, kind, before, after });
     return { position: BigInt(position ?? 0), fromMs: atMs, atMs, changes };
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#file[Symbol.asyncDispose]();
   }
-}
-
-/** An insert has replaced the rows with which it shares a unique key. Other rows were met by inserts that gave way. */
-function replacing(insert: RowChange, met: readonly RowChange["before"][], table: StoredTable): readonly RowChange[] {
-  const shares = (row: RowChange["before"], key: readonly string[]): boolean =>
-    key.length > 0 && key.every((column) => row?.[column] !== null && row?.[column] === insert.after?.[column]);
-  const replaced = met.filter((row) => table.uniqueKeys.some((key) => shares(row, key)));
-  const same = replaced.find((row) => shares(row, table.shape.primaryKey));
-  const deleted = replaced.filter((row) => row !== same);
-  return [
-    ...deleted.map((before): RowChange => ({ ...insert, kind: "delete", before, after: null })),
-    same === undefined ? insert : { ...insert, kind: "update", before: same },
-  ];
 }

@@ -1,0 +1,54 @@
+/**
+ * The rows of one table by their unique keys. `insert or replace` deletes the rows that share a key with the new one, and
+ * fires no trigger for them.
+ */
+import type { RowChange, Values } from "../../probes/tables/change-log.ts";
+import type { StoredTable } from "./table-shapes.ts";
+
+export class KnownRows {
+  readonly #table: StoredTable;
+  readonly #rows = new Map<string, Values>();
+
+  constructor(table: StoredTable) {
+    this.#table = table;
+  }
+
+  remember(row: Values): void {
+    for (const key of this.#keysOf(row)) this.#rows.set(key, row);
+  }
+
+  /** The change, after the deletes that it has caused. An insert that replaces its own primary key is an update. */
+  completed(change: RowChange): readonly RowChange[] {
+    const { kind, before, after } = change;
+    const isKnown = before === null || this.#forget(before);
+    // A trigger of the service may update a new row before ours has logged its insert.
+    if (after === null || !isKnown) return [change];
+    const replaced = [...new Set(this.#keysOf(after).map((key) => this.#rows.get(key)))].filter(
+      (row) => row !== undefined,
+    );
+    for (const row of replaced) this.#forget(row);
+    this.remember(after);
+    const { primaryKey } = this.#table.shape;
+    const isSame = (row: Values): boolean =>
+      primaryKey.length > 0 && primaryKey.every((one) => row[one] === after[one]);
+    const same = kind === "insert" ? replaced.find(isSame) : undefined;
+    const deleted = replaced.filter((row) => row !== same);
+    return [
+      ...deleted.map((row): RowChange => ({ ...change, kind: "delete", before: row, after: null })),
+      same === undefined ? change : { ...change, kind: "update", before: same },
+    ];
+  }
+
+  /** Returns whether the row was known. */
+  #forget(row: Values): boolean {
+    return this.#keysOf(row).filter((key) => this.#rows.delete(key)).length > 0;
+  }
+
+  /** A null never conflicts. */
+  #keysOf(row: Values): readonly string[] {
+    return this.#table.uniqueKeys.flatMap((columns, index) => {
+      const values = columns.map((column) => row[column]);
+      return values.includes(null) ? [] : JSON.stringify([index, values]);
+    });
+  }
+}
