@@ -22,11 +22,12 @@ import { readHistory } from "../recording/read-history.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
 import { calibrate } from "../runner/calibration/calibrate.ts";
 import { type End, endingOf, watchLosses } from "../runner/ending.ts";
-import { type Environments, openEnvironments } from "../runner/environments.ts";
+import { type Environments, openEnvironments, proxiesOf } from "../runner/environments.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
 import { watchMachine } from "../runner/machine-watch.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
 import { runAll, type Stages } from "../runner/running-order.ts";
+import { type CheckUndisturbed, withSecondTry } from "../runner/second-try/second-try.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
@@ -47,18 +48,30 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
 export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
 
 /** Throws a `Failure` when the run could not even begin; once it has begun, whatever happens is in the judgement. */
-export async function run(
+export function run(
   target: Target,
   scenarios: readonly Scenario[],
   invariants: readonly Invariant[],
   options: RunOptions,
+): Promise<Judgement> {
+  // `init` has promised a number of requests.
+  const used = options.isPlain ? {} : { ...proxiesOf(target, scenarios), showsChanges: true };
+  return withSecondTry(target, { ...options, used }, (check) => runOnce(target, scenarios, invariants, options, check));
+}
+
+async function runOnce(
+  target: Target,
+  scenarios: readonly Scenario[],
+  invariants: readonly Invariant[],
+  options: RunOptions,
+  check: CheckUndisturbed,
 ): Promise<Judgement> {
   const path = join(options.directory, "history.ndjson");
   await emptyOf(options.directory, RUN_FILES);
   await makeLogs(join(options.directory, "logs"));
   const secrets = secretsOf(target.file, Object.values(options.backends ?? {}).flatMap(urlOf));
   await using environments = await openEnvironments(target, scenarios, secrets, options);
-  const judgement = await record(path, { target, scenarios, invariants, environments, secrets }, options);
+  const judgement = await record(path, { target, scenarios, invariants, environments, secrets, check }, options);
   if (options.whileUp === undefined) options.progress.step("stopping the servers");
   await options.whileUp?.(
     judgement,
@@ -73,12 +86,13 @@ interface Setting {
   readonly invariants: readonly Invariant[];
   readonly environments: Environments;
   readonly secrets: readonly string[];
+  readonly check: CheckUndisturbed;
 }
 
 /** Runs the scenarios and judges their history. After repeats it judges again. */
 async function record(
   path: string,
-  { target, scenarios, invariants, environments, secrets }: Setting,
+  { target, scenarios, invariants, environments, secrets, check }: Setting,
   given: RunOptions,
 ): Promise<Judgement> {
   const clockSetMs = watchWallClock();
@@ -87,6 +101,7 @@ async function record(
   await using found = await calibrate(planned, { ...given, scenarios });
   const { stages, statements, repeatsReference } = found;
   const [first] = stages;
+  await check(first);
   const options = fitRun(given, found.fit);
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found });
   journal.record({ type: "run", format: 1, at: first.now(), run });

@@ -13,13 +13,25 @@ export type FailureCode =
   /** A server that was running has gone. */
   | "target-lost";
 
+/** Where the service itself has failed. */
+export interface ServiceTrouble {
+  /** `step`: a command such as `start.migrate`. */
+  readonly at: "step" | "start" | "request";
+  /** The replica that did not start. */
+  readonly replica?: number;
+  /** It was still running when its time to start was over. */
+  readonly isLate?: boolean;
+}
+
 export class Failure extends Error {
   readonly code: FailureCode;
+  readonly service: ServiceTrouble | undefined;
 
-  constructor(code: FailureCode, message: string, options?: ErrorOptions) {
+  constructor(code: FailureCode, message: string, options?: ErrorOptions & { service?: ServiceTrouble | undefined }) {
     super(message, options);
     this.name = "Failure";
     this.code = code;
+    this.service = options?.service;
   }
 }
 

@@ -123,9 +123,10 @@ async function startTarget(
     ...(usedNames(start).has("scratch") && { scratch: await reaper.makeDirectory("idemproof-scratch-") }),
   };
   const linked = await replicaRoutes(servers, start.replicas);
-  const { storeProxies, routes } = options.usesStoreProxy
-    ? await proxiedRoutes(linked, servers.databases, start.replicas)
-    : { storeProxies: [], routes: linked };
+  const { storeProxies, routes } =
+    options.usesStoreProxy && start.storeProxy !== false
+      ? await proxiedRoutes(linked, servers.databases, start.replicas)
+      : { storeProxies: [], routes: linked };
   if (servers.dependencies !== null) servers.dependencies.storeProxies = storeProxies;
   const shared = {
     directory: resolve(directory, start.directory ?? "."),

@@ -109,7 +109,7 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
 }
 
 function readinessOf({ start, signal }: ReplicaOptions, number: number): Readiness {
-  return { name: `replica ${number}`, readyMs: start.readyMs, readyMsKey: "start.readyMs", signal };
+  return { name: `replica ${number}`, replica: number, readyMs: start.readyMs, readyMsKey: "start.readyMs", signal };
 }
 
 class StartedReplica implements Replica {

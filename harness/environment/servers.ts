@@ -11,7 +11,7 @@ import { Dependencies } from "./dependencies/dependencies.ts";
 import { openProcessor, type Processor, spawnProcessor } from "./dependencies/running-processor.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { Failpoints } from "./failpoints.ts";
-import { type Network, NO_NETWORK, startNetwork } from "./network.ts";
+import { type Network, NO_NETWORK, startNetwork, WITHOUT_TOXIPROXY } from "./network.ts";
 import type { Reaper } from "./process/reaper.ts";
 import type { RunningServer } from "./server.ts";
 import { usedNames } from "./start-names.ts";
@@ -45,7 +45,7 @@ export async function startServers(
   const usesBroker = names.has("amqp") || (stack !== null && hasQueues(file));
   const callFaults = new CallFaults();
   const [network, own, processor, rabbitmq] = await settleAll([
-    options.usesLinks ? startNetwork(reaper, options) : NO_NETWORK,
+    options.usesLinks ? networkOf(reaper, file, options) : NO_NETWORK,
     startDatabases(missing, reaper, options),
     names.has("processor") ? startProcessor(reaper, file, callFaults, options) : null,
     usesBroker ? (stack?.servers.get("amqp") ?? startRabbitmq(reaper, options)) : null,
@@ -87,6 +87,10 @@ function stackDatabases(stack: Stack, file: TargetFile, stores: readonly Started
     const [store, server] = [storeNamed(stores, name), stack.servers.get(name)];
     return store && server ? [{ name, store, server, url: server.url }] : [];
   });
+}
+
+async function networkOf(reaper: Reaper, { start }: TargetFile, options: EnvironmentOptions): Promise<Network> {
+  return start?.toxiproxy === false ? { ...NO_NETWORK, state: WITHOUT_TOXIPROXY } : startNetwork(reaper, options);
 }
 
 function hasQueues({ deliveries = {} }: TargetFile): boolean {

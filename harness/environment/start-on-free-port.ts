@@ -1,7 +1,7 @@
 /** Starts a server on a free port of loopback and waits until it is ready. */
 import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure, messageOf } from "../core/fail.ts";
+import { Failure, messageOf, type ServiceTrouble } from "../core/fail.ts";
 import { unlessAborted } from "./abort.ts";
 import { exitInWords } from "./exit-in-words.ts";
 import { freePort, isPortTaken } from "./port.ts";
@@ -15,6 +15,8 @@ const BETWEEN_CHECKS = { minMs: 10, maxMs: 200, shareOfWait: 0.02 };
 export interface Readiness {
   /** The server in messages, such as "PostgreSQL". */
   readonly name: string;
+  /** Its number, if the server is a replica of the target. */
+  readonly replica?: number;
   readonly readyMs: number;
   /** Where the user can change `readyMs`, such as `start.readyMs`. */
   readonly readyMsKey?: string;
@@ -52,9 +54,11 @@ export async function startOnFreePort<Server extends { readonly process: KeptPro
 export async function untilReady(
   process: KeptProcess,
   check: () => Promise<void>,
-  { name, readyMs, readyMsKey, signal, onProblem }: Readiness,
+  { name, replica, readyMs, readyMsKey, signal, onProblem }: Readiness,
 ): Promise<void> {
   const began = performance.now();
+  const service = (isLate: boolean) =>
+    replica === undefined ? undefined : ({ at: "start", replica, isLate } as const);
   for (;;) {
     const problem = await unlessAborted(signal, problemOf(check));
     // The response may come from another process that took the port first. Then this one ends.
@@ -62,12 +66,17 @@ export async function untilReady(
     if (process.exit !== null) {
       const hint = process.exit.code === 0 ? " (the command must stay in the foreground)" : "";
       const how = `${exitInWords(process.exit)}${hint}`;
-      throw await notReady(`${name} ended with ${how} before it was ready`, process, problem);
+      throw await notReady(`${name} ended with ${how} before it was ready`, process, problem, service(false));
     }
     const waitedMs = performance.now() - began;
     if (waitedMs > readyMs) {
       const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
-      throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem);
+      throw await notReady(
+        `${name} was not ready within ${limit}: ${messageOf(problem)}`,
+        process,
+        problem,
+        service(true),
+      );
     }
     await onProblem?.(problem, process.log);
     const { minMs, maxMs, shareOfWait } = BETWEEN_CHECKS;
@@ -82,13 +91,18 @@ function problemOf(check: () => Promise<void>): Promise<unknown> {
   );
 }
 
-async function notReady(what: string, { log }: KeptProcess, cause: unknown): Promise<Failure> {
+async function notReady(
+  what: string,
+  { log }: KeptProcess,
+  cause: unknown,
+  service?: ServiceTrouble,
+): Promise<Failure> {
   const lines = await lastLines(log);
   const pooler = poolerHint(await readFile(log, "utf8").catch(() => ""));
   const race = TABLE_RACE.test(lines)
     ? "\nReplicas that create tables at the same moment disturb each other: put the statements into start.migrate, which runs once before them"
     : "";
-  return new Failure("not-ready", `${what}${pooler}; its last lines:\n${lines}${race}`, { cause });
+  return new Failure("not-ready", `${what}${pooler}; its last lines:\n${lines}${race}`, { cause, service });
 }
 
 /** A stack trace of the target can hide it. */

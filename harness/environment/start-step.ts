@@ -36,5 +36,7 @@ export async function runStep(
   throw new Failure(
     "not-ready",
     `start.${step} (${redacted(command, secrets)}) ${how}; its last lines:\n${await lastLines(log)}`,
+    // An installation uses no store, and a step that hangs would hang for as long again.
+    { service: step === "install" || exit === null ? undefined : { at: "step" } },
   );
 }

@@ -71,10 +71,7 @@ export async function openEnvironments(
     onStep: progress.step,
     showsChanges: target.file.tables?.watch !== false,
   };
-  const apart = scenarios.filter(({ faulty }) => faulty);
-  const usesLinks = apart.some((scenario) => scenario.usesLinks);
-  const needsProxy = !isPlain && Object.values(target.file.operations).some(needsStatements);
-  const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
+  const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios, isPlain);
   const opening: Promise<readonly [StageName, Environment]>[] = [];
   for (const stage of stageNames(target, scenarios, size)) {
     // What is to run once before the replicas may not run twice at once.
@@ -99,6 +96,14 @@ export async function openEnvironments(
   if (!signal.aborted) return environments;
   await environments[Symbol.asyncDispose]();
   throw signal.reason;
+}
+
+/** Which proxies some environment gets. `needsProxy`: every one gets the store proxy. */
+export function proxiesOf({ file }: Target, scenarios: readonly Scenario[], isPlain = false) {
+  const apart = scenarios.filter(({ faulty }) => faulty);
+  const needsProxy = !isPlain && Object.values(file.operations).some(needsStatements);
+  const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
+  return { usesLinks: apart.some((scenario) => scenario.usesLinks), needsProxy, usesStoreProxy };
 }
 
 function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: RunSize): number {

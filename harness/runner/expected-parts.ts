@@ -1,5 +1,6 @@
 /** The environment as a run would start it for a target file. Plans only check which parts it has. */
 
+import { WITHOUT_TOXIPROXY } from "../environment/network.ts";
 import { linkedDatabase } from "../environment/routes.ts";
 import { alreadyRunning } from "../environment/running-target.ts";
 import { databasesOf, hasDependencies, namesInStart } from "../environment/servers.ts";
@@ -30,17 +31,19 @@ export function expectedParts(file: TargetFile): EnvironmentParts {
   const urls = Array.from({ length: file.start.replicas }, () => new URL("http://127.0.0.1"));
   const databases = Object.fromEntries(databasesOf(file, STORES).map((name) => [name, ""]));
   const stores = databasesIn(STORES, databases);
+  const isProxied = stores.length > 0 && file.start.storeProxy !== false;
+  const link = file.start.toxiproxy === false ? WITHOUT_TOXIPROXY : "there";
   return {
     urls,
     http2Urls: file.http2 === undefined ? [] : urls,
     databases,
-    storeProxies: stores.length === 0 ? [] : urls,
+    storeProxies: isProxied ? urls : [],
     failpoints: names.has("failpoints") ? {} : null,
-    statements: stores.length === 0 ? null : USUAL_STATEMENTS,
+    statements: isProxied ? USUAL_STATEMENTS : null,
     links: {
-      client: "there",
-      database: linkedDatabase(stores) === null ? "absent" : "there",
-      processor: names.has("processor") ? "there" : "absent",
+      client: link,
+      database: linkedDatabase(stores) === null ? "absent" : link,
+      processor: names.has("processor") ? link : "absent",
     },
     ...(hasDependencies(file) && { dependencies: { plans: { of: () => usualCallPlan(file) } } }),
     controls: expectedControls(file, stores),

@@ -137,6 +137,7 @@ function interleavingsOf(
       kind: "no-proxied-store",
     };
   }
+  if (file.start.storeProxy === false) return { skip: "start.storeProxy is false, so no statement can be held" };
   if (storeProxies.length < 2) {
     return { skip: "the URL of the database asks for TLS or names a Unix socket, where no statement can be held" };
   }

@@ -35,6 +35,8 @@ interface StageState {
   isBroken: boolean;
   /** By id: the scenarios that have run to their end here. */
   readonly played: Map<string, Again>;
+  /** A clean request failed while the tables were watched. */
+  hasFailedSample?: true;
   /** Left out until the tables are watched, and if there is no database to watch. */
   tables?: TableWatch;
 }

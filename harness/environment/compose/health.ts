@@ -68,6 +68,7 @@ export async function untilHealthy(
       throw new Failure(
         "not-ready",
         `the service ${service} ${problem}; its last lines:\n${await lastLines(container.log)}`,
+        { service: { at: "start" } },
       );
     }
     onStep(`waiting for the health check of ${service}`);

@@ -1,12 +1,14 @@
 /** A service that downloads packages when it starts fails in an isolated stack. This says why. */
 import { Failure } from "../../core/fail.ts";
 
-const NO_NETWORK =
-  /^replica \d+ was not ready|^(replica|the service) .*(ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|unreachable|name resolution|no such host|UnknownHost|not resolve)/is;
+/** In the output of the service. */
+const NO_NETWORK = /ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|unreachable|name resolution|no such host|UnknownHost|not resolve/i;
 const HINT =
   "The stack cannot reach other machines. If it must install packages, and uses no store outside, set start.compose.outbound: true";
 
 export function withIsolationHint(error: unknown): unknown {
-  if (!(error instanceof Failure) || !NO_NETWORK.test(error.message) || error.message.includes(HINT)) return error;
-  return new Failure(error.code, `${error.message}\n${HINT}`, { cause: error });
+  if (!(error instanceof Failure) || error.service?.at !== "start") return error;
+  const { code, message, service } = error;
+  if (!(service.isLate || NO_NETWORK.test(message)) || message.includes(HINT)) return error;
+  return new Failure(code, `${message}\n${HINT}`, { cause: error, service });
 }

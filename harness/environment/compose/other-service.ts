@@ -122,6 +122,7 @@ export class OtherService {
   async #failure(problem: string): Promise<Failure> {
     const lines = await lastLines(this.#process.log);
     const fix = `If the test does not need it, add \`without: [${this.#name}]\` to start.compose`;
-    return new Failure("not-ready", `the service ${this.#name} ${problem}; its last lines:\n${lines}\n${fix}`);
+    const message = `the service ${this.#name} ${problem}; its last lines:\n${lines}\n${fix}`;
+    return new Failure("not-ready", message, { service: { at: "start" } });
   }
 }

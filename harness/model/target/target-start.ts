@@ -106,6 +106,16 @@ export const start = z.strictObject({
     .max(600_000)
     .default(20_000)
     .describe("How long a replica may take until it is ready, in milliseconds"),
+  storeProxy: z
+    .boolean()
+    .optional()
+    .describe(
+      "`false` for a service that cannot bear the store proxy. A run then has no interleavings, and no faults between statements",
+    ),
+  toxiproxy: z
+    .boolean()
+    .optional()
+    .describe("`false` for a service that cannot bear Toxiproxy. A run then injects no faults of the network"),
 });
 
 type Start = z.output<typeof start>;

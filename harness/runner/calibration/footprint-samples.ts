@@ -14,6 +14,7 @@ import { sendAttempt } from "../sending/send-attempt.ts";
 import { isAcknowledged } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 import type { TableWatch } from "../tables/table-watch.ts";
+import { isError } from "./clean-requests.ts";
 import { failureOfJob } from "./plain-job.ts";
 
 /**
@@ -68,7 +69,10 @@ async function sample(parts: Parts, plan: AttemptPlan, what: Pick<NotedSample, "
   await parts.builder.prepare([plan]);
   return parts.watch.sample(async () => {
     const sent = await send(parts, plan);
-    if (sent === null) return null;
+    if (sent === null) {
+      if (what.kind !== "varied") parts.stage.state.hasFailedSample = true;
+      return null;
+    }
     if (what.kind === "retried") await send(parts, plan);
     if (what.kind === "again")
       await send(parts, { ...plan, operation: `${plan.operation}-again`, reference: plan.operation });
@@ -97,6 +101,7 @@ async function send({ stage, builder, names }: Parts, plan: AttemptPlan): Promis
   const built = builder.build(plan);
   const { attempt } = built;
   const outcome = await sendAttempt(stage, built);
+  if (isError(outcome)) stage.state.hasFailedSample = true;
   // As the history has it, so that the rows of samples are tied in the same way as all others.
   const response = redactedOutcome(outcome, secrets, target.file.redact);
   names.note(attempt, null);

@@ -169,6 +169,7 @@ export async function checkPlainRequest(
     throw new Failure(
       "not-ready",
       `${stage.target.file.name}: the jobs of ${tries} plain requests of ${endpoint} failed (${failure}), expected one that takes effect: check request and callers in the target file`,
+      { service: { at: "request" } },
     );
   }
   const effect = await checkEffect(stage, endpoint, attempt.reference);
@@ -236,6 +237,7 @@ async function checkResponse(stage: Stage, what: string, sent: Sent): Promise<vo
   throw new Failure(
     "not-ready",
     `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}; ${await advice(stage, outcome)}\n  the request was: ${attempt.request.method} ${attempt.request.path} ${excerpt(attempt.request.body) || "without a body"}`,
+    { service: { at: "request" } },
   );
 }
 

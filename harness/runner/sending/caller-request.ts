@@ -72,6 +72,7 @@ export async function ask(
       throw new (isTemporary(outcome) ? TemporaryFailure : Failure)(
         "not-ready",
         `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx`,
+        { service: { at: "request" } },
       );
     }
     await sleep(retryAfterMs(outcome), undefined, { signal });

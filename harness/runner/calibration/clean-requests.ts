@@ -1,0 +1,55 @@
+/** One request and its retry, for each operation and caller. They show whether the service works at all. */
+import { lossInWords } from "../../burst/send-once.ts";
+import { Failure } from "../../core/fail.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { excerpt, type Outcome } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import type { Stage } from "../stage.ts";
+import { sendPlain } from "./plain-request.ts";
+import { checkPlainRequest } from "./readiness.ts";
+
+/** A request counts as failing only if it fails this often in a row, so that chance blames nothing. */
+const TRIES = 3;
+
+/** Resolves to the first failure that lasts, or to null. `name`: unique in the environment. */
+export async function lastingFailure(given: Stage, name: string): Promise<Failure | null> {
+  // Only the responses count. A mistake in a query is not the service's.
+  const { effects: _, totals: __, records: ___, ...file } = given.target.file;
+  const stage = { ...given, target: { ...given.target, file } };
+  const builder = new AttemptBuilder(stage, name);
+  for (const endpoint of Object.keys(file.operations)) {
+    for (const caller of Object.keys(file.callers)) {
+      for (let tries = 1; ; tries += 1) {
+        const plan = { operation: `${endpoint}-${caller}-${tries}`, endpoint, caller };
+        const failure = await checkWithRetry(stage, builder, plan).then(() => null, notReadyOnly);
+        if (failure === null) break;
+        if (tries === TRIES) return failure;
+      }
+    }
+  }
+  return null;
+}
+
+/** Any other response to a retry may be the service's contract. */
+export function isError(outcome: Outcome): boolean {
+  return outcome.kind !== "responded" || outcome.status >= 500;
+}
+
+/** Throws every other error again. */
+export function notReadyOnly(error: unknown): Failure {
+  if (error instanceof Failure && error.code === "not-ready") return error;
+  throw error;
+}
+
+async function checkWithRetry(stage: Stage, builder: AttemptBuilder, plan: AttemptPlan): Promise<void> {
+  await checkPlainRequest(stage, builder, plan);
+  const { outcome } = await sendPlain(stage, builder, plan);
+  if (!isError(outcome)) return;
+  const got =
+    outcome.kind === "responded"
+      ? `${outcome.status} with ${excerpt(redacted(outcome.body.text, stage.secrets)) || "an empty body"}`
+      : lossInWords(outcome, stage.timeoutMs);
+  const message = `${stage.target.file.name}: the retry of a plain ${plan.endpoint} by ${plan.caller} got ${got}`;
+  throw new Failure("not-ready", message, { service: { at: "request" } });
+}

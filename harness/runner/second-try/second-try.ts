@@ -1,0 +1,82 @@
+/**
+ * A service that fails its first clean requests may be unable to bear Idemproof's watching or proxies. An experiment
+ * decides: the service is started without all of them, and then with one at a time.
+ */
+import { Failure } from "../../core/fail.ts";
+import type { Target } from "../../model/target/target.ts";
+import { lastingFailure } from "../calibration/clean-requests.ts";
+import type { Stage } from "../stage.ts";
+import { type Parts, type Suspect, suspectsOf } from "./suspects.ts";
+import { failureWith, type TrialOptions } from "./trial.ts";
+
+/** Call it with the first stage after its calibration. */
+export type CheckUndisturbed = (stage: Stage) => Promise<void>;
+
+/** The service has stopped working since its tables are watched. */
+class FailureWhileWatched extends Failure {}
+
+const LIST = new Intl.ListFormat("en");
+
+/**
+ * `work` starts the environments, calibrates, calls `check`, and goes on. It has stopped everything when it throws, and
+ * may be called again. `used`: the parts that it gives to any of its environments.
+ *
+ * Throws a `not-ready` failure that names the part which the service cannot bear.
+ */
+export async function withSecondTry<Value>(
+  target: Target,
+  options: TrialOptions & { readonly used: Parts },
+  work: (check: CheckUndisturbed) => Promise<Value>,
+): Promise<Value> {
+  const hasSuspects = suspectsOf(target.file, options.used, true).length > 0;
+  try {
+    return await work(hasSuspects ? checkUndisturbed : skipCheck);
+  } catch (error) {
+    if (!(error instanceof Failure) || error.service === undefined) throw error;
+    const isWatching = error instanceof FailureWhileWatched;
+    const suspects = suspectsOf(target.file, options.used, isWatching);
+    if (suspects.length === 0) throw error;
+    const titles = LIST.format(suspects.map(({ title }) => title));
+    options.progress.step(`the service has failed: trying it again without ${titles}`);
+    if ((await failureWith(null, target, options)) !== null) {
+      // The failure is the service's own. If its first requests did work, the scenarios judge it.
+      if (isWatching) return work(skipCheck);
+      throw error;
+    }
+    for (const suspect of suspects) {
+      options.progress.step(`the service works without them: trying it with ${suspect.title}`);
+      if (await isCause(suspect, target, options)) throw cannotBear(target, suspect, error);
+    }
+    throw notRepeated(target, suspects, error);
+  }
+}
+
+/** Requests are repeated within a trial. A start can fail by chance, so that experiment is repeated as a whole. */
+async function isCause(suspect: Suspect, target: Target, options: TrialOptions): Promise<boolean> {
+  const failure = await failureWith(suspect, target, options);
+  if (failure?.service === undefined) return false;
+  if (failure.service.at === "request") return true;
+  return (await failureWith(null, target, options)) === null && (await failureWith(suspect, target, options)) !== null;
+}
+
+async function checkUndisturbed(stage: Stage): Promise<void> {
+  const failure = stage.state.hasFailedSample ? await lastingFailure(stage, "undisturbed") : null;
+  if (failure !== null) throw new FailureWhileWatched(failure.code, failure.message, { service: { at: "request" } });
+}
+
+async function skipCheck(): Promise<void> {}
+
+function cannotBear({ file }: Target, { title, line, loss }: Suspect, cause: Failure): Failure {
+  const lines = [
+    `${file.name} cannot bear ${title}: it fails with it, and works without it. This is no finding about its keys.`,
+    `To switch it off, add \`${line}\` to the target file. A run then ${loss}.`,
+    `The failure was: ${cause.message}`,
+  ];
+  return new Failure("not-ready", lines.join("\n"), { cause });
+}
+
+function notRepeated({ file }: Target, suspects: readonly Suspect[], cause: Failure): Failure {
+  const lines = LIST.format(suspects.map(({ title, line }) => `\`${line}\` for ${title}`));
+  const note = `${file.name} worked when it was started again. If the failure returns, switch off a part of Idemproof: ${lines}`;
+  return new Failure("not-ready", `${cause.message}\n${note}`, { cause });
+}

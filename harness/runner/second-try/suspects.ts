@@ -1,0 +1,52 @@
+/**
+ * What Idemproof puts into the way of a service, and the line that takes each part out. The proxy variables of
+ * `dependencies` are never taken out: the calls would then reach the real hosts.
+ */
+import type { ServerOptions } from "../../environment/server-options.ts";
+import { databasesOf, namesInStart } from "../../environment/servers.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import { STORES } from "../../stores/list.ts";
+
+export type Parts = Partial<Pick<ServerOptions, "showsChanges" | "usesStoreProxy" | "usesLinks">>;
+
+export interface Suspect {
+  /** The option of an environment that adds it. */
+  readonly option: keyof Parts;
+  readonly title: string;
+  readonly line: string;
+  /** What a run lacks without it. */
+  readonly loss: string;
+}
+
+const TABLES: Suspect = {
+  option: "showsChanges",
+  title: "the watching of its tables",
+  line: "tables: { watch: false }",
+  loss: "judges no table, so name the effects with `effects`",
+};
+
+const STORE_PROXY: Suspect = {
+  option: "usesStoreProxy",
+  title: "the store proxy",
+  line: "start: { storeProxy: false }",
+  loss: "has no interleavings, and no faults between statements",
+};
+
+const TOXIPROXY: Suspect = {
+  option: "usesLinks",
+  title: "Toxiproxy",
+  line: "start: { toxiproxy: false }",
+  loss: "injects no faults of the network",
+};
+
+/** Those of the parts in use that reach this service. `isWatching`: the change logs were open when it failed. */
+export function suspectsOf(file: TargetFile, used: Parts, isWatching: boolean): readonly Suspect[] {
+  const { start, tables } = file;
+  if (start === undefined) return [];
+  const hasStore = start.compose !== undefined || databasesOf(file, STORES).length > 0;
+  return [
+    ...(tables?.watch !== false && (hasStore || isWatching) ? [TABLES] : []),
+    ...(start.storeProxy !== false && hasStore ? [STORE_PROXY] : []),
+    ...(start.toxiproxy !== false && (hasStore || namesInStart(file).has("processor")) ? [TOXIPROXY] : []),
+  ].filter(({ option }) => used[option]);
+}

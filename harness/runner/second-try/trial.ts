@@ -1,0 +1,70 @@
+/** Starts the service once more, with at most one of Idemproof's parts, and sends it clean requests. */
+import { devNull } from "node:os";
+import { join } from "node:path";
+import type { Failure } from "../../core/fail.ts";
+import { type Backends, urlOf } from "../../environment/backend.ts";
+import { Environment } from "../../environment/environment.ts";
+import { secretsOf } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import type { ChangeLog } from "../../probes/tables/change-log.ts";
+import { Journal } from "../../recording/journal.ts";
+import { STORES } from "../../stores/list.ts";
+import { lastingFailure, notReadyOnly } from "../calibration/clean-requests.ts";
+import { keyFormOf } from "../calibration/key-quotes.ts";
+import type { Progress } from "../progress.ts";
+import { newRunId, openStage, type Stage } from "../stage.ts";
+import { openLogs } from "../tables/open-logs.ts";
+import type { Suspect } from "./suspects.ts";
+
+export interface TrialOptions {
+  readonly backends?: Partial<Backends>;
+  /** The report directory. */
+  readonly directory: string;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+  readonly progress: Pick<Progress, "step">;
+}
+
+/** Null: the service works. */
+export function failureWith(suspect: Suspect | null, target: Target, options: TrialOptions): Promise<Failure | null> {
+  return trial(suspect, target, options).catch(notReadyOnly);
+}
+
+async function trial(suspect: Suspect | null, target: Target, options: TrialOptions): Promise<Failure | null> {
+  const { backends = {}, directory, timeoutMs, signal } = options;
+  const secrets = secretsOf(target.file, Object.values(backends).flatMap(urlOf));
+  await using environment = await Environment.open(target, {
+    ...backends,
+    stores: STORES,
+    stage: "calm",
+    logs: join(directory, "logs", "second-try"),
+    secrets,
+    signal,
+    onStep: () => undefined,
+    usesLinks: false,
+    ...(suspect && { [suspect.option]: true }),
+  });
+  await using journal = new Journal(devNull);
+  const began = performance.now();
+  const now = (): number => Math.round((performance.now() - began) * 1000);
+  const parts = { runId: newRunId(), target, running: environment.target, journal, secrets, now, signal, timeoutMs };
+  const opened = openStage({ ...parts, name: "calm" });
+  await opened.sessions.open();
+  const stage = { ...opened, target: { ...target, contract: (await keyFormOf(opened)).contract } };
+  // As in a run, the first requests come before the change logs. Every trial sends the same number.
+  const first = await lastingFailure(stage, "first");
+  if (first !== null) return first;
+  return suspect?.option === "showsChanges"
+    ? await whileWatched(stage, backends.database?.kind !== "url")
+    : await lastingFailure(stage, "second");
+}
+
+async function whileWatched(stage: Stage, isOwnServer: boolean): Promise<Failure | null> {
+  const logs: ChangeLog[] = [];
+  try {
+    await openLogs(stage, isOwnServer, logs);
+    return await lastingFailure(stage, "second");
+  } finally {
+    await Promise.all(logs.map((log) => log[Symbol.asyncDispose]()));
+  }
+}
