@@ -127,6 +127,8 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
   readonly keepHistory?: boolean | undefined;
   /** Serves the figures in the format of Prometheus, at `http://127.0.0.1:<port>/metrics`. */
   readonly metricsPort?: number | undefined;
+  /** False: watch neither tables nor calls to dependencies, which lowers the capacity less. Default: true. */
+  readonly watch?: boolean | undefined;
 }
 
 /** The fields of load.json, and a few more. */

@@ -32,7 +32,13 @@ export class Preparation {
     this.#stack ??= import("./compose/shared-stack.ts").then(({ SharedStack }) => new SharedStack());
     return (await this.#stack).open(
       reaper,
-      { file, start, compose: start.compose, isBench: options.isBench ?? false },
+      {
+        file,
+        start,
+        compose: start.compose,
+        isBench: options.isBench ?? false,
+        showsChanges: options.showsChanges ?? false,
+      },
       directory,
       options,
     );

@@ -52,16 +52,17 @@ export async function startServers(
   ]);
   options.signal.throwIfAborted();
   const databases = options.stores.flatMap((store) => [...ofStack, ...own].filter((one) => one.store === store));
+  const dependencies = hasDependencies(file) ? await Dependencies.open(reaper, file, callFaults, options) : null;
   const started = [
     network,
     ...databases.map(({ server }) => server),
-    ...[processor, rabbitmq, stack].flatMap((server) => server ?? []),
+    ...[processor, rabbitmq, stack, dependencies?.thread].flatMap((server) => server ?? []),
   ];
   return {
     databases,
     processor,
     callFaults,
-    dependencies: hasDependencies(file) ? await Dependencies.open(reaper, file, callFaults, options) : null,
+    dependencies,
     failpoints: names.has("failpoints") ? await Failpoints.open() : null,
     broker: rabbitmq === null ? null : await Broker.open(rabbitmq.url, file.start?.replicas ?? 0),
     network,

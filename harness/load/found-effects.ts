@@ -1,6 +1,6 @@
 /**
- * Finds the table of effects for a target file that names none, as `init` does. A run watches all tables for that, which
- * would cost a load too much memory and slow its database down.
+ * Finds the table of effects for a target file that names none, as `init` does. It is for a load that watches no
+ * tables.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { effectsQuery, ledgersIn } from "../detect/ground-truth/ledger.ts";

@@ -3,7 +3,9 @@
 import type { Harm } from "../model/target/harm.ts";
 import type { LoadFigures, LoadReport } from "../report/load-report.ts";
 import { isDuring } from "../report/load-steps.ts";
+import { placesOf } from "../report/load-watched.ts";
 import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
+import { isQuestion } from "../report/reporters/questions.ts";
 
 type Concluded = Omit<LoadReport, "headline">;
 
@@ -39,13 +41,17 @@ function p99Of({ latencyMicros }: LoadFigures): string {
   return latencyMicros === null ? "" : ` at p99 ${timeText(latencyMicros.p99)}`;
 }
 
-function harmSentence({ judged, violations, steps }: Concluded): string {
+function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }: Concluded): string {
   const all = `${countText(judged.operations)} operation${judged.operations === 1 ? "" : "s"}`;
   const [worst] = violations;
   if (worst === undefined) {
     if (judged.operations === 0) return "No operation could be checked.";
     if (judged.gaps.length > 0) return `Found no duplicate in ${all}, but the check is incomplete.`;
-    return judged.hasGroundTruth ? `No duplicate in ${all}.` : `No duplicate in the responses of ${all}.`;
+    const open = weakEvidence.filter(isQuestion).map(({ name }) => name);
+    if (open.length > 0) return `Proved no duplicate in ${all}, but a question about ${open.join(", ")} is open.`;
+    if (!judged.hasGroundTruth) return `No duplicate in the responses of ${all}.`;
+    const places = watched === undefined ? [] : placesOf(watched, true);
+    return `No duplicate in ${all}${places.length === 0 ? "" : `, in ${new Intl.ListFormat("en").format(places)}`}.`;
   }
   const step = steps.find((one) => isDuring(one, worst.atMs));
   const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} operations/s`;

@@ -39,6 +39,8 @@ export interface LoadPlan {
   readonly startAt: number | null;
   /** Removes no history, however long the load is. */
   readonly keepsAll: boolean;
+  /** False: it watches neither tables nor calls. */
+  readonly watches: boolean;
 }
 
 /** More than one process can send. */

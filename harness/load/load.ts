@@ -1,8 +1,8 @@
 /**
  * A load, from its target to its report:
  *
- * 1. start the target, and check that it serves plain requests
- * 2. send the traffic and inject the faults, while another thread judges the finished windows
+ * 1. start the target, and and learn from plain requests what an operation writes and calls
+ * 2. send the traffic and inject the faults, while another thread watches tables and calls, and judges the finished windows
  * 3. wait until the service is idle, and retry a sample of the keys that got no final response
  * 4. judge the last windows, and conclude
  */
@@ -40,20 +40,17 @@ export async function runLoad(mix: OperationMix, options: LoadOptions): Promise<
   const stop = new AbortController();
   const interrupt = (): void => stop.abort(INTERRUPTED);
   signal.addEventListener("abort", interrupt);
-  const closed: number[] = [];
-  let onClosed = (window: number): void => void closed.push(window);
-  const windows = new Windows(ready.stage, ready.facts, directory, (window) => onClosed(window));
+  await using judge = startJudge(ready, options, stop);
+  await judge.watching;
+  const windows = new Windows(ready.stage, ready.facts, directory, (window) => judge.add(window));
   const load = runningLoad(ready, options, { windows, sender, patientSender, stop });
 
   const before = await untilIdle(load, signal);
   signal.throwIfAborted();
   if (before.down !== null) throw new Failure("not-ready", `${ready.facts.target}: ${before.down}, expected a success`);
-  await using judge = startJudge(ready, options, before.marker, stop);
-  onClosed = (window) => judge.add(window);
-  closed.forEach(onClosed);
-  await judge.ready;
   const operations = load.measured.operations.map(({ name }) => name);
   if (options.metrics !== undefined) options.metrics.measures = { meter: load.meter, operations, judge };
+  await judge.begin(before.marker);
 
   {
     using _ = showLiveLine(load, judge, progress, (lost) => stop.abort(new Failure("target-lost", lost)));
@@ -119,9 +116,8 @@ function runningLoad(
 }
 
 function startJudge(
-  { stage, facts, origin }: ReadyTarget,
+  { stage, facts, origin, watch }: ReadyTarget,
   { plan, directory }: LoadOptions,
-  firstMarker: string,
   stop: AbortController,
 ): JudgeThread {
   const { runId, target, running, secrets } = stage;
@@ -135,7 +131,16 @@ function startJudge(
     processorUrl: facts.books.downstream ? (running.processor?.url ?? null) : null,
     secrets,
   };
-  const settings = { sources, directory, stage: stage.name, keepsAll: plan.keepsAll, firstMarker, origin };
+  const settings = {
+    sources,
+    directory,
+    stage: stage.name,
+    keepsAll: plan.keepsAll,
+    shard: plan.shard,
+    run: facts,
+    watch,
+    origin,
+  };
   return new JudgeThread(settings, (reason) => stop.abort(new Error(reason)));
 }
 

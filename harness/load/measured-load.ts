@@ -1,7 +1,9 @@
 /** Collects what a load has measured and found. */
 import { machineFacts } from "../bench/machine-facts.ts";
 import type { LoadReport, LoadViolation } from "../report/load-report.ts";
+import { joinedWatched, NOTHING_WATCHED, type Watched } from "../report/load-watched.ts";
 import { countText } from "../report/reporters/load-words.ts";
+import { isQuestion } from "../report/reporters/questions.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
 import { FAULT_IDS, usesToxiproxy } from "./fault-list.ts";
 import type { Findings } from "./judging/findings.ts";
@@ -33,7 +35,10 @@ export function measuredLoad(
   const { findings, ...end } = outcome;
   const beganMs = meter.began / 1000;
   const { shape, pace, timeoutMs, mix, lateMicrosMax } = plan;
-  const hasGroundTruth = facts.books.effects || facts.books.totals === true || facts.books.downstream === true;
+  const watched = watchedBy(ready, options, findings);
+  const hasCalls = Object.values(facts.endpoints).some(({ mainCall }) => mainCall !== undefined);
+  const hasGroundTruth =
+    watched.tables.length + watched.queries.length > 0 || facts.books.downstream === true || hasCalls;
   const hasNoFault = load.faults.length > 0 && load.disruptions.every(({ id }) => id === "overload");
   const faultGaps = hasNoFault && end.ending === "done" ? ["no fault was injected: run the load for longer"] : [];
   return {
@@ -72,10 +77,41 @@ export function measuredLoad(
       operations: findings.operations,
       duplicated: findings.duplicated,
       hasGroundTruth,
-      gaps: [...findings.gaps, ...(hasGroundTruth ? [] : blindSpots(load, findings)), ...faultGaps],
+      gaps: [
+        ...findings.gaps,
+        ...undecidedGaps(ready, findings, hasGroundTruth),
+        ...(hasGroundTruth ? [] : blindSpots(load, findings)),
+        ...faultGaps,
+      ],
     },
+    watched,
+    ...(findings.weakEvidence.length > 0 && { weakEvidence: [...findings.weakEvidence] }),
+    ...(findings.watching && { watching: findings.watching }),
     violations: findings.violations.map((violation) => sinceStart(violation, beganMs)),
   };
+}
+
+function watchedBy({ facts, measured }: ReadyTarget, { plan }: LoadOptions, { watched }: Findings): Watched {
+  const places = measured.target.file.dependencies === undefined ? "tables" : "tables and calls to dependencies";
+  return joinedWatched(watched, {
+    ...NOTHING_WATCHED,
+    queries: (["effects", "totals"] as const).filter((name) => facts.books[name]),
+    omitted: plan.watches ? [] : [`${places} were not watched, because of --no-watch`],
+  });
+}
+
+/** As in a run, with `tables.undecided: inconclusive` a pass needs an effect that was watched, and no open question. */
+function undecidedGaps({ facts }: ReadyTarget, findings: Findings, hasGroundTruth: boolean): readonly string[] {
+  if (facts.undecided === undefined) return [];
+  const names = findings.weakEvidence.filter(isQuestion).map(({ name }) => name);
+  const isBlind = !hasGroundTruth && findings.blindSpots.length === 0;
+  return [
+    ...(names.length > 0 ? [`it is undecided whether ${names.join(", ")} may repeat: answer each question`] : []),
+    ...findings.blindSpots,
+    ...(isBlind
+      ? ["the load watched no effect: let Idemproof start the database, name it in `tables.on`, or add `effects`"]
+      : []),
+  ];
 }
 
 /** Without a ground truth, a second execution shows only as a response that differs from the first. */
@@ -116,8 +152,6 @@ function notesOf(
   const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id)) : [];
   const notes = [
     !hasGroundTruth && "only the responses were checked: add `effects` to the target file, to check the database too",
-    measured.target.file.dependencies !== undefined &&
-      "calls to `dependencies` are not checked under load: `run` checks them",
     plan.mix.mismatches > 0 && mismatch !== null && `no mismatch was sent: ${mismatch}`,
     plan.shape.mode === "connections" &&
       measured.baseline === null &&

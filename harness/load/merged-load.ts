@@ -1,6 +1,7 @@
 /** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
 
 import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
+import { joinedWarnings, joinedWatched } from "../report/load-watched.ts";
 import { isChangeLimit } from "./baseline/change-limit.ts";
 import { conclude } from "./conclusion.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
@@ -37,9 +38,10 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
     judged: {
       operations: sum(({ judged }) => judged.operations),
       duplicated: sum(({ judged }) => judged.duplicated),
-      hasGroundTruth: first.judged.hasGroundTruth,
+      hasGroundTruth: reports.every(({ judged }) => judged.hasGroundTruth),
       gaps: reports.flatMap((report) => report.judged.gaps.map((gap) => named(report, gap))),
     },
+    ...watchedBy(reports),
     violations: combinedViolations(reports.flatMap(({ violations }) => violations)),
     shards: reports.map(({ shard, result, total }, index) => ({ index: shard?.index ?? index + 1, result, total })),
   };
@@ -48,6 +50,19 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
     first.thresholds.filter(({ text }) => !isChangeLimit(text)).map(({ text }) => loadThresholdOf(text)),
     gaps,
   );
+}
+
+/** Shards that share a database each read all its changes. */
+function watchedBy(reports: readonly LoadReport[]): Pick<LoadReport, "watched" | "weakEvidence" | "watching"> {
+  const watched = reports.flatMap((report) => report.watched ?? []);
+  const weakEvidence = joinedWarnings(reports.flatMap((report) => report.weakEvidence ?? []));
+  const costs = reports.flatMap(({ watching }) => watching ?? []);
+  const changes = Math.max(...costs.map((one) => one.changes));
+  return {
+    ...(watched.length > 0 && { watched: watched.reduce(joinedWatched) }),
+    ...(weakEvidence.length > 0 && { weakEvidence }),
+    ...(costs.length > 0 && { watching: { changes, readMs: costs.reduce((sum, { readMs }) => sum + readMs, 0) } }),
+  };
 }
 
 function summed(parts: readonly LoadFigures[]): LoadFigures {

@@ -24,6 +24,7 @@ import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.
 import type { LoadPlan } from "./load-plan.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
 import { isInMix, type OperationMix } from "./traffic/operation-mix.ts";
+import { type WatchSettings, watchSettingsOf } from "./watching/watch-settings.ts";
 
 /** For requests before and after the load. */
 export const PLAIN_TIMEOUT_MS = 10_000;
@@ -49,6 +50,8 @@ export interface ReadyTarget extends AsyncDisposable {
   readonly faults: readonly FaultId[];
   /** When the clock of `stage` began, in milliseconds since 1970. */
   readonly origin: number;
+  /** Null: the load watches neither tables nor calls. */
+  readonly watch: WatchSettings | null;
 }
 
 export async function readyTarget(given: OperationMix, options: LoadOptions): Promise<ReadyTarget> {
@@ -72,6 +75,8 @@ export async function readyTarget(given: OperationMix, options: LoadOptions): Pr
     stage: "calm",
     usesLinks: wanted.some(usesToxiproxy),
     isBench: true,
+    isLoad: true,
+    showsChanges: plan.watches && given.target.file.tables?.watch !== false,
     startsBaseline: plan.shape.mode === "connections",
   });
   const journal = new Journal(devNull);
@@ -117,19 +122,21 @@ async function narrowedStage(parts: Parameters<typeof openStage>[0]): Promise<St
 async function checkedTarget(
   given: OperationMix,
   opened: Stage,
-  { plan, version, command }: LoadOptions,
-): Promise<Pick<ReadyTarget, "measured" | "stage" | "facts">> {
+  { plan, version, command, backends }: LoadOptions,
+): Promise<Pick<ReadyTarget, "measured" | "stage" | "facts" | "watch">> {
   const {
     caller,
     target: { file },
   } = given;
   const operations = Object.fromEntries(Object.entries(file.operations).filter(([one]) => isInMix(given, one)));
   const alone = { ...opened, target: { ...opened.target, file: { ...opened.target.file, operations } } };
-  await using found = await calibrate([alone]);
+  await using found = await calibrate([alone], plan.watches ? { isShared: plan.shard.count > 1, backends } : undefined);
+  const calibration = (await alone.state.tables?.handOver()) ?? null;
   const { contract } = found.stages[0].target;
   const notes = [...found.notes];
   const baseline = plan.shape.mode === "connections" ? given.baseline : null;
-  const effects = await foundEffects(given, { ...opened, target: { ...given.target, contract } });
+  const effects =
+    calibration !== null ? null : await foundEffects(given, { ...opened, target: { ...given.target, contract } });
   if (effects !== null) notes.push(`the target file names no \`effects\`, so the load checked only: ${effects.sql}`);
   const target = { ...given.target, contract, file: { ...file, ...(effects && { effects }) } };
   const measured = { ...given, baseline, target };
@@ -160,7 +167,9 @@ async function checkedTarget(
   }
   const downstream =
     stage.running.processor !== null && given.operations.some(({ name }) => all.endpoints[name]?.isDownstream);
-  return { measured, stage, facts: { ...all, endpoints, books: { ...all.books, records: false, downstream } } };
+  const watch = plan.watches ? watchSettingsOf(alone, file, backends, calibration) : null;
+  if (watch === null) opened.running.dependencies?.thread?.handOver(null);
+  return { measured, stage, watch, facts: { ...all, endpoints, books: { ...all.books, records: false, downstream } } };
 }
 
 function possibleFaults(wanted: LoadPlan["faults"], running: RunningTarget): readonly FaultId[] {

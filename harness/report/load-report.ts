@@ -2,9 +2,11 @@
 
 import { z } from "zod";
 import { shardStartSchema } from "../model/run/shard.ts";
+import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { HARM_IDS } from "../model/target/harm.ts";
 import { benchSchema, PACES } from "./bench-report.ts";
 import { baselineSchema } from "./load-baseline.ts";
+import { warningSchema, watchedSchema } from "./watched.ts";
 
 const percentiles = z.strictObject({
   p50: z.number(),
@@ -99,6 +101,8 @@ const disruption = z.strictObject({
 const violation = z.strictObject({
   invariant: z.string(),
   statement: z.string(),
+  /** Of the example. Left out by older releases. */
+  kind: z.enum(VIOLATION_KINDS).optional(),
   harm: z.enum(HARM_IDS).optional(),
   count: z.int(),
   atMs: z.number(),
@@ -115,7 +119,7 @@ const violation = z.strictObject({
       outcome: z.string(),
     }),
   ),
-  /** The history with the evidence, relative to this report. Null: the effect came after its history was removed. */
+  /** The history with the evidence, relative to this report. Null: only the whole load shows it, or its history was removed. */
   history: z.string().nullable(),
   /** The report.html of that history, relative to this report, or null. */
   page: z.string().nullable(),
@@ -126,7 +130,7 @@ const judged = z.strictObject({
   operations: z.int(),
   /** Operations that took effect more than once. */
   duplicated: z.int(),
-  /** False: the target file names no effects, so only the responses were checked. */
+  /** False: no effect was watched, so only the responses were checked. */
   hasGroundTruth: z.boolean(),
   /** Why some operations could not be judged. Each reason makes the load inconclusive. */
   gaps: z.array(z.string()),
@@ -181,6 +185,12 @@ export const loadSchema = z.strictObject({
   /** Why the generator itself failed requests, such as too many open files. Null: it failed none. */
   generatorFailure: z.string().nullable(),
   judged,
+  /** Where it looked for effects. Left out by older releases. */
+  watched: watchedSchema.optional(),
+  /** Findings that do not change the result until the target file settles them. */
+  weakEvidence: z.array(warningSchema).optional(),
+  /** What watching cost the database: how many changed rows were read, and how long a session took for that. */
+  watching: z.strictObject({ changes: z.int(), readMs: z.number() }).optional(),
   /** The worst harm first. */
   violations: z.array(violation),
   thresholds: z.array(

@@ -5,6 +5,7 @@ import type { Dependencies } from "../environment/dependencies/dependencies.ts";
 import { candidatesOf, type SettledCall, settledCalls } from "../environment/dependencies/settled-calls.ts";
 import { digestOf } from "../environment/processor/keyed-request.ts";
 import { type Outbound, type OutboundCall, type Route, siteOf } from "../model/run/outbound.ts";
+import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Stage } from "./stage.ts";
 
@@ -63,7 +64,9 @@ function outboundOf(
   );
   const untied = kept.filter(({ tie }) => tie === null).flatMap(({ call }) => candidatesOf(call));
   return {
-    calls: kept.map((one) => callOf(stage, one, clean)),
+    calls: kept.map((one) =>
+      outboundCallOf(one, Math.round(stage.now() - (performance.now() - one.call.at) * 1000), clean),
+    ),
     uncertain: [...new Set(untied.map(({ reference }) => reference))],
     markers: markersByEndpoint(log),
     footprints,
@@ -79,10 +82,14 @@ function markersByEndpoint({ owners }: Dependencies["log"]): Record<string, numb
   return Object.fromEntries([...grouped(endpoints, (endpoint) => endpoint)].map(([name, all]) => [name, all.length]));
 }
 
-function callOf({ now }: Stage, { call, tie, sharedWith }: SettledCall, clean: (text: string) => string): OutboundCall {
+export function outboundCallOf(
+  { call, tie, sharedWith }: SettledCall,
+  at: Micros,
+  clean: (text: string) => string,
+): OutboundCall {
   const { dependency, route, noun, key, result, isGuarded, made } = call;
   return {
-    at: Math.round(now() - (performance.now() - call.at) * 1000),
+    at,
     dependency,
     route,
     noun: noun ?? "read",

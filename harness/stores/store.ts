@@ -38,6 +38,8 @@ export interface ChangeLogOptions {
   /** The database, or the whole server, ends with the run. Only then may the log leave something in it. */
   readonly isOwnDatabase: boolean;
   readonly isOwnServer: boolean;
+  /** For a load: the log keeps nothing that grows with the changes, in memory or in the database. */
+  readonly isEndless?: boolean;
 }
 
 export interface StoreGrowth {

@@ -38,6 +38,7 @@ const RULES: Record<keyof LoadOptions, Rule> = {
   startAt: ruleOf("a Date, or milliseconds since 1970", z.union([z.date(), z.int().min(1e12).max(1e13)])),
   metricsPort: wholeNumber(1, 65_535),
   keepHistory: ruleOf("true or false", z.boolean()),
+  watch: ruleOf("true or false", z.boolean()),
 };
 
 export function checkedLoadOptions(options: LoadOptions): Partial<LoadChoices> {

@@ -30,6 +30,8 @@ export interface LoadChoices extends EnvironmentChoices, ShardChoices {
   readonly startAt?: number;
   readonly keepHistory?: boolean;
   readonly metricsPort?: number;
+  /** False: watch neither tables nor calls. */
+  readonly watch?: boolean;
   readonly allowHost?: readonly string[];
   readonly reportDir: string;
 }
@@ -70,6 +72,7 @@ export function planOf(choices: LoadChoices): LoadPlan {
     shard: shard ?? { index: 1, count: 1 },
     startAt: startAt ?? null,
     keepsAll: choices.keepHistory ?? false,
+    watches: choices.watch ?? true,
   };
 }
 
@@ -179,6 +182,7 @@ export function argumentsOf(choices: LoadChoices, seed: number): readonly string
     ...Object.entries(flagsOf(choices)).flatMap(([flag, values]) => values.flatMap((value) => [flag, value])),
     ...(choices.faults === true ? ["--faults"] : []),
     ...(choices.baseline === undefined ? [] : ["--baseline", choices.baseline]),
+    ...(choices.watch === false ? ["--no-watch"] : []),
     ...["--seed", String(seed)],
     ...(choices.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
     ...environmentArguments(choices),

@@ -53,6 +53,7 @@ export async function loadTarget(
     ...Object.fromEntries(Object.entries(flagsOf(choices)).map(([flag, values]) => [flag, values.join(" ")])),
     "start of the --baseline": baseline?.before.startedAt,
     "--faults": choices.faults === true,
+    "--no-watch": plan.watches ? undefined : true,
     "--start-at": plan.startAt === null ? undefined : new Date(plan.startAt).toISOString(),
   };
   const shard = await beginShard(

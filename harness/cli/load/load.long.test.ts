@@ -55,7 +55,9 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     expect(report).toMatchObject({ result: "pass", held: null, total: { operations: 240 } });
     expect(report.total.shed).toBeGreaterThan(50);
     expect(report.total.requests).toBeGreaterThan(300);
-    expect(stdout).toMatch(/^Completed \d+ of 80 operations\/s .* No duplicate in 2\d\d operations\./);
+    expect(stdout).toMatch(
+      /^Completed \d+ of 80 operations\/s .* No duplicate in 2\d\d operations, in the effects query\./,
+    );
     expect(code).toBe(0);
   });
 
@@ -160,7 +162,7 @@ test("the reference passes a load with every fault", { timeout: 240_000, tags: [
   expect(report.total.errors).toBeGreaterThan(0);
 });
 
-test("a load finds the table of effects if the target file names none", async () => {
+test("a load that watches no tables finds the table of effects if the target file names none", async () => {
   const { file, directory: cwd } = await readTarget(join(PROJECT, "targets", "zoo", "check-then-act"));
   const { name, start, callers, operations } = file;
   const { request, success } = operations["create-order"] ?? {};
@@ -172,7 +174,7 @@ test("a load finds the table of effects if the target file names none", async ()
     contract: "neutral",
     effects: undefined,
   });
-  const { code, report } = await loaded(target, "--rate 20 --duration 2 --mix duplicates=50");
+  const { code, report } = await loaded(target, "--rate 20 --duration 2 --mix duplicates=50 --no-watch");
   expect(report.notes).toContainEqual(expect.stringContaining("select reference as operation from ledger"));
   expect([code, report.violations[0]?.harm]).toEqual([1, "twice"]);
 });

@@ -74,6 +74,7 @@ export function loadCommand(): Command {
       "serve the figures for Prometheus at http://127.0.0.1:<port>/metrics",
       upTo(65_535),
     )
+    .option("--no-watch", "watch neither tables nor calls: measure the capacity without that cost")
     .option("--keep-history", "keep the history of every request, however much disk that takes");
   return addEnvironmentOptions(addShardOptions(command, "the load"))
     .option("--start-at <time>", "when to start, such as 2030-01-31T12:00:00Z; the same for all shards", startOf)

@@ -18,7 +18,7 @@ export interface ComposeStore {
   /** The settings that Idemproof needs. They do not change what the application sees. */
   adapt?(
     service: StoreService,
-    isBench: boolean,
+    purpose: { readonly isBench: boolean; readonly showsChanges?: boolean },
   ): { readonly command?: readonly string[]; readonly environment?: Variables };
   /** The logins to try, the best first. `read` gives the text of a file in the container. */
   logins(service: StoreService, read: (path: string) => Promise<string>): Promise<readonly Login[]>;

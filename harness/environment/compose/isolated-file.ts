@@ -62,7 +62,7 @@ function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [s
   const given = plan.project.services[unit.service] ?? {};
   const kept = Object.entries(given).filter(([key]) => !REMOVED.has(key));
   const store = plan.stores.find(({ service }) => service === unit.service);
-  const adapted = store?.kind.adapt?.(store.facts, plan.isBench);
+  const adapted = store?.kind.adapt?.(store.facts, plan);
   const common = (name: string) => ({
     container_name: `${project}-${name}`,
     labels: { [LABEL]: project },

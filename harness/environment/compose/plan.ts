@@ -21,6 +21,7 @@ export interface ComposeTarget {
   readonly start: TargetStart;
   readonly compose: ComposeStart;
   readonly isBench: boolean;
+  readonly showsChanges?: boolean;
 }
 
 export interface Plan extends ComposeTarget {

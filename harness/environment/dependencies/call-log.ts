@@ -6,7 +6,14 @@ import { Owners } from "./owners.ts";
 import type { Arrival, SeenCall } from "./seen-call.ts";
 import { Ties } from "./ties.ts";
 
+export interface CallObserver {
+  added(call: SeenCall): void;
+  ended(call: SeenCall): void;
+  refused(host: string): void;
+}
+
 export class CallLog {
+  observer: CallObserver | undefined;
   readonly owners = new Owners();
   readonly calls: SeenCall[] = [];
   readonly refusedHosts = new Set<string>();
@@ -43,6 +50,7 @@ export class CallLog {
       ...{ result: "failed", made: {}, guess: null, isFired: false, isAwaited: false },
     };
     this.#open += 1;
+    this.observer?.added(call);
     if (!this.#isKept) return call;
     call.guess = this.#guesses.of(call);
     this.calls.push(call);
@@ -54,7 +62,13 @@ export class CallLog {
     return !this.#isLate(siteOf(call)) && call.flights.some(({ owner }) => owner === call.guess?.owner);
   }
 
+  refuse(host: string): void {
+    this.refusedHosts.add(host);
+    this.observer?.refused(host);
+  }
+
   end(call: SeenCall): void {
+    this.observer?.ended(call);
     this.#open -= 1;
     const now = performance.now();
     if (call.noun !== null) this.#lastAt = now;

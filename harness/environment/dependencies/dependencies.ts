@@ -15,10 +15,11 @@ import type { CallPlans } from "./call-plans.ts";
 import { proxyServer } from "./proxy.ts";
 import { writeProxyFiles } from "./proxy-settings.ts";
 import { StandIn } from "./stand-in.ts";
+import { StandInThread } from "./stand-in-thread.ts";
 
 const HOST = "127.0.0.1";
 
-type Options = Pick<ServerOptions, "isBench" | "secrets">;
+type Options = Pick<ServerOptions, "isBench" | "isLoad" | "secrets">;
 
 export class Dependencies implements Disposable {
   readonly plans: CallPlans;
@@ -26,20 +27,33 @@ export class Dependencies implements Disposable {
   readonly log: CallLog;
   /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
   storeProxies: readonly StoreProxy[] = [];
+  /** Only for a load. The stand-ins are there, and none here. */
+  thread: StandInThread | undefined;
   readonly #standIns: readonly StandIn[];
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #names = new Map<number | null, Names>();
 
-  private constructor({ dependencies = {} }: TargetFile, faults: CallFaults, { isBench, secrets }: Options) {
+  private constructor({ dependencies = {} }: TargetFile, faults: CallFaults, { isBench, isLoad, secrets }: Options) {
     this.faults = faults;
     this.plans = faults.plans;
-    this.log = new CallLog(!isBench, (site) => this.plans.isLate(site), secrets);
+    this.log = new CallLog(!isBench || isLoad === true, (site) => this.plans.isLate(site), secrets);
     this.#standIns = Object.entries(dependencies).map(([name, one]) => new StandIn(name, one, this.log, this.faults));
   }
 
-  static async open(reaper: Reaper, file: TargetFile, faults: CallFaults, options: Options): Promise<Dependencies> {
+  static async open(
+    reaper: Pick<Reaper, "makeDirectory">,
+    file: TargetFile,
+    faults: CallFaults,
+    options: Options,
+  ): Promise<Dependencies> {
     const opened = new Dependencies(file, faults, options);
+    if (options.isLoad) {
+      const directory = await reaper.makeDirectory("idemproof-proxy-");
+      opened.thread = new StandInThread({ file, options: { secrets: options.secrets }, directory }, opened);
+      for (const [replica, names] of await opened.thread.names) opened.#names.set(replica, names);
+      return opened;
+    }
     const hosts = opened.#standIns.flatMap(({ file }) => file.host ?? []);
     // Loading its library takes a noticeable time, and most targets need no TLS.
     const tls = hosts.length > 0 && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
@@ -65,7 +79,12 @@ export class Dependencies implements Disposable {
     return this.#names.get(replica) ?? {};
   }
 
+  forgetBefore(time: number): void {
+    for (const standIn of this.#standIns) standIn.forgetBefore(time);
+  }
+
   [Symbol.dispose](): void {
+    this.thread?.[Symbol.dispose]();
     for (const server of this.#servers) server.close();
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -94,7 +113,7 @@ export class Dependencies implements Disposable {
       const standIn = this.#standIns.find(({ file }) => file.host === host);
       return standIn && this.#apiOf(standIn, replica);
     };
-    return this.#listen("http", proxyServer({ tls, apiOf, onRefused: (host) => this.log.refusedHosts.add(host) }));
+    return this.#listen("http", proxyServer({ tls, apiOf, onRefused: (host) => this.log.refuse(host) }));
   }
 
   async #listen(scheme: string, server: Server): Promise<string> {

@@ -2,7 +2,7 @@
 import { unescape as decoded } from "node:querystring";
 import type { Incoming } from "../processor/processor-server.ts";
 
-const WORDS = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}/g;
+const WORDS = /ip[0-9a-f]{8}-[0-9a-fw][0-9a-f]{15}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}/g;
 /** A call or a response may carry a document. Its names are usually near the start. */
 const CHARACTERS_MAX = 256 * 1024;
 const NAMES_MAX = 200;

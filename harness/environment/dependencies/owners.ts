@@ -47,8 +47,24 @@ export class Owners {
   readonly #interrupted = new Set<Owner>();
   readonly #abandoned = new WeakSet<Owner>();
 
+  /** A load ties its calls in another thread, so nothing is noted here any more. */
+  isClosed = false;
+
+  /** For a request that is known from a history, and not as a flight. */
+  noteSent({ reference, endpoint, key }: Attempt): void {
+    if (this.byReference.has(reference)) return;
+    this.names.note({ reference, key }, null);
+    this.#add({ reference, endpoint, key, scope: reference, isSetup: false }, -Infinity);
+  }
+
+  forget(isOld: (reference: string) => boolean): void {
+    this.names.forget(isOld);
+    for (const reference of this.byReference.keys()) if (isOld(reference)) this.byReference.delete(reference);
+  }
+
   /** Call it before the request is sent, and the returned function when it has ended. */
   request(attempt: Attempt, replica: number | null): (landing: Landing) => void {
+    if (this.isClosed) return () => undefined;
     const { operation, reference, endpoint, key, caller, query } = attempt;
     const scope = key === null ? operation : JSON.stringify([caller, endpoint, query, key]);
     const known = this.byReference.get(reference)?.find((one) => one.scope === scope);
@@ -57,6 +73,7 @@ export class Owners {
   }
 
   setup(reference: string, endpoint: string, replica: number): (landing: Landing) => void {
+    if (this.isClosed) return () => undefined;
     return this.#fly(
       this.#add({ reference, endpoint, key: null, scope: `setup ${reference}`, isSetup: true }),
       replica,
@@ -83,8 +100,8 @@ export class Owners {
     return this.#interrupted.size > 0;
   }
 
-  #add(names: Pick<Owner, "reference" | "endpoint" | "key" | "scope" | "isSetup">): Owner {
-    const times = { beganAt: performance.now(), interruptedAt: -Infinity, lastCallAt: -Infinity };
+  #add(names: Pick<Owner, "reference" | "endpoint" | "key" | "scope" | "isSetup">, beganAt = performance.now()): Owner {
+    const times = { beganAt, interruptedAt: -Infinity, lastCallAt: -Infinity };
     const owner: Owner = { ...names, ...times, decided: new Set(), hasFinalResponse: false };
     this.byReference.set(names.reference, [...(this.byReference.get(names.reference) ?? []), owner]);
     return owner;

@@ -6,7 +6,7 @@ import type { SeenCall, Tie } from "./seen-call.ts";
 import { Ties } from "./ties.ts";
 
 /** An id in more calls than this is assumed to be shared, such as that of a customer. */
-const CALLS_OF_ONE_ID_MAX = 12;
+export const CALLS_OF_ONE_ID_MAX = 12;
 
 export interface SettledCall {
   readonly call: SeenCall;

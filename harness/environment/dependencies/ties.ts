@@ -59,6 +59,16 @@ export class Ties {
     for (const name of madeNames(call)) addTo(this.#ids, name, reference);
   }
 
+  forget(isOld: (reference: string) => boolean): void {
+    for (const [key, { owner }] of this.#firstUses) if (isOld(owner.reference)) this.#firstUses.delete(key);
+    for (const [name, references] of this.#ids) {
+      const all = [...references];
+      if (all.every(isOld)) this.#ids.delete(name);
+      // Two stay, so that the name stays ambiguous.
+      else for (const reference of all.slice(2)) if (isOld(reference)) references.delete(reference);
+    }
+  }
+
   /** The tie of the first call with this provider key. */
   firstUseOf(call: SeenCall): Tie | undefined {
     return call.key === null ? undefined : this.#firstUses.get(keyOf(call));

@@ -6,6 +6,8 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { movesMoney, type OutboundCall, siteOf, standingCalls, unitOf } from "../../model/run/outbound.ts";
 import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import { isShed } from "../../model/run/shed-load.ts";
 import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
 import { wasDeclined } from "./declines.ts";
 import { oncePerHistory } from "./once.ts";
@@ -177,7 +179,9 @@ function areRepeatsExplained(
   });
 }
 
-function wasInterrupted({ contract }: History, one: Recorded): boolean {
+function wasInterrupted({ contract, scenario }: History, one: Recorded): boolean {
+  // Overload is no fault: a slow handler still knows that its call arrived.
+  if (scenario.id === LOAD_SCENARIO) return one.outcome.kind === "indeterminate" && !isShed(one.outcome);
   const isLate = contract.leaseMs !== "undocumented" && hasOutlivedLease(contract, one);
   return isLate || one.attempt.condition === "fails" || one.outcome.kind === "indeterminate";
 }

@@ -3,6 +3,7 @@
  * together may make only so many calls to a route, and the acknowledged ones must make theirs.
  */
 import { grouped } from "../../core/grouped.ts";
+import type { Share } from "../../model/run/footprint.ts";
 import type { History } from "../../model/run/history.ts";
 import {
   type CallSite,
@@ -36,20 +37,46 @@ export function untiedCalls(scenarios: readonly History[]): readonly UntiedCalls
     return [...grouped(standing, siteOf).values()].flatMap((calls) => {
       const untied = calls.filter(({ tie, result }) => tie === undefined && result === "executed");
       const [call] = untied;
-      return call === undefined ? [] : { call, count: untied.length, ...boundsOf(histories, outbound, calls) };
+      return call === undefined ? [] : { call, count: untied.length, ...boundsOf(histories, outbound, call, calls) };
     });
+  });
+}
+
+/** For a window of a load, whose history has only the calls with a tie. */
+export function callShares(history: History): readonly Share[] {
+  const { outbound, run } = history;
+  if (outbound === null) return [];
+  const sites = grouped(Object.values(outbound.footprints).flat(), siteOf);
+  const standing = standingCalls(outbound.calls, (call) => sites.has(siteOf(call)));
+  return [...sites].map(([name, all]) => {
+    const [site] = all;
+    const calls = standing.filter((call) => siteOf(call) === name);
+    const unit = Math.max(1, ...all.map((one) => unitOf(one, run.dependencies?.[site.dependency])));
+    const proves = { twice: true, lost: all.every(({ isAwaited }) => isAwaited) };
+    return {
+      id: name,
+      name,
+      site: null,
+      isCounted: false,
+      unit,
+      isMain: false,
+      isTied: false,
+      proves,
+      ...boundsOf([history], outbound, site, calls),
+    };
   });
 }
 
 function boundsOf(
   histories: readonly [History, ...History[]],
   { footprints, markers }: Outbound,
-  calls: readonly [OutboundCall, ...OutboundCall[]],
+  route: CallSite | OutboundCall,
+  calls: readonly OutboundCall[],
 ): Pick<UntiedCalls, "may" | "must"> {
-  const facts = histories[0].run.dependencies?.[calls[0].dependency];
+  const facts = histories[0].run.dependencies?.[route.dependency];
   const sites = new Map<string, CallSite>();
   for (const [endpoint, all] of Object.entries(footprints))
-    for (const site of all) if (siteOf(site) === siteOf(calls[0])) sites.set(endpoint, site);
+    for (const site of all) if (siteOf(site) === siteOf(route)) sites.set(endpoint, site);
   // No fault-free operation calls this route, so the calls may be background work.
   if (sites.size === 0) return { may: Infinity, must: 0 };
   const unitAt = (endpoint: string): number => {
@@ -78,6 +105,6 @@ function boundsOf(
   const mayRepeat = !facts?.honoursKeys && !facts?.atMostOnce && histories.some(({ faults }) => faults.length > 0);
   return {
     may: markers === undefined || mayRepeat ? Infinity : may,
-    must: movesMoney(calls[0]) ? Math.max(0, must - tied(undefined, "declined")) : 0,
+    must: movesMoney(route) ? Math.max(0, must - tied(undefined, "declined")) : 0,
   };
 }

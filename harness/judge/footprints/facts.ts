@@ -15,6 +15,8 @@ export interface Evidence {
   /** Writes that come after the response had stopped at the last reading. */
   readonly isQuiet: boolean;
   readonly callers: number;
+  /** It is a window of a load, which books the changes that name no operation as a whole. */
+  readonly isOfLoad?: boolean;
 }
 
 /** Both by operation of the target file. */
@@ -23,13 +25,16 @@ export function factsOf(
   evidence: Evidence,
 ): ReadonlyMap<string, readonly Facts[]> {
   const all = [...measures].flatMap(([endpoint, own]) => own.map((measure) => [endpoint, measure] as const));
-  const bookings = new Map(
+  const bookings = new Map<string, Bookings | null>(
     [...grouped(all, ([, measure]) => idOf(measure))].map(([id, same]) => {
       // A row that is like those of an operation names it. Any other row there is a job's, unless retries write it.
       const isTied = same.every(
         ([, { traits, kind, isPerAttempt }]) =>
           kind === "rows" && traits.has("named") && !traits.has("key") && !isPerAttempt,
       );
+      // A load ties a row before all responses have come, so only a marker is sure to tie it.
+      if (evidence.isOfLoad)
+        return [id, isTied && same.every(([, one]) => one.traits.has("marker")) ? null : new Map()];
       return [id, evidence.hasWindows && !isTied ? booked(new Map(same), evidence.environments) : null];
     }),
   );

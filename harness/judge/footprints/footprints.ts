@@ -4,8 +4,9 @@ import type { Footprints } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Sample, TableReading, Write } from "../../model/run/writes.ts";
 import { factsOf } from "./facts.ts";
-import { hasEnoughSamples, idOf, measuresOf } from "./measures.ts";
+import { hasEnoughSamples, idOf, measuresOf, withAnyAmount } from "./measures.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
+import { sharesOf } from "./shares.ts";
 import { summaryOf } from "./summary.ts";
 import { tableTallies } from "./table-tallies.ts";
 import { type WrittenUse, writtenUses } from "./written-uses.ts";
@@ -32,7 +33,9 @@ export function withFootprints(history: RunHistory): RunHistory {
     environment.push(extended(scenario, { ...added, environment }));
     return environment.at(-1) ?? scenario;
   });
-  return { ...history, scenarios, watchedTables: summaryOf(run, footprints, [...tables.values()], first.rules) };
+  const summary = summaryOf(run, footprints, [...tables.values()], first.rules);
+  const shares = first.ofLoad && sharesOf(footprints, [...uses.values()].flat(), first.ofLoad.traced);
+  return { ...history, scenarios, watchedTables: { ...summary, ...(shares && { shares }) } };
 }
 
 /** Without the scenarios of environments whose stream was lost. */
@@ -54,7 +57,7 @@ function footprintsOf(
   { run, tables }: RunHistory,
   uses: Uses,
   samples: readonly Sample[],
-  { rules, untied }: TableReading,
+  { rules, untied, ofLoad }: TableReading,
 ): ReadonlyMap<string, Footprint> {
   const environments = [...(tables ?? [])].map(([stage, reading]) => ({
     uses: [...uses].flatMap(([{ scenario }, own]) => (scenario.stage === stage ? own : [])),
@@ -68,12 +71,15 @@ function footprintsOf(
   const measures = Object.keys(run?.endpoints ?? {}).flatMap((endpoint) => {
     const own = samples.filter((sample) => sample.endpoint === endpoint);
     const sent = environments.flatMap((one) => one.uses.filter(({ endpoints }) => endpoints.join() === endpoint));
-    return hasEnoughSamples(own) ? [[endpoint, measuresOf(own, sent, others)] as const] : [];
+    if (!hasEnoughSamples(own)) return [];
+    const found = measuresOf(own, sent, others);
+    return [[endpoint, ofLoad?.varied.includes(endpoint) ? found.map(withAnyAmount) : found] as const];
   });
   const facts = factsOf(new Map(measures), {
     environments,
     hasWindows: untied !== undefined,
     isQuiet: [...(tables?.values() ?? [])].every(({ quiet, written }) => quiet || written === null),
+    isOfLoad: ofLoad !== undefined,
     callers: run?.callers.length ?? 1,
   });
   return new Map(

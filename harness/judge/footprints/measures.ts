@@ -114,6 +114,11 @@ function usualOf(
   return traits.has("late") || clean.some((one) => one.commits !== commits) ? null : { unit: null, commits };
 }
 
+/** For requests whose amounts vary: a sum that follows the amount has no unit. */
+export function withAnyAmount(measure: Measure): Measure {
+  return measure.kind === "sum" && measure.traits.has("amount") ? { ...measure, unit: null } : measure;
+}
+
 function traitsOf(writes: readonly SampleWrite[]): ReadonlySet<Trait> {
   const holds = (trait: Trait): boolean => {
     const count = writes.filter(({ traits }) => traits.includes(trait)).length;

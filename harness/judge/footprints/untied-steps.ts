@@ -1,5 +1,5 @@
 /** The transactions that changed one place and name no operation, each as so many steps of an execution. */
-import { type Site, type Span, type Untied, writeOf } from "../../model/run/writes.ts";
+import { type Site, type Span, type Untied, type Write, writeOf } from "../../model/run/writes.ts";
 import { amountOf, isNear, type Measure } from "./measures.ts";
 import { unusualRowsOf } from "./row-states.ts";
 
@@ -15,17 +15,7 @@ export function stepsAt(site: Site, measures: readonly Measure[], untied: readon
   for (const { writes, spans, isMerged = false } of untied) {
     const write = writeOf(site, writes);
     if (write === undefined) continue;
-    const counts = measures.map((measure) => {
-      const amount = amountOf(measure, write);
-      if (amount === 0) return measure.isOptional && site.kind === "rows" ? 1 : 0;
-      if (measure.isOptional) return 1;
-      if (!measure.isTransient && unusualRowsOf(measure, write) > 0) return null;
-      if (measure.unit === null || measure.commits > 1) return 1;
-      const share = Math.round(amount / measure.unit);
-      const isWhole = isNear(amount, share * measure.unit);
-      return isWhole && (Math.abs(share) === 1 || isMerged || measure.traits.has("late")) ? share : null;
-    });
-    const count = counts.find((one) => one !== null && one > 0) ?? counts.find((one) => one !== null) ?? null;
+    const count = stepCountOf(write, measures, isMerged);
     for (const span of spans) {
       for (let made = 0; made < Math.abs(count ?? 1); made += 1) {
         if (count !== null && count < 0) undone.push(span);
@@ -34,6 +24,21 @@ export function stepsAt(site: Site, measures: readonly Measure[], untied: readon
     }
   }
   return withoutUndone(steps, undone);
+}
+
+/** Negative: it takes steps back. Null: it is odd. */
+export function stepCountOf(write: Write, measures: readonly Measure[], isMerged: boolean): number | null {
+  const counts = measures.map((measure) => {
+    const amount = amountOf(measure, write);
+    if (amount === 0) return measure.isOptional && write.kind === "rows" ? 1 : 0;
+    if (measure.isOptional) return 1;
+    if (!measure.isTransient && unusualRowsOf(measure, write) > 0) return null;
+    if (measure.unit === null || measure.commits > 1) return 1;
+    const share = Math.round(amount / measure.unit);
+    const isWhole = isNear(amount, share * measure.unit);
+    return isWhole && (Math.abs(share) === 1 || isMerged || measure.traits.has("late")) ? share : null;
+  });
+  return counts.find((one) => one !== null && one > 0) ?? counts.find((one) => one !== null) ?? null;
 }
 
 /** A step in the other direction takes back the last one before it. */

@@ -92,28 +92,9 @@ class Books {
 
   /** False: something is left over in a window in which nothing went wrong. */
   addUp(): boolean {
-    const slots = this.#environment.uses.map((use) => this.#slotsOf(use));
+    const slots = this.#environment.uses.map((use) => slotsOf(use, this.#measureOf(use), this.#rule.isLate));
     const due = slots.flatMap((own) => own.due);
     return this.#bookLosses(due) && this.#bookSurpluses([...due, ...slots.flatMap((own) => own.spare)]);
-  }
-
-  /** The transactions that an operation must and may still make, beside those that name it. */
-  #slotsOf(use: WrittenUse): { readonly due: readonly Slot[]; readonly spare: readonly Slot[] } {
-    const measure = this.#measureOf(use);
-    if (measure === undefined) return { due: [], spare: [] };
-    const write = writeOf(measure, use.writes);
-    const made = settledAmountOf(measure, write) === 0 ? 0 : (write?.commits ?? 0);
-    const slotOf = ({ from, until }: Span): Slot => ({ from, until: this.#rule.isLate ? Infinity : until, use });
-    const isPartial =
-      measure.unit !== null && settledAmountOf(measure, write) / measure.unit < 1 && made < measure.commits;
-    const isDue = isPartial || possibleExecutions(measure, write) < use.due.length;
-    const hasKey = use.attempts.every(({ attempt }) => attempt.key !== null);
-    const due = (use.isPlain && hasKey && isDue && !measure.isOptional ? use.due : [])
-      .slice(0, measure.repeatsReference || use.operations.length === 1 ? Infinity : 1)
-      .flatMap((span) => Array.from({ length: measure.commits }, () => slotOf(span)))
-      .slice(possibleExecutions(measure, write) === 0 ? 0 : made);
-    const spare = Math.max(0, use.allowed * measure.commits - made - due.length);
-    return { due, spare: Array.from({ length: spare }, () => slotOf(spanOf(use))) };
   }
 
   #bookLosses(slots: readonly Slot[]): boolean {
@@ -155,6 +136,28 @@ class Books {
   #measureOf({ endpoints }: WrittenUse): Measure | undefined {
     return endpoints.flatMap((endpoint) => this.#measures.get(endpoint) ?? [])[0];
   }
+}
+
+/** The transactions that an operation must and may still make, beside those that name it. */
+export function slotsOf(
+  use: WrittenUse,
+  measure: Measure | undefined,
+  isLate: boolean,
+): { readonly due: readonly Slot[]; readonly spare: readonly Slot[] } {
+  if (measure === undefined) return { due: [], spare: [] };
+  const write = writeOf(measure, use.writes);
+  const made = settledAmountOf(measure, write) === 0 ? 0 : (write?.commits ?? 0);
+  const slotOf = ({ from, until }: Span): Slot => ({ from, until: isLate ? Infinity : until, use });
+  const isPartial =
+    measure.unit !== null && settledAmountOf(measure, write) / measure.unit < 1 && made < measure.commits;
+  const isDue = isPartial || possibleExecutions(measure, write) < use.due.length;
+  const hasKey = use.attempts.every(({ attempt }) => attempt.key !== null);
+  const due = (use.isPlain && hasKey && isDue && !measure.isOptional ? use.due : [])
+    .slice(0, measure.repeatsReference || use.operations.length === 1 ? Infinity : 1)
+    .flatMap((span) => Array.from({ length: measure.commits }, () => slotOf(span)))
+    .slice(possibleExecutions(measure, write) === 0 ? 0 : made);
+  const spare = Math.max(0, use.allowed * measure.commits - made - due.length);
+  return { due, spare: Array.from({ length: spare }, () => slotOf(spanOf(use))) };
 }
 
 /** One attempt executes at most once, unless the service tries again by itself after a fault. */

@@ -2,6 +2,7 @@
 
 import { requestShape } from "../../model/run/footprint.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Sample, Span, Write } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { acceptanceByReference } from "../evidence/acceptance.ts";
@@ -44,6 +45,8 @@ export function writtenUses(
   const isLikeSamples = (attempt: Attempt): boolean => {
     const { kind } = attempt.payload;
     if (kind !== "original") return kind === "spelling";
+    // The rows of a data file differ in their values only.
+    if (history.scenario.id === LOAD_SCENARIO) return true;
     const shape = requestShape(attempt);
     return samples.some((one) => one.kind === "once" && one.endpoint === attempt.endpoint && one.request === shape);
   };

@@ -1,6 +1,13 @@
 /** What the judge has found in one window, or in many. Times are in milliseconds on the clock of the histories. */
 import { HARM_IDS } from "../../model/target/harm.ts";
-import type { JudgedLoad, LoadViolation } from "../../report/load-report.ts";
+import type { JudgedLoad, LoadReport, LoadViolation } from "../../report/load-report.ts";
+import {
+  joinedWarnings,
+  joinedWatched,
+  NOTHING_WATCHED,
+  type Warning,
+  type Watched,
+} from "../../report/load-watched.ts";
 
 /** Further ones say nothing new to the reader. */
 const GAPS_MAX = 3;
@@ -14,6 +21,12 @@ export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
   readonly limited: number;
   /** Without a ground truth: do the responses tell a replay from a second execution? Null: nothing shows it. */
   readonly tellsReplays: boolean | null;
+  readonly watched: Watched;
+  readonly weakEvidence: readonly Warning[];
+  /** Where an effect may have gone unseen, in sentences. */
+  readonly blindSpots: readonly string[];
+  /** Only for a whole load that watched. */
+  readonly watching?: LoadReport["watching"];
 }
 
 export const NO_FINDINGS: Findings = {
@@ -24,6 +37,9 @@ export const NO_FINDINGS: Findings = {
   violatedAtMs: [],
   limited: 0,
   tellsReplays: null,
+  watched: NOTHING_WATCHED,
+  weakEvidence: [],
+  blindSpots: [],
 };
 
 export function together(one: Findings, other: Findings): Findings {
@@ -35,6 +51,9 @@ export function together(one: Findings, other: Findings): Findings {
     violatedAtMs: one.violatedAtMs.concat(other.violatedAtMs),
     limited: one.limited + other.limited,
     tellsReplays: one.tellsReplays || (other.tellsReplays ?? one.tellsReplays),
+    watched: joinedWatched(one.watched, other.watched),
+    weakEvidence: joinedWarnings([...one.weakEvidence, ...other.weakEvidence]),
+    blindSpots: [...new Set([...one.blindSpots, ...other.blindSpots])],
   };
 }
 
@@ -57,6 +76,11 @@ export function gapOf(reason: string): Findings {
   return { ...NO_FINDINGS, gaps: [reason] };
 }
 
+/** Something that was not watched, or not judged. */
+export function omission(sentence: string): Findings {
+  return { ...NO_FINDINGS, watched: { ...NOTHING_WATCHED, omitted: [sentence] } };
+}
+
 /** Second effects that came after their windows had passed. */
 export function lateDuplicates(markers: readonly string[], statement: string, atMs: number): Findings {
   const [first] = markers;
@@ -64,6 +88,7 @@ export function lateDuplicates(markers: readonly string[], statement: string, at
   const violation: LoadViolation = {
     invariant: "at-most-one-effect",
     statement,
+    kind: "extra-effect",
     harm: "twice",
     count: markers.length,
     atMs,
@@ -78,11 +103,9 @@ export function lateDuplicates(markers: readonly string[], statement: string, at
   return { ...NO_FINDINGS, duplicated: markers.length, violations: [violation], violatedAtMs: [atMs] };
 }
 
-/** If the ground truth shows only some effects, a missing one proves nothing. */
-export function withoutLosses(findings: Findings): Findings {
+/** For a load in which a missing effect proves nothing. `gap` says why. */
+export function withoutLosses(findings: Findings, gap: string): Findings {
   const violations = findings.violations.filter(({ harm }) => harm !== "lost");
-  const gap =
-    "effects are missing, and so is that of the first or the last plain request. `effects` seems to return only a part of them, such as one page: make it return all";
   return {
     ...findings,
     violations,

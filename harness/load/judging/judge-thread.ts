@@ -5,11 +5,12 @@ import { type Findings, gapOf } from "./findings.ts";
 import type { JudgeSettings } from "./window-judge.ts";
 
 export type ToJudge =
+  | { readonly type: "begin"; readonly firstMarker: string }
   | { readonly type: "closed"; readonly window: number }
   | { readonly type: "finish"; readonly lastMarker: string | null; readonly isHurried: boolean };
 
 export type FromJudge =
-  | { readonly type: "ready" }
+  | { readonly type: "watching" | "ready" }
   | {
       readonly type: "progress";
       readonly duplicated: number;
@@ -24,8 +25,8 @@ const YOUNG_GENERATION_MIB = 8;
 export class JudgeThread implements AsyncDisposable {
   /** What it has found so far. */
   progress = { duplicated: 0, hasViolations: false };
-  /** Resolves when the thread has loaded its code and tried its queries, or has failed. */
-  readonly ready: Promise<unknown>;
+  /** Resolves when the thread has opened its change streams, or has failed. */
+  readonly watching: Promise<unknown>;
   readonly #worker: Worker;
   readonly #findings: Promise<Findings>;
 
@@ -33,6 +34,7 @@ export class JudgeThread implements AsyncDisposable {
   constructor(settings: JudgeSettings, onStop: (reason: string) => void) {
     const worker = new Worker(new URL("./judge-worker.js", import.meta.url), {
       workerData: settings,
+      transferList: settings.watch?.calls ? [settings.watch.calls.port] : [],
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
     });
     this.#worker = worker;
@@ -52,7 +54,17 @@ export class JudgeThread implements AsyncDisposable {
       });
     });
     this.#findings.catch((error: unknown) => onStop(`the judge failed: ${messageOf(error)}`));
-    this.ready = Promise.race([new Promise((resolve) => worker.once("message", resolve)), this.#findings]);
+    this.watching = this.#nextMessage();
+  }
+
+  /** Resolves when the thread has tried its queries. `firstMarker`: of a plain operation that the service has acknowledged. */
+  begin(firstMarker: string): Promise<unknown> {
+    this.#worker.postMessage({ type: "begin", firstMarker } satisfies ToJudge);
+    return this.#nextMessage();
+  }
+
+  #nextMessage(): Promise<unknown> {
+    return Promise.race([new Promise((resolve) => this.#worker.once("message", resolve)), this.#findings]);
   }
 
   add(window: number): void {

@@ -2,6 +2,7 @@
 import { getPriority, setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
+import type { Micros } from "../../model/target/operation.ts";
 import type { FromJudge, ToJudge } from "./judge-thread.ts";
 import { type JudgeSettings, WindowJudge } from "./window-judge.ts";
 
@@ -14,12 +15,17 @@ const NICENESS = 5;
 if (process.platform === "linux" && getPriority() < NICENESS) setPriority(NICENESS);
 
 const judge = new WindowJudge(workerData as JudgeSettings);
-const closed: number[] = [];
+const closed: (readonly [window: number, at: Micros])[] = [];
+let begin = (_firstMarker: string): void => undefined;
+const firstMarker = new Promise<string>((resolve) => {
+  begin = resolve;
+});
 const wake = new AbortController();
 const tell = (message: FromJudge): void => parentPort?.postMessage(message);
 const end = new Promise<Extract<ToJudge, { type: "finish" }>>((resolve) => {
   parentPort?.on("message", (message: ToJudge) => {
-    if (message.type === "closed") closed.push(message.window);
+    if (message.type === "closed") closed.push([message.window, judge.now()]);
+    else if (message.type === "begin") begin(message.firstMarker);
     else {
       wake.abort();
       resolve(message);
@@ -28,11 +34,13 @@ const end = new Promise<Extract<ToJudge, { type: "finish" }>>((resolve) => {
 });
 
 await judge.open();
+tell({ type: "watching" });
+await judge.begin(await firstMarker);
 tell({ type: "ready" });
 for (let pauseMs = PAUSE_MS.least; ; ) {
   await sleep(pauseMs, undefined, { signal: wake.signal }).catch(() => undefined);
   const isLast = wake.signal.aborted;
-  for (const window of closed.splice(0)) await judge.add(window);
+  for (const [window, at] of closed.splice(0)) await judge.add(window, at);
   if (isLast) break;
   const from = performance.now();
   await judge.catchUp();
@@ -43,4 +51,6 @@ for (let pauseMs = PAUSE_MS.least; ; ) {
   pauseMs = Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, PAUSE_FACTOR * (performance.now() - from)));
 }
 const { lastMarker, isHurried } = await end;
-tell({ type: "finished", findings: await judge.finish(lastMarker, isHurried) });
+const findings = await judge.finish(lastMarker, isHurried);
+await judge[Symbol.asyncDispose]();
+tell({ type: "finished", findings });

@@ -1,6 +1,6 @@
 /** The file of one window, with the verdict on its latest reading of the ground truth. */
 
-import { appendFile, rm, stat, truncate } from "node:fs/promises";
+import { appendFile, readFile, rm, stat, truncate } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { hashOf } from "../../core/random.ts";
 import type { Event, GroundTruthReading, StageName } from "../../model/run/event.ts";
@@ -8,8 +8,7 @@ import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { effectsByReference } from "../../recording/ground-truth.ts";
 import { historyOfWindow } from "../traffic/windows.ts";
-import type { Findings } from "./findings.ts";
-import { verdictOfWindow } from "./window-verdict.ts";
+import { verdictOfWindow, type WindowVerdict } from "./window-verdict.ts";
 
 export interface Observed {
   readonly reading: GroundTruthReading;
@@ -23,11 +22,15 @@ export class JudgedWindow {
   readonly closedAt: Micros;
   /** Of its requests, without the reading. */
   readonly bytes: number;
-  verdict: Findings | null = null;
+  verdict: WindowVerdict | null = null;
+  /** Its changes and calls are in its file, and the watch has forgotten them. */
+  isFinal = false;
   /** How many effects and totals its latest reading had. */
   rows = 0;
   readonly #path: string;
   #digest = "";
+  /** Of the events with its tables and calls, which follow its requests. */
+  #watchedBytes = 0;
   /** The first reading with duplicates, cut down to them. Its time shows that they came within the retention. */
   #duplicates: readonly Event[] = [];
 
@@ -47,32 +50,52 @@ export class JudgedWindow {
     return this.verdict !== null && this.verdict.violations.length + this.verdict.gaps.length === 0;
   }
 
-  /** Ends the history with this reading, and judges it. False: the reading shows nothing new. */
-  async judgeBy({ reading, at, stage, clockSetMs }: Observed): Promise<boolean> {
-    const digest = digestOf(reading);
-    if (digest === this.#digest) return false;
-    const end: readonly Event[] = [
+  /**
+   * Ends the history with these readings, and judges it. Null keeps the reading before. False: `observed` shows nothing new.
+   * `watched`: the events with its tables and calls.
+   */
+  async judgeBy(observed: Observed | null, watched: readonly Event[] | null): Promise<boolean> {
+    const digest = observed === null ? this.#digest : digestOf(observed.reading);
+    const isNew = digest !== this.#digest;
+    if (!isNew && watched === null) return false;
+    const end = observed === null ? await this.#storedEnd() : linesOf(this.#endBy(observed));
+    const middle = linesOf(watched ?? []);
+    if (watched !== null) this.#watchedBytes = Buffer.byteLength(middle);
+    await truncate(this.#path, this.bytes + (watched === null ? this.#watchedBytes : 0));
+    await appendFile(this.#path, middle + end);
+    this.verdict = await verdictOfWindow(this.#path, historyOfWindow(this.number));
+    if (observed === null) return false;
+    const { reading, at } = observed;
+    if (this.verdict.duplicated > 0 && this.#duplicates.length === 0) {
+      const effects = [...effectsByReference(reading.effects ?? []).values()].filter(({ length }) => length > 1).flat();
+      const books = { effects, records: null, quiet: false, failure: null };
+      if (effects.length > 0) this.#duplicates = [{ type: "observed", at, scenario: LOAD_SCENARIO, books }];
+    }
+    this.#digest = digest;
+    this.rows = rowsIn(reading);
+    return isNew;
+  }
+
+  #endBy({ reading, at, stage, clockSetMs }: Observed): readonly Event[] {
+    return [
       ...this.#duplicates,
       { type: "scenario", at, id: LOAD_SCENARIO, state: "finished" },
       { type: "observed", at, scenario: null, stage, books: reading },
       { type: "ended", at, ending: "done", message: null, clockSetMs },
     ];
-    await truncate(this.#path, this.bytes);
-    await appendFile(this.#path, end.map((event) => `${JSON.stringify(event)}\n`).join(""));
-    this.verdict = await verdictOfWindow(this.#path, historyOfWindow(this.number));
-    if (this.verdict.duplicated > 0 && this.#duplicates.length === 0) {
-      const effects = [...effectsByReference(reading.effects ?? []).values()].filter(({ length }) => length > 1).flat();
-      const books = { effects, records: null, quiet: false, failure: null };
-      this.#duplicates = [{ type: "observed", at, scenario: LOAD_SCENARIO, books }];
-    }
-    this.#digest = digest;
-    this.rows = rowsIn(reading);
-    return true;
+  }
+
+  async #storedEnd(): Promise<string> {
+    return (await readFile(this.#path)).toString("utf8", this.bytes + this.#watchedBytes);
   }
 
   remove(): Promise<void> {
     return rm(dirname(this.#path), { recursive: true, force: true });
   }
+}
+
+function linesOf(events: readonly Event[]): string {
+  return events.map((event) => `${JSON.stringify(event)}\n`).join("");
 }
 
 export function rowsIn({ effects, totals }: GroundTruthReading): number {

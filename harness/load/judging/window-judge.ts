@@ -6,12 +6,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { watchWallClock } from "../../environment/wall-clock.ts";
 import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
 import type { StageName } from "../../model/run/event.ts";
+import type { Shard } from "../../model/run/shard.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
+import type { LoadViolation } from "../../report/load-report.ts";
+import { LoadWatch } from "../watching/load-watch.ts";
+import { type LoadOutcome, watchFindings } from "../watching/watch-findings.ts";
+import type { WatchSettings } from "../watching/watch-settings.ts";
 import { EffectReader, type EffectSources } from "./effect-reader.ts";
 import { type Findings, gapOf, lateDuplicates, NO_FINDINGS, together, withoutLosses } from "./findings.ts";
 import { collectGarbage } from "./garbage.ts";
-import { JudgedWindow, rowsIn } from "./judged-window.ts";
+import { JudgedWindow, type Observed, rowsIn } from "./judged-window.ts";
 
 const MIB = 1024 * 1024;
 /** The latest windows stay on disk up to this size, also if they passed. */
@@ -25,6 +30,15 @@ const UNJUDGED_BYTES_MAX = 2_048 * MIB;
 const QUIET_WITHIN_MS = 60_000;
 const BETWEEN_READINGS_MS = 1_000;
 const FAILURES_MAX = 3;
+/** The watch keeps a window for this long: longer if the service may still work on it, or if it lacks a write. */
+const WATCHED_MICROS = { usual: 15_000_000, unfinished: 120_000_000 };
+/** What names no operation and goes on for longer than this after the load is the work of a job. */
+const RESTLESS_MS = 15_000;
+const LATE_QUIET_MS_MAX = 6_000;
+
+const PARTIAL_EFFECTS =
+  "effects are missing, and so is that of the first or the last plain request. `effects` seems to return only a part of them, such as one page: make it return all";
+const LATE_EFFECTS = `effects came more than ${WATCHED_MICROS.unfinished / 1e6} s after their operations, which is too late to check them`;
 
 export interface JudgeSettings {
   readonly sources: EffectSources;
@@ -32,13 +46,15 @@ export interface JudgeSettings {
   readonly directory: string;
   readonly stage: StageName;
   readonly keepsAll: boolean;
-  /** The marker of a plain operation before the load. */
-  readonly firstMarker: string;
+  readonly shard: Shard;
+  readonly run: LoadOutcome["run"];
+  /** Null: the load watches neither tables nor calls. */
+  readonly watch: WatchSettings | null;
   /** When the clock of the histories began, in milliseconds since 1970. */
   readonly origin: number;
 }
 
-export class WindowJudge {
+export class WindowJudge implements AsyncDisposable {
   readonly #settings: JudgeSettings;
   readonly #reader: EffectReader;
   readonly #clockSetMs = watchWallClock();
@@ -51,23 +67,36 @@ export class WindowJudge {
   /** Of the windows that passed and are retired. */
   #settled = NO_FINDINGS;
   #failure: string | null = null;
+  #watch: LoadWatch | null = null;
+  /** The marker of a plain operation before the load. */
+  #firstMarker = "";
+  /** The pause in the service's work that ends the load. */
+  #quietMs = 0;
 
   constructor(settings: JudgeSettings) {
     this.#settings = settings;
     this.#reader = new EffectReader(settings.sources);
   }
 
-  open(): Promise<void> {
-    return this.#reader.learn(this.#settings.firstMarker);
+  /** Call it before the first request. */
+  async open(): Promise<void> {
+    const { watch, sources, ...context } = this.#settings;
+    this.#watch = watch && (await LoadWatch.open(watch, { ...sources, ...context, now: () => this.now() }));
   }
 
-  async add(number: number): Promise<void> {
-    this.#windows.set(number, await JudgedWindow.open(this.#settings.directory, number, this.#now()));
+  /** `firstMarker`: of a plain operation that the service has acknowledged. */
+  begin(firstMarker: string): Promise<void> {
+    this.#firstMarker = firstMarker;
+    return this.#reader.learn(firstMarker);
+  }
+
+  async add(number: number, closedAt: Micros): Promise<void> {
+    this.#windows.set(number, await JudgedWindow.open(this.#settings.directory, number, closedAt));
   }
 
   get findings(): Findings {
     const verdicts = [...this.#evidence, ...this.#windows.values()].flatMap(({ verdict }) => verdict ?? []);
-    return verdicts.reduce(together, this.#settled);
+    return verdicts.reduce<Findings>(together, this.#settled);
   }
 
   /** Why the load must end, or null. */
@@ -82,9 +111,40 @@ export class WindowJudge {
 
   /** Judges the new windows, and retires the old ones. */
   async catchUp(): Promise<void> {
-    const old = this.#beyondBudget().filter(({ closedAt }) => this.#now() - closedAt > KEPT_MICROS);
-    const due = [...this.#windows.values()].filter((one) => one.verdict === null || old.includes(one));
+    if (!(await this.#follow(false))) return;
+    const old = this.#beyondBudget().filter(
+      ({ closedAt, isFinal }) => this.now() - closedAt > KEPT_MICROS && (isFinal || this.#watch === null),
+    );
+    const due = this.#booked().filter((one) => one.verdict === null || old.includes(one));
     if ((await this.#judge(due)) !== "unreadable") await this.#retire(old);
+  }
+
+  /** Books the changes and calls up to now, in steps, and frees the windows that are final. False: it must wait. */
+  async #follow(isOver: boolean): Promise<boolean> {
+    const watch = this.#watch;
+    const time = this.now();
+    // Windows that cannot be judged would stay in memory.
+    if (!isOver && this.#failure !== null) await this.#judge(this.#booked().filter(({ verdict }) => verdict === null));
+    if (!isOver && this.#failure !== null && this.#booked().some(({ verdict }) => verdict === null)) return false;
+    while (await watch?.advance(time, isOver)) {
+      if (watch === null || (isOver && watch.bookedUntil === time)) break;
+      const live = this.#booked().filter(({ isFinal }) => !isFinal);
+      const isChanged = ({ number }: JudgedWindow): boolean => watch.parts.changed.has(number);
+      if ((await this.#judge(live.filter((one) => one.verdict === null || isChanged(one)))) === "unreadable")
+        return false;
+      const final = live.filter(({ number, closedAt, verdict }) => {
+        const isUnfinished = watch.isInterrupted(number) || lacksWrites(verdict);
+        return watch.bookedUntil - closedAt > WATCHED_MICROS[isUnfinished ? "unfinished" : "usual"];
+      });
+      for (const window of final) window.isFinal = true;
+      watch.forget(final.map(({ number }) => number));
+    }
+    return true;
+  }
+
+  /** The windows whose changes and calls are booked, apart from late ones. */
+  #booked(): readonly JudgedWindow[] {
+    return [...this.#windows.values()].filter(({ closedAt }) => closedAt <= (this.#watch?.bookedUntil ?? Infinity));
   }
 
   /** Call it when the service is idle. `lastMarker`: of a plain operation after the load. */
@@ -97,26 +157,63 @@ export class WindowJudge {
     const ofLate =
       typeof late === "string"
         ? gapOf(unreadable(late))
-        : lateDuplicates(late, atMostOneEffect.statement, this.#now() / 1000);
-    const findings = [ofLate, ...gaps.map(gapOf)].reduce(together, this.findings);
+        : lateDuplicates(late, atMostOneEffect.statement, this.now() / 1000);
+    const findings = this.#withWatch([ofLate, ...gaps.map(gapOf)].reduce(together, this.findings), gaps.length === 0);
     await this.#retire(this.#beyondBudget());
     if (!findings.violations.some(({ harm }) => harm === "lost")) return findings;
-    const markers = [this.#settings.firstMarker, ...(lastMarker === null ? [] : [lastMarker])];
+    const conservation = this.#watch?.parts.conservation;
+    if (conservation?.total("late", conservation.places)) return withoutLosses(findings, LATE_EFFECTS);
+    const markers = [this.#firstMarker, ...(lastMarker === null ? [] : [lastMarker])];
     const shown = await Promise.all(markers.map((marker) => this.#reader.shows(marker)));
-    return shown.includes(false) ? withoutLosses(findings) : findings;
+    return shown.includes(false) ? withoutLosses(findings, PARTIAL_EFFECTS) : findings;
+  }
+
+  #withWatch(ofWindows: Findings, isComplete: boolean): Findings {
+    const watch = this.#watch;
+    if (watch === null) return ofWindows;
+    const isRestless = (place: string): boolean =>
+      watch.bookedUntil - (watch.workedAt.get(place) ?? 0) < this.#quietMs * 1000;
+    const restless = isComplete ? watch.parts.conservation.places.filter(isRestless) : null;
+    const found = watchFindings(watch, { run: this.#settings.run, restless, isLimited: ofWindows.limited > 0 });
+    // Both have probably counted the same operations.
+    const duplicated = Math.max(ofWindows.duplicated, found.duplicated);
+    const isNew = ({ invariant, count }: LoadViolation): boolean =>
+      ofWindows.violations.every((one) => one.invariant !== invariant || one.count < count);
+    const added = found.violations.filter(isNew);
+    const kept = ofWindows.violations.filter((one) => !added.some(({ invariant }) => invariant === one.invariant));
+    const { changes, readMs } = watch.streams.cost;
+    return {
+      ...together({ ...ofWindows, violations: kept }, { ...found, violations: added }),
+      duplicated,
+      watching: { changes, readMs: Math.round(readMs) },
+    };
+  }
+
+  /** For how long the service has done no work for an operation. `withUntied`: also none that names no operation. */
+  #idleMs(withUntied: boolean): number {
+    const watch = this.#watch;
+    if (watch === null) return Infinity;
+    const places = ["tied", ...(withUntied ? watch.parts.conservation.places : [])];
+    return (watch.bookedUntil - Math.max(...places.map((place) => watch.workedAt.get(place) ?? -Infinity))) / 1000;
   }
 
   /** Resolves to the reasons why the verdicts are not final. A missing effect is waited for also in a hurry. */
   async #judgeUntilQuiet(usualMs: number): Promise<readonly string[]> {
+    // A watch that is behind takes its time, which is not the service's delay.
+    await this.#follow(true);
     const began = performance.now();
+    const lateMs = this.#watch?.tables?.sampled.lateMs ?? 0;
     for (let changedAt = began, failures = 0; ; await sleep(BETWEEN_READINGS_MS)) {
       const from = performance.now();
+      await this.#follow(true);
       const result = await this.#judge([...this.#windows.values()]);
       failures = result === "unreadable" ? failures + 1 : 0;
       if (failures === FAILURES_MAX) return [unreadable(this.#failure ?? "")];
       if (result === "changed") changedAt = performance.now();
       const quietMs = this.findings.violations.some(({ harm }) => harm === "lost") ? EFFECT_WITHIN_MS : usualMs;
-      if (result !== "unreadable" && (quietMs === 0 || from - changedAt >= quietMs)) return [];
+      this.#quietMs = quietMs && Math.max(quietMs, Math.min(1.5 * lateMs, LATE_QUIET_MS_MAX));
+      const isQuiet = from - changedAt >= quietMs && this.#idleMs(from - began < RESTLESS_MS) >= this.#quietMs;
+      if (result !== "unreadable" && (quietMs === 0 || isQuiet)) return [];
       if (from - began > QUIET_WITHIN_MS)
         return [`effects were still changing ${QUIET_WITHIN_MS / 1000} s after the load`];
     }
@@ -130,22 +227,31 @@ export class WindowJudge {
       collectGarbage();
       const batch = windows.slice(from, from + size);
       const readings = await this.#reader.readWindows(batch.map(({ number }) => number));
-      const observed = { at: this.#now(), stage: this.#settings.stage, clockSetMs: this.#clockSetMs() };
+      const observed = { at: this.now(), stage: this.#settings.stage, clockSetMs: this.#clockSetMs() };
       let isSliding: boolean | undefined;
       for (const window of batch) {
         const reading = readings.get(window.number);
         this.#failure = reading?.failure ?? null;
         if (reading === undefined || reading.failure !== null) return "unreadable";
         // A query may return the latest effects only. Then an effect that was there once is not lost.
-        if (rowsIn(reading) < window.rows) {
-          isSliding ??= (await this.#reader.shows(this.#settings.firstMarker)) === false;
-          if (isSliding) continue;
-        }
+        const isShorter = rowsIn(reading) < window.rows;
+        if (isShorter) isSliding ??= (await this.#reader.shows(this.#firstMarker)) === false;
         const hadVerdict = window.verdict !== null;
-        if ((await window.judgeBy({ ...observed, reading })) && hadVerdict) result = "changed";
+        const isNew = await this.#judgeOne(window, isShorter && isSliding ? null : { ...observed, reading });
+        if (isNew && hadVerdict) result = "changed";
       }
     }
     return result;
+  }
+
+  async #judgeOne(window: JudgedWindow, observed: Observed | null): Promise<boolean> {
+    const watch = window.isFinal ? null : this.#watch;
+    const { number, verdict: before } = window;
+    const events =
+      watch !== null && (before === null || watch.parts.changed.has(number)) ? watch.eventsOf(number) : null;
+    const isNew = await window.judgeBy(observed, events);
+    if (window.verdict !== before) watch?.noteShares(number, window.verdict?.shares ?? []);
+    return isNew;
   }
 
   /** The oldest windows, beyond what stays on disk. */
@@ -172,9 +278,18 @@ export class WindowJudge {
     }
   }
 
-  #now(): Micros {
+  now(): Micros {
     return Math.round((performance.timeOrigin + performance.now() - this.#settings.origin) * 1000);
   }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#watch?.[Symbol.asyncDispose]();
+  }
+}
+
+function lacksWrites(verdict: Findings | null): boolean {
+  const { violations = [], weakEvidence = [] } = verdict ?? {};
+  return violations.some(({ harm }) => harm === "lost") || weakEvidence.some(({ harms }) => harms?.includes("lost"));
 }
 
 function bytesOf(windows: Iterable<JudgedWindow>): number {

@@ -1,16 +1,25 @@
 /** Judges the history of one window, and keeps what the report of the load needs of it. */
 
+import { callShares } from "../../judge/evidence/untied-calls.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { type Finding, judge, weight } from "../../judge/judge.ts";
+import { undeclaredCallReasons } from "../../judge/undeclared-calls.ts";
+import type { Share } from "../../model/run/footprint.ts";
 import { describe } from "../../model/target/operation.ts";
 import { readHistory } from "../../recording/read-history.ts";
 import type { LoadViolation } from "../../report/load-report.ts";
+import { NOTHING_WATCHED } from "../../report/load-watched.ts";
+import { watchedIn } from "../../report/make-watched.ts";
 import { type Findings, rankOf } from "./findings.ts";
 
 const ATTEMPTS_LISTED_MAX = 8;
 
+export interface WindowVerdict extends Findings {
+  readonly shares: readonly Share[];
+}
+
 /** `history`: the path as the report names it. */
-export async function verdictOfWindow(path: string, history: string): Promise<Findings> {
+export async function verdictOfWindow(path: string, history: string): Promise<WindowVerdict> {
   const judgement = judge(await readHistory(path), invariants);
   const [scenario] = judgement.scenarios;
   if (scenario === undefined) throw new Error(`${path} has no requests`);
@@ -22,7 +31,13 @@ export async function verdictOfWindow(path: string, history: string): Promise<Fi
   // One window may have nothing to compare, or no replay. Only the whole load must have both.
   const isDoubtful = scenario.result === "fail" && judgement.result !== "fail";
   const reasons = isDoubtful || judgement.history.damage.length > 0 ? judgement.reasons : [];
-  const gaps = [...reasons, ...(scenario.result === "inconclusive" ? scenario.reasons : [])].slice(0, 1);
+  const { watched = NOTHING_WATCHED, weakEvidence = [] } = watchedIn(judgement);
+  const { shares = [], blindSpots = [] } = judgement.history.watchedTables ?? {};
+  const gaps = [
+    ...reasons,
+    ...undeclaredCallReasons(judgement.history),
+    ...(scenario.result === "inconclusive" ? scenario.reasons : []),
+  ].slice(0, 1);
   return {
     operations: gaps.length === 0 && scenario.result !== "skip" ? scenario.history.operations.length : 0,
     duplicated: new Set(doubled).size,
@@ -31,6 +46,12 @@ export async function verdictOfWindow(path: string, history: string): Promise<Fi
     gaps,
     tellsReplays: scenario.tellsReplays,
     limited: scenario.findings.reduce((sum, { limited }) => sum + limited.length, 0),
+    watched,
+    weakEvidence: weakEvidence.map((one) =>
+      /\d+ operation/.test(one.message) ? { ...one, message: `${one.message} (in ${history})` } : one,
+    ),
+    blindSpots,
+    shares: [...shares, ...callShares(scenario.history)],
   };
 }
 
@@ -46,11 +67,12 @@ function reported({ invariant, verdict, history }: Finding, path: string): reado
   const sentAtMs = (id = ""): number => (byId.get(id)?.invokedAt ?? 0) / 1000;
   const [first] = verdict.violations.toSorted((one, other) => rankOf(one) - rankOf(other));
   if (first === undefined) return [];
-  const { harm, message, expected, actual, key } = first;
+  const { kind, harm, message, expected, actual, key } = first;
   const attempts = first.attempts.slice(0, ATTEMPTS_LISTED_MAX).flatMap((id) => byId.get(id) ?? []);
   const violation: LoadViolation = {
     invariant: invariant.id,
     statement: invariant.statement,
+    kind,
     ...(harm && { harm }),
     count: verdict.violations.length,
     atMs: sentAtMs(first.attempts[0]),

@@ -2,6 +2,7 @@
 import type { Harm } from "../target/harm.ts";
 import { type Attempt, requestWithoutNames, withoutIds } from "../target/operation.ts";
 import type { Tally } from "./tally.ts";
+import type { Site } from "./writes.ts";
 
 /** Equal for requests that should leave the same footprint. */
 export function requestShape(attempt: Attempt): string {
@@ -41,4 +42,28 @@ export interface WatchedTables {
   readonly warnings: readonly Question[];
   /** Where an effect may have gone unseen, in sentences. They are part of `omitted`. */
   readonly blindSpots: readonly string[];
+  /** Only for a window of a load. */
+  readonly shares?: readonly Share[];
+}
+
+/** What the operations of one window add to the bounds for a place's changes or calls that name no operation. */
+export interface Share {
+  /** Distinguishes the places. */
+  readonly id: string;
+  readonly name: string;
+  /** Null: it is a route of a dependency. */
+  readonly site: Site | null;
+  /** `tables.count` names it. */
+  readonly isCounted: boolean;
+  /** How many they must and may still make, beside those that name them. */
+  readonly must: number;
+  readonly may: number;
+  /** How many one execution makes. */
+  readonly unit: number;
+  /** It shows the operation's effect as a whole. */
+  readonly isMain: boolean;
+  /** Each change of an operation has its marker. Any other change there is a job's. */
+  readonly isTied: boolean;
+  /** A surplus, or a loss, proves harm. Otherwise it raises a question. */
+  readonly proves: Readonly<Record<"twice" | "lost", boolean>>;
 }

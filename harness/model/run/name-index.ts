@@ -53,6 +53,17 @@ export class NameIndex {
     return this.#owners.get(word) ?? NO_OWNERS;
   }
 
+  /** Frees the names of these operations. A name that several have keeps two of them, so that it stays ambiguous. */
+  forget(isOld: (reference: string) => boolean): void {
+    this.#catchUp();
+    const isGone = ({ reference }: NameOwner): boolean => isOld(reference);
+    for (const [word, owners] of this.#owners) {
+      const { byMarker, byKey, byId } = owners;
+      if (byMarker.every(isGone) && byKey.every(isGone) && byId.every(isGone)) this.#owners.delete(word);
+      else if (byId.length > 2) owners.byId = byId.filter((one, index) => index < 2 || !isGone(one));
+    }
+  }
+
   #catchUp(): void {
     // The duplicates of a request have the same texts.
     const known = new Map<string, readonly string[]>();

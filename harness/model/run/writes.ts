@@ -97,6 +97,15 @@ export interface TableReading {
   readonly written: readonly { readonly writes: readonly Write[]; readonly references: readonly string[] }[] | null;
   /** All other changes. Left out by releases that dropped them. */
   readonly untied?: readonly Untied[];
+  /**
+   * It is a window of a load. The changes that name no operation are left out, and the load adds them up as a whole.
+   */
+  readonly ofLoad?: {
+    /** The operations whose requests have varying values. */
+    readonly varied: readonly string[];
+    /** The tables whose changes have the marker or the key in their transaction, and so need no response for their tie. */
+    readonly traced: readonly string[];
+  };
   /** When setups ran. What they write belongs to no operation. */
   readonly setups?: readonly Span[];
   /** Attempts whose response has an id that no row has, where the responses of the samples name a row of `tables`. */

@@ -28,8 +28,9 @@ export class OperationNames {
   readonly #marker: RegExp;
   readonly #index = new NameIndex(idsIn);
 
-  constructor(runId: string) {
-    this.#marker = new RegExp(`${runId}-[0-9a-f]{16}`, "g");
+  /** `runId` null: the markers of all runs count, because shards share the database. */
+  constructor(runId: string | null) {
+    this.#marker = new RegExp(`${runId ?? "ip[0-9a-f]{8}"}-[0-9a-fw][0-9a-f]{15}`, "g");
   }
 
   /** Call it when an attempt begins, and again with its outcome. */
@@ -39,6 +40,10 @@ export class OperationNames {
 
   noteSetup(reference: string, value: string): void {
     this.#index.noteIds({ reference, key: null }, value);
+  }
+
+  forget(isOld: (reference: string) => boolean): void {
+    this.#index.forget(isOld);
   }
 
   markersIn(text: string): readonly string[] {

@@ -29,18 +29,27 @@ export function changesByOperation(
 ): ReadonlyMap<string, readonly OwnedChange[]> {
   // One operation may insert a row that later ones use too, such as a customer. The first pass finds those rows.
   const shared = new Set<string>();
-  const first = new Pass(names, given, shared).over(commits);
-  return shared.size === 0 ? first : new Pass(names, given, shared).over(commits);
+  const first = new RowOwners(names, given, shared).over(commits);
+  return shared.size === 0 ? first : new RowOwners(names, given, shared).over(commits);
 }
 
-class Pass {
+/** One pass over a log, in one part or in many. */
+export class RowOwners {
   readonly #names: OperationNames;
   readonly #shared: Set<string>;
   readonly #given: ReadonlyMap<string, string | null>;
   readonly #owners: Map<string, string>;
-  readonly #owned = new Map<string, OwnedChange[]>();
+  readonly #mayOwn: (table: string) => boolean;
+  #owned = new Map<string, OwnedChange[]>();
 
-  constructor(names: OperationNames, given: ReadonlyMap<string, string | null>, shared: Set<string>) {
+  /** `mayOwn`: a row of this table belongs to the operation that inserted it, until it turns out to be shared. */
+  constructor(
+    names: OperationNames,
+    given: ReadonlyMap<string, string | null>,
+    shared: Set<string>,
+    mayOwn: (table: string) => boolean = () => true,
+  ) {
+    this.#mayOwn = mayOwn;
     this.#names = names;
     this.#shared = shared;
     this.#given = given;
@@ -48,6 +57,7 @@ class Pass {
   }
 
   over(commits: readonly Commit[]): ReadonlyMap<string, readonly OwnedChange[]> {
+    this.#owned = new Map();
     for (const commit of commits) {
       // A cleanup deletes the rows of any operation, so a delete does not say whose transaction it is.
       const votes = commit.changes.flatMap((change) => (change.kind === "delete" ? [] : [this.#votesOf(change)]));
@@ -58,6 +68,10 @@ class Pass {
       }
     }
     return this.#owned;
+  }
+
+  forget(isOld: (reference: string) => boolean): void {
+    for (const [row, owner] of this.#owners) if (isOld(owner) && this.#owners.delete(row)) this.#shared.delete(row);
   }
 
   /** A delete belongs to the operation that inserted the row, or else to the operation of its transaction. */
@@ -89,7 +103,8 @@ class Pass {
         isLinked ||= known === owner && !own.includes(row) && !this.#shared.has(row);
       }
       // An update gives a row without a primary key another identity.
-      if (change.kind === "insert" || table.primaryKey.length === 0) for (const id of own) this.#owners.set(id, owner);
+      const isNew = change.kind === "insert" || table.primaryKey.length === 0;
+      if (isNew && this.#mayOwn(table.name)) for (const id of own) this.#owners.set(id, owner);
     }
     const changes = this.#owned.get(owner) ?? [];
     this.#owned.set(owner, changes);

@@ -3,13 +3,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import type { Span, TableReading, Untied, Write } from "../../model/run/writes.ts";
 import { bytesIn, checkChanges } from "./change-limits.ts";
-import type { ChangeLog, OwnedChange } from "./change-log.ts";
+import type { ChangeLog, Commit, OwnedChange } from "./change-log.ts";
 import { kindOfWork, type Lateness, latenessOf } from "./lateness.ts";
 import type { OperationNames } from "./operation-names.ts";
-import { livesIn } from "./row-lives.ts";
+import { type Lives, livesIn } from "./row-lives.ts";
 import { type StateColumns, stateColumnsIn } from "./row-state.ts";
-import { type NotedSample, samplesOf } from "./samples.ts";
-import { addChangedColumns, summedWrites } from "./summed-writes.ts";
+import { type NotedSample, type SeenSample, samplesOf } from "./samples.ts";
+import { addChangedColumns, type Knowledge, type SummedWrite, summedWrites } from "./summed-writes.ts";
 import { type IdPlace, idPlacesIn, type Success, unstoredIn } from "./unstored-ids.ts";
 import { type FinishedSetup, WatchedDatabase } from "./watched-database.ts";
 
@@ -29,6 +29,14 @@ export interface Lessons {
   readonly lateness: Lateness;
   readonly stateColumns: StateColumns;
   readonly idPlaces: readonly IdPlace[];
+}
+
+/** The changes before a load. */
+export interface TableCalibration {
+  readonly samples: readonly SeenSample[];
+  readonly commits: readonly Commit[];
+  /** What setups and jobs wrote. */
+  readonly strays: readonly OwnedChange[];
 }
 
 export interface ReadingOptions {
@@ -93,12 +101,9 @@ export class TableProbe {
 
   lessons(): Lessons {
     const { samples, commits, lives } = this.#view();
-    const single = samples.filter(({ kind }) => kind === "once" || kind === "varied");
-    const operations = [...grouped(single, ({ attempt }) => attempt.endpoint).values()];
-    const changes = operations.map((own) => own.map((sample) => sample.changes));
     return {
       lateness: latenessOf(samples, lives),
-      stateColumns: stateColumnsIn(changes, commits, lives),
+      stateColumns: stateColumnsOf(samples, commits, lives),
       idPlaces: idPlacesIn(samples),
     };
   }
@@ -110,9 +115,7 @@ export class TableProbe {
     const { names, changedColumns, successes } = this.#shared;
     const { divisions, samples, commits, lives } = this.#view();
     const summed = (changes: readonly OwnedChange[]) =>
-      summedWrites(changes, { changedColumns, stateColumns, lives }).filter(
-        ({ write }) => write.kind !== "sum" || isPublic(String(Math.abs(write.net))),
-      );
+      publicWrites(changes, { changedColumns, stateColumns, lives }, isPublic);
     const writesOf = (changes: readonly OwnedChange[]): Write[] => summed(changes).map(({ write }) => write);
     const references = [...new Set(divisions.flatMap(({ tied }) => [...tied.keys()]))];
     const operations = references.map((reference) => ({
@@ -127,10 +130,7 @@ export class TableProbe {
       .flatMap(([reference, own]) => own.map(({ change }) => [change, reference] as const));
     const given = references.flatMap((reference) => [...(successes.get(reference)?.values() ?? [])]);
     return {
-      written: byWrites(operations).map((same) => ({
-        writes: same[0].writes,
-        references: same.map(({ reference }) => reference),
-      })),
+      written: writtenBy(operations),
       untied: byWrites(transactions).map(
         (same): Untied => ({
           writes: same[0].writes,
@@ -142,6 +142,15 @@ export class TableProbe {
       unstored: unstoredIn(given, idPlaces, commits, new Map(owners)),
       samples: samplesOf(samples, summed, names),
     };
+  }
+
+  /** All that it has seen, as data for another thread. */
+  calibration(): TableCalibration {
+    const { samples, commits, divisions } = this.#view();
+    const own = new Set(samples.flatMap(({ changes }) => changes.map(({ change }) => change)));
+    const ofSetups = divisions.flatMap(({ ofSetups: some }) => some);
+    const strays = [...ofSetups, ...divisions.flatMap(({ untied }) => untied)].filter(({ change }) => !own.has(change));
+    return { samples, commits, strays };
   }
 
   #view() {
@@ -157,6 +166,32 @@ export class TableProbe {
       lives: new Map(this.#databases.flatMap(({ commits }) => [...livesIn(commits)])),
     };
   }
+}
+
+export function stateColumnsOf(samples: readonly SeenSample[], commits: readonly Commit[], lives: Lives): StateColumns {
+  const single = samples.filter(({ kind }) => kind === "once" || kind === "varied");
+  const operations = [...grouped(single, ({ attempt }) => attempt.endpoint).values()];
+  const changes = operations.map((own) => own.map((sample) => sample.changes));
+  return stateColumnsIn(changes, commits, lives);
+}
+
+export function publicWrites(
+  changes: readonly OwnedChange[],
+  known: Knowledge,
+  isPublic: ReadingOptions["isPublic"],
+): readonly SummedWrite[] {
+  return summedWrites(changes, known).filter(
+    ({ write }) => write.kind !== "sum" || isPublic(String(Math.abs(write.net))),
+  );
+}
+
+export function writtenBy(
+  operations: readonly { readonly reference: string; readonly writes: readonly Write[] }[],
+): NonNullable<TableReading["written"]> {
+  return byWrites(operations).map((same) => ({
+    writes: same[0].writes,
+    references: same.map(({ reference }) => reference),
+  }));
 }
 
 function byWrites<One extends { readonly writes: readonly Write[] }>(all: readonly One[]) {

@@ -13,6 +13,7 @@ export interface FinishedSetup {
 export interface Division {
   /** By marker, without what its setup wrote. */
   readonly tied: ReadonlyMap<string, readonly OwnedChange[]>;
+  readonly ofSetups: readonly OwnedChange[];
   readonly untied: readonly OwnedChange[];
 }
 
@@ -60,14 +61,14 @@ export class WatchedDatabase {
   divided(names: OperationNames): Division {
     const all = [...changesByOperation(this.commits, names, this.#setupRows)];
     const owned = new Set(all.flatMap(([, changes]) => changes.map(({ change }) => change)));
-    const tied = all.map(([reference, changes]) => {
-      const from = this.#setUpAt.get(reference) ?? -1n;
-      return [reference, changes.filter(({ commit }) => commit.position > from)] as const;
-    });
+    const isOfSetup = (reference: string, { commit }: OwnedChange): boolean =>
+      commit.position <= (this.#setUpAt.get(reference) ?? -1n);
+    const tied = all.map(([marker, changes]) => [marker, changes.filter((one) => !isOfSetup(marker, one))] as const);
+    const ofSetups = all.flatMap(([marker, changes]) => changes.filter((one) => isOfSetup(marker, one)));
     const untied = this.commits.flatMap((commit) =>
       commit.changes.flatMap((change) => (owned.has(change) ? [] : { change, commit, isLinked: false })),
     );
-    return { tied: new Map(tied), untied };
+    return { tied: new Map(tied), ofSetups, untied };
   }
 
   /** What names the sample, and what names no operation and was committed within its window. */

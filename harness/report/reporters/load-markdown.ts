@@ -1,6 +1,7 @@
 /** A load for a pull request or the summary of a CI job. */
 
 import type { LoadReport } from "../load-report.ts";
+import { doubtLines, watchedLines } from "../load-watched.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { disruptionText, operationTable, stepTable, summaryText } from "./load-lines.ts";
 import { countText } from "./load-words.ts";
@@ -14,6 +15,7 @@ export function loadMarkdown(given: LoadReport): string {
   const blocks = [
     [`## Load on ${cell(report.target)}: ${report.result}`],
     [`**${cell(report.headline.join(" "))}**`],
+    list(watchedLines(report)),
     list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),
     list(report.reasons.slice(report.violations.length)),
     table(stepTable(report)),
@@ -28,6 +30,7 @@ export function loadMarkdown(given: LoadReport): string {
     list([
       ...report.disruptions.map(disruptionText),
       ...report.thresholds.map(({ text, result, reason }) => `${text} is ${result}: ${reason}`),
+      ...doubtLines(report).map((line) => line.trim()),
       ...report.notes,
     ]),
     [`${summaryText(report)}.`],

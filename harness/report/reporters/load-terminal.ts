@@ -2,6 +2,7 @@
 
 import pc from "picocolors";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
+import { doubtLines, watchedLines } from "../load-watched.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { disruptionText, operationTable, stepTable, summaryText } from "./load-lines.ts";
 import { countText, thresholdText } from "./load-words.ts";
@@ -27,7 +28,7 @@ export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: s
   const colors = pc.createColors(color);
   const { result, violations, thresholds, disruptions, notes } = report;
   const blocks = [
-    [colors.bold(report.headline.join(" "))],
+    [colors.bold(report.headline.join(" ")), ...watchedLines(report)],
     aligned(stepTable(report)),
     aligned(operationTable(report)),
     baselineLines(report, colors),
@@ -43,6 +44,7 @@ export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: s
       .slice(violations.length)
       .filter((reason) => !thresholds.some((one) => reason === thresholdText(one)))
       .map((reason) => `${mark(result === "missed" ? "fail" : "inconclusive", colors)} ${reason}`),
+    doubtLines(report),
     notes.map((note) => colors.dim(`note: ${note}`)),
     [
       ...(result === "pass" ? [] : [`again: ${report.command}`]),

@@ -51,7 +51,7 @@ const UNJUDGED = { background: "requests do not explain it", varies: "not the sa
 const UNJUDGED_NAMES_MAX = 4;
 
 /** One short line. If it leaves names out, a detail has all of them. */
-function unjudgedRemarks({ watched }: Report): readonly Remark[] {
+export function unjudgedRemarks({ watched }: Pick<Report, "watched">): readonly Remark[] {
   const groups = Object.entries(UNJUDGED).flatMap(([role, why]) => {
     const names = [...new Set(watched?.footprints?.filter((one) => one.role === role).map(({ name }) => name))];
     return names.length === 0 ? [] : { names, why };

@@ -43,6 +43,13 @@ export interface PlannedRun {
   readonly backends?: Partial<Backends>;
 }
 
+/** A load that watches tables and calls. It needs neither the speed nor the statements. */
+export interface PlannedLoad {
+  /** Other shards write to its database too. */
+  readonly isShared: boolean;
+  readonly backends: Partial<Backends>;
+}
+
 /** Dispose of it after the last reading of the ground truth. That closes the change streams. */
 export interface Calibration extends Found, AsyncDisposable {
   /** With the contract that the target really follows, and the timeout and the load that suit it. */
@@ -60,9 +67,9 @@ export interface Fit extends FittedLoad {
 
 /**
  * Learns in the first environment, for all of them. Without `run` it only checks the form of the key and the plain
- * requests, which is all that a load needs. Throws a `not-ready` failure if no later verdict would be reliable.
+ * requests, which is all that a bench needs. Throws a `not-ready` failure if no later verdict would be reliable.
  */
-export async function calibrate(given: Stages, run?: PlannedRun): Promise<Calibration> {
+export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): Promise<Calibration> {
   await watchBackground(given[0]);
   await Promise.all(given.map(({ sessions }) => sessions.open()));
   const { contract, notes } = await keyFormOf(given[0]);
@@ -73,8 +80,9 @@ export async function calibrate(given: Stages, run?: PlannedRun): Promise<Calibr
   for (const stage of stages) endBackground(stage);
   if (run === undefined) return { ...found, stages, [Symbol.asyncDispose]: async () => undefined };
   teachCalls(stages, await learnCalls(stages[0]));
-  const tables = await watchTables(stages, run.backends);
+  const tables = await watchTables(stages, run.backends, "isShared" in run ? run : undefined);
   const close = async (): Promise<void> => tables[Symbol.asyncDispose]();
+  if ("isShared" in run) return { ...found, stages, [Symbol.asyncDispose]: close };
   try {
     return { ...found, ...(await fitTo(stages, run, found)), [Symbol.asyncDispose]: close };
   } catch (error) {

@@ -1,27 +1,46 @@
 /** Opens a change log for each database of an environment, and names the stores that have none. */
 import { settleAll } from "../../core/settle-all.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { sqliteLogs, storeAt } from "../../stores/list.ts";
-import type { Stage } from "../stage.ts";
 
 export interface Logs {
   /** Empty if one database has no log: an operation may write to any, so the others would show effects as lost. */
   readonly logs: readonly ChangeLog[];
+  /** Why a database that must be watched has no log. */
+  readonly missing: readonly string[];
   /** What is not watched, in sentences. */
   omitted(): readonly string[];
 }
 
+/** A `Stage` is one. Apart from its signal, it can go to another thread. */
+export interface Watched {
+  readonly target: { readonly file: Pick<TargetFile, "tables" | "effects" | "totals">; readonly directory: string };
+  readonly running: Pick<RunningTarget, "databases" | "names" | "unknownStores"> & { readonly broker: object | null };
+  readonly signal: AbortSignal;
+}
+
 /** Every log is added to `opened`, also if another one fails. */
-export async function openLogs(stage: Stage, isOwnServer: boolean, opened: ChangeLog[]): Promise<Logs> {
+export async function openLogs(
+  stage: Watched,
+  isOwnServer: boolean,
+  opened: ChangeLog[],
+  isEndless = false,
+): Promise<Logs> {
   const { target, running, signal } = stage;
   const { tables, effects } = target.file;
   if (tables?.watch === false)
-    return { logs: [], omitted: () => ["no table is watched, because tables.watch is false"] };
+    return { logs: [], missing: [], omitted: () => ["no table is watched, because tables.watch is false"] };
   const places = placesOf(target.file, Object.keys(running.databases));
   const onServers = places.flatMap((place) => {
     const own = running.databases[place];
-    const options = { signal, isOwnDatabase: own !== undefined, isOwnServer: isOwnServer && own !== undefined };
+    const options = {
+      signal,
+      isEndless,
+      isOwnDatabase: own !== undefined,
+      isOwnServer: isOwnServer && own !== undefined,
+    };
     return storeAt(own ?? place)?.sql?.changeLog?.(own ?? place, options) ?? [];
   });
   const files = await sqliteLogs(places, {
@@ -29,6 +48,7 @@ export async function openLogs(stage: Stage, isOwnServer: boolean, opened: Chang
     names: running.names,
     searches: tables?.on === undefined,
     signal,
+    isEndless,
   });
   const keep = async (opening: Promise<ChangeLog | string>): Promise<ChangeLog | string> => {
     const log = await opening;
@@ -38,23 +58,26 @@ export async function openLogs(stage: Stage, isOwnServer: boolean, opened: Chang
   const needed = [...onServers.map(keep), ...files.named.map(keep)];
   const all = await settleAll([...needed, ...files.found.map(keep)]);
   // A file that the target file does not name may be a cache. It must not stop the watching of other databases.
-  const isComplete = all.slice(0, needed.length).every((one) => typeof one !== "string");
-  const logs = isComplete ? all.filter((one) => typeof one !== "string") : [];
+  const missing = all.slice(0, needed.length).filter((one) => typeof one === "string");
+  const logs = missing.length === 0 ? all.filter((one) => typeof one !== "string") : [];
   const instead = effects === undefined ? "or name the effects with `effects`" : "`effects` was used instead";
   const reasons = all
     .filter((one) => typeof one === "string")
     .map((reason) => (logs.length > 0 ? reason : `no table was watched, because ${reason}; ${instead}`));
   const others = otherStores(stage, places);
-  return { logs, omitted: () => [...reasons, ...logs.flatMap((log) => log.omitted), ...others] };
+  return { logs, missing, omitted: () => [...reasons, ...logs.flatMap((log) => log.omitted), ...others] };
 }
 
 /** Names of the run's databases, and URLs. */
-function placesOf({ tables, effects, totals }: TargetFile, started: readonly string[]): readonly string[] {
+function placesOf(
+  { tables, effects, totals }: Watched["target"]["file"],
+  started: readonly string[],
+): readonly string[] {
   const queried = [effects, totals].flatMap((source) => (source !== undefined && "on" in source ? source.on : []));
   return [...new Set(tables?.on === undefined ? [...started, ...queried] : [tables.on].flat())];
 }
 
-function otherStores({ running }: Stage, watched: readonly string[]): readonly string[] {
+function otherStores({ running }: Watched, watched: readonly string[]): readonly string[] {
   const started = Object.entries(running.databases).flatMap(([name, url]) => {
     const store = storeAt(url);
     if (store?.sql === undefined) return `writes to ${store?.title ?? name} are not watched`;

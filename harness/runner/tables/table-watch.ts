@@ -12,7 +12,7 @@ import {
 import { redacted } from "../../model/target/secrets.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
-import type { Lessons, TableProbe } from "../../probes/tables/table-probe.ts";
+import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
 import type { StageParts } from "../stage-parts.ts";
 
 /** A handler whose client has hung up gets this long for its last statements. */
@@ -41,6 +41,8 @@ export class TableWatch {
   #lessons: Promise<Lessons | undefined> | null = null;
   #isQuiet = false;
   #turn: Promise<unknown> = Promise.resolve();
+  /** A load has taken over. */
+  isOver = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -114,6 +116,14 @@ export class TableWatch {
     return done;
   }
 
+  /** Ends the watch of a calibration. A text says why its stream was lost. Null: no database has a stream. */
+  async handOver(): Promise<TableCalibration | string | null> {
+    await this.settle();
+    const found = await this.#use(async (probe) => probe.calibration());
+    this.isOver = true;
+    return found ?? this.#failure;
+  }
+
   async #read(learn: () => Promise<Lessons | undefined>): Promise<TableReading> {
     const { stage, rules, omitted } = this.#parts;
     const clean = (text: string): string => redacted(text, stage.secrets);
@@ -148,7 +158,7 @@ export class TableWatch {
   /** Undefined: there is no stream, or it has failed. */
   async #use<Value>(work: (probe: TableProbe) => Promise<Value>): Promise<Value | undefined> {
     const { probe, stage } = this.#parts;
-    if (probe === null || this.#failure !== null) return undefined;
+    if (probe === null || this.#failure !== null || this.isOver) return undefined;
     try {
       return await work(probe);
     } catch (error) {

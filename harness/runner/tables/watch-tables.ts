@@ -15,12 +15,18 @@ import { type Logs, openLogs } from "./open-logs.ts";
 import { TableWatch } from "./table-watch.ts";
 
 /** Call it after the first plain requests, which may write more than later ones. Dispose of it after the last reading. */
-export async function watchTables(stages: Stages, backends?: Partial<Backends>): Promise<AsyncDisposable> {
+export async function watchTables(
+  stages: Stages,
+  backends?: Partial<Backends>,
+  load?: { readonly isShared: boolean },
+): Promise<AsyncDisposable> {
   const opened: ChangeLog[] = [];
   const end = async (): Promise<void> => void (await Promise.all(opened.map((log) => log[Symbol.asyncDispose]())));
   try {
-    const isOwnServer = backends?.database?.kind !== "url";
-    await begin(stages, await settleAll(stages.map((stage) => openLogs(stage, isOwnServer, opened))));
+    // A load opens logs of its own. These must leave no slot behind.
+    const isOwnServer = backends?.database?.kind !== "url" && load === undefined;
+    const found = await settleAll(stages.map((stage) => openLogs(stage, isOwnServer, opened)));
+    await begin(stages, found, new OperationNames(load?.isShared ? null : stages[0].runId));
     return { [Symbol.asyncDispose]: end };
   } catch (error) {
     await end();
@@ -29,9 +35,9 @@ export async function watchTables(stages: Stages, backends?: Partial<Backends>):
 }
 
 /** `found`: for each environment. */
-async function begin(stages: Stages, found: readonly Logs[]): Promise<void> {
-  const [{ runId, journal, target }] = stages;
-  const shared: SharedNames = { names: new OperationNames(runId), changedColumns: new Set(), successes: new Map() };
+async function begin(stages: Stages, found: readonly Logs[], names: OperationNames): Promise<void> {
+  const [{ journal, target }] = stages;
+  const shared: SharedNames = { names, changedColumns: new Set(), successes: new Map() };
   const rules = rulesOf(target.file);
   const probes = stages.map((stage, index) => {
     const { logs = [], omitted = () => [] } = found[index] ?? {};
@@ -46,6 +52,7 @@ async function begin(stages: Stages, found: readonly Logs[]): Promise<void> {
   if (!probes[0] || watch === undefined) return;
   const open = new Map<string, Attempt>();
   journal.listen((event) => {
+    if (watch.isOver) return;
     if (event.type === "invoked" || event.type === "completed") {
       for (const { logs } of found) for (const log of logs) log.mark?.();
     }
@@ -71,7 +78,7 @@ function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcom
     successes.set(reference, bodies.set(body, { attempt: id, operation, reference, endpoint, body, atMs: Date.now() }));
 }
 
-function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {
+export function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {
   const readBy = (source: TargetFile["effects" | "records"]): readonly string[] =>
     source !== undefined && "sql" in source ? readStatement(source.sql).reads : [];
   return {

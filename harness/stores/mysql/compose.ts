@@ -14,7 +14,7 @@ export const mysqlService: ComposeStore = {
   portOf: (service) => optionIn(service, "--port|-P") ?? service.env["MYSQL_TCP_PORT"],
 
   // Only root sees which session waits for a lock.
-  adapt({ command, env }, isBench) {
+  adapt({ command, env }, { isBench, showsChanges }) {
     const random = Object.keys(env).filter((name) => name.endsWith("_RANDOM_ROOT_PASSWORD") && env[name]);
     const known = random.flatMap((name) => [
       [name, ""],
@@ -24,7 +24,10 @@ export const mysqlService: ComposeStore = {
     // The service's own settings come later, so they win. Options such as `--defaults-file` must stay first.
     const at = command.findLastIndex((word) => /^(mysqld|mariadbd|--(no-)?defaults.*)$/.test(word)) + 1;
     const takesSettings = /^(mysqld$|mariadbd$|-)/.test(command[0] ?? "");
-    return { environment, ...(takesSettings && !isBench && { command: command.toSpliced(at, 0, ...BINARY_LOG) }) };
+    return {
+      environment,
+      ...(takesSettings && (!isBench || showsChanges) && { command: command.toSpliced(at, 0, ...BINARY_LOG) }),
+    };
   },
 
   async logins(service) {

@@ -45,7 +45,7 @@ class SlotLog implements ChangeLog {
   readonly #url: string;
   readonly #options: ChangeLogOptions;
   readonly #slot = `idemproof_${randomBytes(8).toString("hex")}`;
-  readonly #memory = new RowMemory();
+  readonly #memory: RowMemory;
   readonly #messages = new LogicalMessages();
   readonly #clock = new ServerClock(async () => Number(await this.#value(CLOCK_MS)));
   /** What the log has not shown yet was written after this time. */
@@ -61,6 +61,7 @@ class SlotLog implements ChangeLog {
   constructor(url: string, options: ChangeLogOptions) {
     this.#url = url;
     this.#options = options;
+    this.#memory = new RowMemory(options.isEndless);
   }
 
   get omitted(): readonly string[] {

@@ -16,9 +16,9 @@ export const postgresService: ComposeStore = {
   defaultPort: 5432,
   portOf: (service) => optionIn(service, "-p|-*port") ?? service.env["PGPORT"] ?? service.env["POSTGRESQL_PORT_NUMBER"],
 
-  adapt({ command: [first = "", ...rest], env }, isBench) {
+  adapt({ command: [first = "", ...rest], env }, { isBench, showsChanges }) {
     // A bench measures the service with its own settings.
-    const settings = isBench ? [] : argumentsFor(SETTINGS);
+    const settings = argumentsFor(isBench ? { ...(showsChanges && { wal_level: SETTINGS.wal_level }) } : SETTINGS);
     if (first === "postgres") return { command: [first, ...settings, ...rest] };
     if (first.startsWith("-")) return { command: [...settings, first, ...rest] };
     if (env["BITNAMI_APP_NAME"] === undefined) return {};

@@ -31,7 +31,7 @@ export function databaseControls(
  */
 const END_SESSIONS = `
   select pg_terminate_backend(pid) from pg_stat_activity
-  where datname = current_database() and pid <> pg_backend_pid()
+  where datname = current_database() and pid <> pg_backend_pid() and application_name <> current_database()
     and backend_type = 'client backend' and pg_has_role(usesysid, 'usage')
     and not exists (select from pg_replication_slots where active_pid = pid and slot_name ~ '^idemproof_')`;
 

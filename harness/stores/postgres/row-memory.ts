@@ -1,15 +1,23 @@
 /** Completes the changes of the log, which by default has an updated or deleted row's old values only for its key. */
+import { RecentMap } from "../../core/recent-map.ts";
 import { identityOf, type RowChange, type Values } from "../../probes/tables/change-log.ts";
 import type { Cell } from "../written-row.ts";
 import type { DecodedChange } from "./decoded-change.ts";
 import { plainValue } from "./plain-values.ts";
 import type { StoredTable } from "./table-shapes.ts";
 
+/** An endless log remembers at least this many of the rows that changed last. */
+const LATEST_ROWS = 20_000;
+
 export class RowMemory {
-  /** The last values of every row that the log has shown, by its identity. */
-  readonly #rows = new Map<string, Values>();
   /** The tables in which a row was updated whose old values are unknown. */
   readonly unknown = new Set<string>();
+  /** The last values of the rows that the log has shown, by their identities. */
+  readonly #rows: RecentMap<string, Values>;
+
+  constructor(isEndless = false) {
+    this.#rows = new RecentMap(isEndless ? LATEST_ROWS : Infinity);
+  }
 
   /** For a row that was there before the log began. */
   remember({ shape, forms }: StoredTable, cells: readonly Cell[]): void {
@@ -31,7 +39,7 @@ export class RowMemory {
     if (kind === "update" && before === null) this.unknown.add(table.name);
     const after = written && (before === null ? written : { ...before, ...written });
     if (hasKey && after === null) this.#rows.delete(identity);
-    if (hasKey && after !== null) this.#rows.set(identityOf(table, after), after);
+    if (hasKey && after !== null && !logsOldRows) this.#rows.set(identityOf(table, after), after);
     return { table, kind, before, after };
   }
 }

@@ -15,7 +15,7 @@ export async function openChangeLog(path: string, options: ChangeLogOptions): Pr
   if (!existsSync(path)) return `${name} does not exist`;
   const file = new WatchedFile(path, options.signal);
   try {
-    if (options.isOwnDatabase) return await openTriggerLog(file);
+    if (options.isOwnDatabase) return await openTriggerLog(file, options.isEndless);
     return await ComparedLog.open({
       reason: `${name} is outside \${scratch}`,
       read: (limit, skipped) => allRows(file, limit, skipped),

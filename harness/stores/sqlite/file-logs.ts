@@ -8,6 +8,7 @@ interface Search extends FileContext {
   /** Also watch the files in the scratch folder that no URL names. */
   readonly searches: boolean;
   readonly signal: AbortSignal;
+  readonly isEndless?: boolean;
 }
 
 /** `places`: URLs, of any store. A text says why a file has no log. */
@@ -22,7 +23,12 @@ export async function sqliteLogs(
   const found = await real(scratch !== undefined && search.searches ? await sqliteFilesBelow(scratch) : []);
   const open = async (path: string): Promise<ChangeLog | string> => {
     const isOwn = scratch !== undefined && (await isInside(scratch, path));
-    const options = { signal: search.signal, isOwnDatabase: isOwn, isOwnServer: isOwn };
+    const options = {
+      signal: search.signal,
+      isOwnDatabase: isOwn,
+      isOwnServer: isOwn,
+      isEndless: search.isEndless ?? false,
+    };
     return (await import("./change-log.ts")).openChangeLog(path, options);
   };
   return { named: [...named].map(open), found: found.filter((path) => !named.has(path)).map(open) };

@@ -14,7 +14,7 @@ import type { WatchedFile } from "./watched-file.ts";
  * or report any other table when the service starts again. `drop table` expects the columns `tbl` and `idx` in it.
  */
 const LOG = "sqlite_stat2";
-const CREATE = `create table watched.${LOG} (position integer primary key, tbl, idx, source, kind, day, old, new)`;
+const CREATE = `create table if not exists watched.${LOG} (position integer primary key, tbl, idx, source, kind, day, old, new)`;
 const TRIGGER = "idemproof_log";
 const POSITION = `select coalesce(max(position), 0) from watched.${LOG}`;
 const TRIGGERS = `select name from watched.sqlite_schema where type = 'trigger' and name glob '${TRIGGER}_*'`;
@@ -28,14 +28,17 @@ const COPIED_ROWS_MAX = 10_000;
 /** `present`: no change, but a row that `insert or replace` may delete later. */
 const KINDS = ["insert", "update", "delete", "present"] as const;
 
-export async function openTriggerLog(file: WatchedFile): Promise<ChangeLog> {
+/** It replaces an earlier log of the file. `isEndless`: it deletes the changes that it has read. */
+export async function openTriggerLog(file: WatchedFile, isEndless = false): Promise<ChangeLog> {
   const tables = await storedTables(file);
   const beyondLimit = await file.read(
     tables.map(({ shape }) => `select 1 from watched.${quoted(shape.name)} limit 1 offset ${COPIED_ROWS_MAX}`),
   );
   const statements = tables.flatMap((table, source) => loggingOf(table, source, beyondLimit[source]?.length === 1));
-  await file.write([CREATE, ...statements]);
-  return new TriggerLog(file, tables);
+  const [triggers = []] = await file.read([TRIGGERS]);
+  const earlier = triggers.map(([name]) => `drop trigger watched.${name}`);
+  await file.write([CREATE, `delete from watched.${LOG}`, ...earlier, ...statements]);
+  return new TriggerLog(file, tables, isEndless);
 }
 
 function loggingOf(table: StoredTable, source: number, isLarge: boolean): readonly string[] {
@@ -64,9 +67,12 @@ class TriggerLog implements ChangeLog {
   readonly #file: WatchedFile;
   readonly #tables: readonly StoredTable[];
   readonly #known: readonly KnownRows[];
+  readonly #isEndless: boolean;
   #readUntil = 0n;
+  #deletedUntil = 0n;
 
-  constructor(file: WatchedFile, tables: readonly StoredTable[]) {
+  constructor(file: WatchedFile, tables: readonly StoredTable[], isEndless: boolean) {
+    this.#isEndless = isEndless;
     this.#file = file;
     this.#tables = tables;
     this.#known = tables.map((table) => new KnownRows(table));
@@ -90,8 +96,16 @@ class TriggerLog implements ChangeLog {
       this.#checkTables(new Set(triggers), [...tables, ...virtual]);
       isFull = rows.length === BATCH_ROWS;
       this.#readUntil = BigInt(rows.at(-1)?.[0] ?? this.#readUntil);
+      if (this.#isEndless && this.#readUntil - this.#deletedUntil >= BATCH_ROWS) await this.#deleteRead();
       yield rows.flatMap((row) => this.#commitIn(row));
     }
+  }
+
+  /** The last row stays, because the next position follows from it. */
+  async #deleteRead(): Promise<void> {
+    // A service that never frees the write lock keeps these rows until the next try.
+    await this.#file.write([`delete from watched.${LOG} where position < ${this.#readUntil}`]).catch(() => undefined);
+    this.#deletedUntil = this.#readUntil;
   }
 
   #checkTables(triggers: ReadonlySet<string>, names: readonly string[]): void {

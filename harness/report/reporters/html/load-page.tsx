@@ -2,6 +2,7 @@
 
 import type { VNode } from "preact";
 import type { LoadReport } from "../../load-report.ts";
+import { doubtLines, watchedLines } from "../../load-watched.ts";
 import { machineText } from "../bench-words.ts";
 import { counted } from "../counted.ts";
 import { LOAD_INTERRUPTED } from "../load-words.ts";
@@ -50,7 +51,9 @@ export function loadPage(given: LoadReport): string {
             <Reasons reasons={report.reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)} />
           )}
           <Charts report={report} />
-          <Notes notes={report.notes.map(asSentence)} />
+          <Notes
+            notes={[...watchedLines(report).map(asSentence), ...doubtLines(report), ...report.notes.map(asSentence)]}
+          />
         </section>
         <LoadViolations report={report} />
         <Operations report={report} />

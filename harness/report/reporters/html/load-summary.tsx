@@ -4,6 +4,7 @@ import type { LoadReport, LoadStep } from "../../load-report.ts";
 import { countOf } from "../bench-words.ts";
 import { counted } from "../counted.ts";
 import { percentText, rateText } from "../load-words.ts";
+import { isQuestion } from "../questions.ts";
 import { clockText, largest } from "./chart-axis.ts";
 import { limitOf } from "./load-limit.ts";
 import { latencyText, perSecond, recoveryText, shareText } from "./load-texts.ts";
@@ -105,7 +106,12 @@ function KeyFigures({ report }: { report: LoadReport }): VNode {
   const { judged, total, thresholds } = report;
   const { held, broken, late } = limitOf(report);
   const met = thresholds.filter(({ result }) => result === "met").length;
-  const tone = judged.duplicated > 0 ? "harm" : judged.gaps.length === 0 && judged.operations > 0 ? "held" : "";
+  const tone =
+    judged.duplicated > 0
+      ? "harm"
+      : judged.gaps.length === 0 && judged.operations > 0 && !report.weakEvidence?.some(isQuestion)
+        ? "held"
+        : "";
   const unknown =
     report.load.mode !== "connections" &&
     (held !== null && late === null && report.generatorFailure === null ? "not reached" : "unknown");

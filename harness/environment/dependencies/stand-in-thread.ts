@@ -1,0 +1,108 @@
+/**
+ * Runs the stand-ins of a load in a thread of their own, so that their work does not delay the generator. During the
+ * calibration, this thread's log still gets every call. After it, the calls go straight to the judge.
+ */
+import { type MessagePort, Worker } from "node:worker_threads";
+import { messageOf } from "../../core/fail.ts";
+import type { CallPosition } from "../../model/run/outbound.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import type { ServerOptions } from "../server-options.ts";
+import type { Names } from "../target-command.ts";
+import type { CallFaults } from "./call-faults.ts";
+import type { CallLog } from "./call-log.ts";
+import type { Arrival, SeenCall } from "./seen-call.ts";
+
+export interface StandInSettings {
+  readonly file: TargetFile;
+  readonly options: Pick<ServerOptions, "secrets">;
+  /** For the files of the proxy. */
+  readonly directory: string;
+}
+
+type CallEnd = Pick<SeenCall, "result" | "made" | "isGuarded">;
+type AllNames = readonly (readonly [replica: number | null, names: Names])[];
+
+export type ToStandIns =
+  | { readonly type: "go"; readonly id: number }
+  | { readonly type: "hand-over"; readonly port: MessagePort | null };
+
+export type FromStandIns =
+  | { readonly type: "listening"; readonly names: AllNames }
+  | { readonly type: "added"; readonly id: number; readonly arrival: Arrival }
+  | { readonly type: "pass"; readonly id: number; readonly position: CallPosition }
+  | { readonly type: "ended"; readonly id: number; readonly end: CallEnd }
+  | { readonly type: "refused"; readonly host: string };
+
+/** `atMs`: when it arrived, by `Date.now()`. */
+export type EndedCall = Arrival & CallEnd & { readonly atMs: number };
+
+/** What the port of `handOver` gets. */
+export interface CallBatch {
+  readonly calls: readonly EndedCall[];
+  readonly refusedHosts: readonly string[];
+}
+
+/** A small young generation keeps the memory of a short load and of a soak alike. */
+const YOUNG_GENERATION_MIB = 8;
+
+export class StandInThread implements Disposable {
+  /** Resolves when the stand-ins listen. */
+  readonly names: Promise<AllNames>;
+  readonly #worker: Worker;
+  readonly #log: CallLog;
+  readonly #faults: CallFaults;
+  readonly #open = new Map<number, SeenCall>();
+  #failure: string | null = null;
+
+  constructor(settings: StandInSettings, { log, faults }: { readonly log: CallLog; readonly faults: CallFaults }) {
+    this.#log = log;
+    this.#faults = faults;
+    this.#worker = new Worker(new URL("./stand-in-worker.js", import.meta.url), {
+      workerData: settings,
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
+    });
+    this.names = new Promise((resolve, reject) => {
+      this.#worker.on("message", (message: FromStandIns) => {
+        if (message.type !== "listening") return void this.#mirror(message);
+        // A start that fails later must not keep the process alive.
+        this.#worker.unref();
+        resolve(message.names);
+      });
+      this.#worker.on("error", (error) => {
+        this.#failure = `the stand-ins of the dependencies failed: ${messageOf(error)}`;
+        reject(error);
+      });
+    });
+  }
+
+  /** Says why the thread has ended, or null while it runs. */
+  readonly ended = (): string | null => this.#failure;
+
+  /** Ends the calibration. Null: no thread wants the further calls. */
+  handOver(port: MessagePort | null): void {
+    this.#log.owners.isClosed = true;
+    this.#worker.postMessage({ type: "hand-over", port } satisfies ToStandIns, port === null ? [] : [port]);
+  }
+
+  async #mirror(message: Exclude<FromStandIns, { type: "listening" }>): Promise<void> {
+    if (message.type === "refused") return this.#log.refuse(message.host);
+    if (message.type === "added") return void this.#open.set(message.id, this.#log.add(message.arrival));
+    const { id } = message;
+    const call = this.#open.get(id);
+    if (call === undefined) return;
+    if (message.type === "pass") {
+      await this.#faults.pass(call, message.position);
+      call.isAwaited = call.flights.some(({ isOver }) => !isOver);
+      return this.#worker.postMessage({ type: "go", id } satisfies ToStandIns);
+    }
+    // The response of its request may have overtaken this message.
+    const { isAwaited } = call;
+    this.#open.delete(id);
+    this.#log.end(Object.assign(call, message.end));
+    call.isAwaited ||= isAwaited;
+  }
+
+  [Symbol.dispose](): void {
+    void this.#worker.terminate();
+  }
+}

@@ -1,0 +1,80 @@
+/** The thread that serves the stand-ins of a load. `stand-in-thread.ts` starts it. */
+import { type MessagePort, parentPort, workerData } from "node:worker_threads";
+import type { CallPosition } from "../../model/run/outbound.ts";
+import { CallFaults } from "./call-faults.ts";
+import { Dependencies } from "./dependencies.ts";
+import type { Arrival, SeenCall } from "./seen-call.ts";
+import type { CallBatch, EndedCall, FromStandIns, StandInSettings, ToStandIns } from "./stand-in-thread.ts";
+
+const SEND_EVERY_MS = 200;
+/** A key or an object stays for this long after its last use, and at a low rate for this many further calls. */
+const KEPT = { ms: 120_000, calls: 10_000 };
+const FORGET_EVERY_MS = 5_000;
+
+const { file, options, directory } = workerData as StandInSettings;
+const tell = (message: FromStandIns): void => parentPort?.postMessage(message);
+/** The calls that began during the calibration. */
+const ids = new WeakMap<SeenCall, number>();
+const held = new Map<number, () => void>();
+const ended: EndedCall[] = [];
+/** How many calls there were at earlier times. */
+const counts: { readonly at: number; readonly count: number }[] = [];
+let count = 0;
+/** Undefined during the calibration. */
+let port: MessagePort | null | undefined;
+
+/** The calibration holds a call, to see whether its request waits for it. */
+class AskingFaults extends CallFaults {
+  override async pass(call: SeenCall, position: CallPosition): Promise<"go"> {
+    const id = ids.get(call);
+    if (id === undefined) return "go";
+    tell({ type: "pass", id, position });
+    await new Promise<void>((resolve) => held.set(id, resolve));
+    return "go";
+  }
+}
+
+const reaper = { makeDirectory: async () => directory };
+const dependencies = await Dependencies.open(reaper, file, new AskingFaults(), { ...options, isBench: true });
+dependencies.log.observer = {
+  added(call) {
+    count += 1;
+    if (port !== undefined) return;
+    ids.set(call, count);
+    tell({ type: "added", id: count, arrival: arrivalOf(call) });
+  },
+  ended(call) {
+    const { result, made, isGuarded, at } = call;
+    const id = ids.get(call);
+    if (id !== undefined) tell({ type: "ended", id, end: { result, made, isGuarded } });
+    else if (port) ended.push({ ...arrivalOf(call), result, made, atMs: Date.now() - (performance.now() - at) });
+  },
+  refused: (host) => tell({ type: "refused", host }),
+};
+parentPort?.on("message", (message: ToStandIns) => {
+  if (message.type === "hand-over") port = message.port;
+  else {
+    held.get(message.id)?.();
+    held.delete(message.id);
+  }
+});
+setInterval(() => {
+  const refusedHosts = [...dependencies.log.refusedHosts];
+  if (ended.length + refusedHosts.length > 0)
+    port?.postMessage({ calls: ended.splice(0), refusedHosts } satisfies CallBatch);
+}, SEND_EVERY_MS);
+setInterval(forget, FORGET_EVERY_MS);
+const replicas = [null, ...Array(file.start?.replicas ?? 0).keys()];
+tell({ type: "listening", names: replicas.map((replica) => [replica, dependencies.namesOf(replica)]) });
+
+function arrivalOf({ dependency, route, noun, key, digest, isGuarded, replica, names }: SeenCall): Arrival {
+  return { dependency, route, noun, key, digest, isGuarded, replica, names };
+}
+
+function forget(): void {
+  const now = performance.now();
+  counts.push({ at: now, count });
+  const index = counts.findLastIndex((one) => now - one.at > KEPT.ms && count - one.count > KEPT.calls);
+  const last = counts.splice(0, index + 1).at(-1);
+  if (last !== undefined) dependencies.forgetBefore(last.at);
+}

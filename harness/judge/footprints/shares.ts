@@ -1,0 +1,80 @@
+/**
+ * The windows of a load overlap in time, so none can book a change that names no operation. Each says how many such changes
+ * its operations must and may make, and the load adds these shares up.
+ */
+import { grouped } from "../../core/grouped.ts";
+import type { Share } from "../../model/run/footprint.ts";
+import { writeOf } from "../../model/run/writes.ts";
+import { areTogether, idOf, isOfOwnRows } from "./measures.ts";
+import type { Footprint, Part } from "./roles.ts";
+import { slotsOf } from "./windows.ts";
+import type { WrittenUse } from "./written-uses.ts";
+
+/** `footprints`: by operation of the target file. One share for each place that some operation is judged by. */
+export function sharesOf(
+  footprints: ReadonlyMap<string, Footprint>,
+  uses: readonly WrittenUse[],
+  traced: readonly string[],
+): readonly Share[] {
+  const all = [...footprints].flatMap(([endpoint, footprint]) =>
+    footprint.parts.map((part) => ({ endpoint, footprint, part })),
+  );
+  return [...grouped(all, ({ part }) => idOf(part))].flatMap(([id, same]): Share | [] => {
+    const judged = same.filter(({ part, footprint }) => isJudged(part, footprint));
+    if (judged[0] === undefined) return [];
+    const unit = Math.max(...same.map(({ part }) => part.commits));
+    let [must, may] = [0, 0];
+    for (const use of uses) {
+      const [endpoint = ""] = use.endpoints;
+      const own = judged.find((one) => one.endpoint === endpoint);
+      if (own !== undefined) {
+        const { due, spare } = slotsOf(use, own.part, false);
+        // Where only the changes that name an operation count, its window has found a loss already.
+        must += own.part.bookings === null ? 0 : due.length;
+        may +=
+          due.length + (spare.length > 0 && mayHaveReached(use, own.part, own.footprint, traced) ? spare.length : 0);
+      } else if (!footprints.has(endpoint) || same.some((one) => one.endpoint === endpoint)) {
+        // Nothing says how often it writes there.
+        may += Math.max(0, use.attempts.length * unit - (writeOf(judged[0].part, use.writes)?.commits ?? 0));
+      }
+    }
+    const isMain = judged.some(({ part, footprint }) => part === footprint.main);
+    const isTied = judged.every(({ part }) => part.bookings === null);
+    const proves = {
+      twice: judged.every(({ part }) => part.role === "effect"),
+      lost: judged.every(({ part, footprint }) => provesLoss(part, footprint, uses)),
+    };
+    const { name, table, kind, isCounted } = judged[0].part;
+    return { id, name, site: { table, kind }, isCounted, must, may, unit, isMain, isTied, proves };
+  });
+}
+
+/** Further rows raise the sums of their table, and the rows decide about that. */
+function isJudged(part: Part, { parts }: Footprint): boolean {
+  return (part.role === "effect" || part.role === "unclear") && !part.isOptional && !isOfOwnRows(part, parts);
+}
+
+/**
+ * False if it left no trace, although an execution leaves one before it writes here, or with it. Otherwise every request
+ * that the service sheds would hide one duplicate.
+ */
+function mayHaveReached({ writes }: WrittenUse, part: Part, { parts }: Footprint, traced: readonly string[]): boolean {
+  const [first = -1] = part.transactions;
+  const traces = parts.filter(
+    (one) =>
+      one.role !== "log" &&
+      !one.isOptional &&
+      !one.isTransient &&
+      traced.includes(one.table) &&
+      (one.transactions[0] ?? Infinity) <= first,
+  );
+  return traces.length === 0 || traces.some((one) => (writeOf(one, writes)?.net ?? 0) !== 0);
+}
+
+/** Without a fault, or within the transaction of the main write, a missing write may be the service's choice. */
+function provesLoss(part: Part, { main }: Footprint, uses: readonly WrittenUse[]): boolean {
+  if (part.isCounted || part === main) return true;
+  if (part.role !== "effect" || part.traits.has("late") || (main !== undefined && areTogether(part, main)))
+    return false;
+  return uses.some(({ isDisturbed }) => isDisturbed);
+}

@@ -1,0 +1,75 @@
+/** The change logs of a load, as one stream. A log that fails never ends the load: `failure` says what went wrong. */
+import { messageOf } from "../../core/fail.ts";
+import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
+import { type Logs, openLogs } from "../../runner/tables/open-logs.ts";
+import type { TableSettings } from "./watch-settings.ts";
+
+interface Stream {
+  readonly log: ChangeLog;
+  /** Read, but not yet taken. */
+  readonly waiting: Commit[];
+  batches: AsyncIterator<readonly Commit[]> | null;
+  /** When the reading of `batches` began. */
+  askedMs: number;
+  /** Every commit before this time has been read, by `Date.now()`. */
+  readUntilMs: number;
+}
+
+export class ChangeStreams implements AsyncDisposable {
+  failure: string | null = null;
+  /** How many changed rows were read, and how long that took. */
+  readonly cost = { changes: 0, readMs: 0 };
+  readonly found: Logs;
+  readonly #opened: readonly ChangeLog[];
+  readonly #streams: readonly Stream[];
+
+  private constructor(found: Logs, opened: readonly ChangeLog[]) {
+    this.found = found;
+    this.#opened = opened;
+    this.#streams = found.logs.map((log) => ({ log, waiting: [], batches: null, askedMs: 0, readUntilMs: 0 }));
+  }
+
+  static async open(settings: TableSettings): Promise<ChangeStreams> {
+    const opened: ChangeLog[] = [];
+    const signal = new AbortController().signal;
+    return new ChangeStreams(await openLogs({ ...settings, signal }, settings.isOwnServer, opened, true), opened);
+  }
+
+  /** Every commit before this time has been read, by `Date.now()`. */
+  get readUntilMs(): number {
+    return this.failure === null ? Math.min(...this.#streams.map((one) => one.readUntilMs)) : Infinity;
+  }
+
+  /** Reads one batch of the log that is furthest behind. */
+  async readMore(): Promise<void> {
+    const stream = this.#streams.find((one) => one.readUntilMs === this.readUntilMs);
+    if (stream === undefined) return;
+    const from = performance.now();
+    try {
+      if (stream.batches === null)
+        [stream.askedMs, stream.batches] = [Date.now(), stream.log.read()[Symbol.asyncIterator]()];
+      const { done, value } = await stream.batches.next();
+      if (done) [stream.readUntilMs, stream.batches] = [Math.max(stream.readUntilMs, stream.askedMs), null];
+      for (const commit of done ? [] : value) {
+        stream.waiting.push(commit);
+        stream.readUntilMs = Math.max(stream.readUntilMs, commit.fromMs);
+        this.cost.changes += commit.changes.length;
+      }
+    } catch (error) {
+      this.failure = messageOf(error);
+    }
+    this.cost.readMs += performance.now() - from;
+  }
+
+  /** For each log: its commits up to this time, and those that were read beyond it. */
+  take(untilMs: number): readonly (readonly [due: readonly Commit[], later: readonly Commit[]])[] {
+    return this.#streams.map(({ waiting }) => {
+      const end = waiting.findIndex(({ fromMs }) => fromMs > untilMs);
+      return [waiting.splice(0, end < 0 ? waiting.length : end), waiting];
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#opened.map((log) => log[Symbol.asyncDispose]()));
+  }
+}

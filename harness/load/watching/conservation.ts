@@ -1,0 +1,186 @@
+/**
+ * Adds up, over a whole load, the changes and calls that name no operation. At each place, they may never outnumber what
+ * the operations begun so far may make, and in the end they must cover what the acknowledged ones must make. This needs
+ * no pause in the traffic. It keeps a few numbers for each second and each window.
+ */
+import type { Share } from "../../model/run/footprint.ts";
+import type { Span } from "../../model/run/writes.ts";
+import type { Micros } from "../../model/target/operation.ts";
+
+const SECOND_MICROS = 1_000_000;
+
+/**
+ * `usual`: it is like that of an operation. `odd`: its amount or its state is another. `unknown`: the log does not show
+ * what it changed. `undone`: it takes one back. `late`: it names an operation whose window was final already.
+ */
+export type StepKind = "usual" | "odd" | "unknown" | "undone" | "late";
+
+/** The operations that may have made a surplus: those with a retry, a failure, or a fault. */
+export interface Suspects {
+  readonly operations: number;
+  /** How many further executions they explain. */
+  readonly executions: number;
+  /** Their attempts after the first. */
+  readonly retries: number;
+}
+
+export interface WindowShares {
+  readonly openedAt: Micros;
+  readonly shares: readonly Share[];
+  readonly suspects: Suspects;
+  /** Those among them that had a timeout or a server error. */
+  readonly interrupted: Suspects;
+}
+
+export interface Balance {
+  /** With the sums of all windows. */
+  readonly share: Share;
+  /** The changes that were counted. */
+  readonly steps: number;
+  readonly surplus: number;
+  readonly lacking: number;
+  /** How many operations of unknown outcome did not use their share. Each can hide one surplus. */
+  readonly unused: number;
+  /** When the first surplus came. */
+  readonly at: Micros;
+  /** About how many operations made the surplus. */
+  readonly operations: number;
+  /** False: operations with a retry or a fault do not explain the surplus, so something else writes there too. */
+  readonly isExplained: boolean;
+}
+
+export interface Counting {
+  readonly takesOdd: boolean;
+  /** So many shards make the changes, each about as many as this one. */
+  readonly shards: number;
+}
+
+type Second = Record<StepKind, number> & { from: Micros; until: Micros; hasSuspect: boolean };
+
+export class Conservation {
+  /** From then on, the service may work on a request whose client has left. */
+  interruptedAt = Infinity;
+  /** By place, and by the number of the second. */
+  readonly #places = new Map<string, Map<number, Second>>();
+  readonly #windows = new Map<number, WindowShares>();
+
+  count(place: string, kind: StepKind, { from, until }: Span, steps = 1): void {
+    const seconds = this.#places.get(place) ?? new Map<number, Second>();
+    this.#places.set(place, seconds);
+    const number = Math.floor(until / SECOND_MICROS);
+    const second = seconds.get(number) ?? {
+      usual: 0,
+      odd: 0,
+      unknown: 0,
+      undone: 0,
+      late: 0,
+      from,
+      until,
+      hasSuspect: false,
+    };
+    seconds.set(number, second);
+    second[kind] += steps;
+    second.from = Math.min(second.from, from);
+    second.until = Math.max(second.until, until);
+  }
+
+  /** Replaces what the window said before. `flights`: when its suspects were in flight. Their changes must be counted. */
+  setWindow(number: number, window: WindowShares, flights: readonly Span[]): void {
+    this.#windows.set(number, window);
+    for (const { from, until } of flights) {
+      if (until === Infinity) this.interruptedAt = Math.min(this.interruptedAt, from);
+      else for (const seconds of this.#places.values()) markSuspect(seconds, { from, until });
+    }
+  }
+
+  /** How many changes of this kind all places have. */
+  total(kind: StepKind, places: readonly string[]): number {
+    return sum(places, (place) => sum([...(this.#places.get(place)?.values() ?? [])], (one) => one[kind]));
+  }
+
+  /** The places by which some window was judged. */
+  get places(): readonly string[] {
+    return [...new Set([...this.#windows.values()].flatMap(({ shares }) => shares.map(({ id }) => id)))];
+  }
+
+  /** Call it when all windows are set, with one of `places`. */
+  balanceAt(place: string, { takesOdd, shards }: Counting): Balance {
+    const windows = [...this.#windows.values()].sort((one, other) => one.openedAt - other.openedAt);
+    const shares = windows.map(({ shares: all }) => all.find(({ id }) => id === place));
+    const share = joined(shares.filter((one) => one !== undefined));
+    const seconds = [...(this.#places.get(place)?.values() ?? [])].sort((one, other) => one.until - other.until);
+    const stepsIn = ({ usual, odd, late }: Second): number => late + (share.isTied ? 0 : usual + (takesOdd ? odd : 0));
+    const undone = this.total("undone", [place]);
+    let [steps, may, surplus, at, next] = [0, 0, 0, Infinity, 0];
+    for (const second of seconds) {
+      // A window that did not judge this place sets no limit.
+      for (; (windows[next]?.openedAt ?? Infinity) <= second.until; next += 1)
+        may += (shares[next]?.may ?? Infinity) * shards;
+      steps += stepsIn(second);
+      if (steps - undone > may) at = Math.min(at, second.until);
+      surplus = Math.max(surplus, steps - undone - may);
+    }
+    const seen = sum(seconds, ({ usual, odd, unknown, late }) => usual + odd + unknown + late);
+    const executions = Math.ceil(surplus / share.unit);
+    const [suspects, interrupted] = (["suspects", "interrupted"] as const).map((which) => ({
+      operations: shards * sum(windows, (one) => one[which].operations),
+      executions: shards * sum(windows, (one) => one[which].executions),
+      retries: shards * sum(windows, (one) => one[which].retries),
+    })) as [Suspects, Suspects];
+    // Where operations need such changes, any of them may be the surplus. Elsewhere, each needs a suspect of its own.
+    const needsSuspects = share.must === 0 && shards === 1;
+    const isStray = (second: Second): boolean =>
+      stepsIn(second) > second.late &&
+      (second.until < (windows[0]?.openedAt ?? 0) ||
+        (needsSuspects && !second.hasSuspect && second.until < this.interruptedAt));
+    const late = sum(seconds, (one) => one.late);
+    return {
+      share,
+      steps,
+      surplus,
+      lacking: Math.max(0, share.must - seen),
+      unused: share.isTied
+        ? 0
+        : Math.floor(Math.max(0, Math.min(share.may - share.must, share.may - steps)) / share.unit),
+      at,
+      operations: Math.min(
+        executions,
+        late + likelyOperations(executions, executions <= interrupted.executions ? interrupted : suspects),
+      ),
+      isExplained: executions <= late + suspects.executions && !seconds.some(isStray),
+    };
+  }
+}
+
+/** If each retry is as likely as any other to execute again, so many operations make these further executions. */
+function likelyOperations(executions: number, { operations, retries }: Suspects): number {
+  if (executions >= retries || retries <= operations) return Math.min(executions, operations);
+  return Math.round(operations * (1 - (1 - executions / retries) ** (retries / operations)));
+}
+
+function markSuspect(seconds: ReadonlyMap<number, Second>, { from, until }: Span): void {
+  // The bounds of a change may end in the second after its request.
+  for (let number = Math.floor(from / SECOND_MICROS); number <= until / SECOND_MICROS + 1; number += 1) {
+    const second = seconds.get(number);
+    if (second !== undefined && second.from <= until && from <= second.until) second.hasSuspect = true;
+  }
+}
+
+function joined(shares: readonly Share[]): Share {
+  const [first] = shares;
+  if (first === undefined) throw new Error("no window was judged by this place");
+  const twice = shares.some(({ proves }) => proves.twice);
+  const lost = shares.every(({ proves, must }) => proves.lost || must === 0);
+  const isTied = shares.every((one) => one.isTied);
+  return {
+    ...first,
+    must: sum(shares, ({ must }) => must),
+    may: sum(shares, ({ may }) => may),
+    isTied,
+    proves: { twice, lost },
+  };
+}
+
+function sum<One>(all: readonly One[], of: (one: One) => number): number {
+  return all.reduce((total, one) => total + of(one), 0);
+}

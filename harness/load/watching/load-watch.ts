@@ -1,0 +1,164 @@
+/**
+ * Watches the tables and the calls of a load, in the judge's thread. It books them a few seconds after they happened, when
+ * the histories have the names of their operations. A window gets readings like those of a run, until it is final.
+ */
+import type { Event, StageName } from "../../model/run/event.ts";
+import type { Share } from "../../model/run/footprint.ts";
+import type { Shard } from "../../model/run/shard.ts";
+import type { Span } from "../../model/run/writes.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { ChangeStreams } from "./change-streams.ts";
+import { Conservation, type Suspects } from "./conservation.ts";
+import { type AttemptListener, type SentOperation, SentOperations } from "./sent-operations.ts";
+import { StreamedCalls } from "./streamed-calls.ts";
+import { StreamedTables } from "./streamed-tables.ts";
+import type { WatchParts } from "./watch-parts.ts";
+import type { WatchSettings } from "./watch-settings.ts";
+
+/** A history is written within a tenth of this. The rest lets the response arrive that names a row. */
+const LAG_MICROS = 3_000_000;
+/** One step books at most this much, so that a watch that is behind needs no more memory. */
+const STEP_MICROS = 15_000_000;
+/** `Date.now()` cuts off a part of a millisecond, once for the start of the load and once for a commit. */
+const CLOCK_MS = 1;
+
+export interface WatchContext {
+  readonly runId: string;
+  readonly shard: Shard;
+  readonly directory: string;
+  readonly stage: StageName;
+  readonly secrets: readonly string[];
+  now(): Micros;
+}
+
+export class LoadWatch implements AsyncDisposable {
+  /** Everything up to this time is booked. */
+  bookedUntil: Micros = 0;
+  readonly settings: WatchSettings;
+  readonly parts: WatchParts;
+  readonly streams: ChangeStreams;
+  /** Null: there is nothing of this kind to watch. */
+  readonly tables: StreamedTables | null;
+  readonly calls: StreamedCalls | null;
+  /** When the service last worked for an operation, by the places of `WatchParts.noteWork`. */
+  readonly workedAt = new Map<string, Micros>();
+  readonly #context: WatchContext;
+  /** When the load began, by `Date.now()`. */
+  #startMs = 0;
+
+  private constructor(settings: WatchSettings, context: WatchContext, streams: ChangeStreams) {
+    const { runId, shard, directory, secrets } = context;
+    const listeners: AttemptListener[] = [];
+    this.settings = settings;
+    this.streams = streams;
+    this.#context = context;
+    this.parts = {
+      ...{ runId, shard, withSetup: settings.withSetup, changed: new Set(), conservation: new Conservation() },
+      sent: new SentOperations(directory, runId, listeners),
+      noteWork: (place, at) => this.workedAt.set(place, Math.max(at, this.workedAt.get(place) ?? at)),
+      spanOf: (fromMs, untilMs) => this.#spanOf(fromMs, untilMs),
+      clean: (text) => redacted(text, secrets),
+    };
+    const { calibration } = settings.tables;
+    const hasTables = typeof calibration === "object" && calibration !== null && streams.found.logs.length > 0;
+    this.tables = hasTables ? new StreamedTables(calibration, this.parts) : null;
+    this.calls = settings.calls && new StreamedCalls(settings.calls, this.parts);
+    listeners.push(...[this.tables, this.calls].filter((one) => one !== null));
+  }
+
+  /** Call it before the first request of the load. */
+  static async open(settings: WatchSettings, context: WatchContext): Promise<LoadWatch> {
+    return new LoadWatch(settings, context, await ChangeStreams.open(settings.tables));
+  }
+
+  /**
+   * Books the next few seconds before `time`. False: there is nothing more to book now. `isOver`: all windows are closed,
+   * so no name will follow.
+   */
+  async advance(time: Micros, isOver: boolean): Promise<boolean> {
+    const { sent } = this.parts;
+    this.#startMs = Date.now() - this.#context.now() / 1000;
+    const wanted = Math.min(this.bookedUntil + STEP_MICROS, isOver ? time : time - LAG_MICROS);
+    sent.readUntil(wanted + LAG_MICROS);
+    // A generator that has stalled has not written its latest requests.
+    const until = isOver || sent.latestAt > wanted ? wanted : sent.latestAt - LAG_MICROS;
+    if (until <= this.bookedUntil) return false;
+    const msOf = (at: Micros): number => this.#startMs + at / 1000;
+    while (this.streams.readUntilMs < msOf(Math.min(until + LAG_MICROS, time))) await this.streams.readMore();
+    for (const [due, later] of this.streams.take(msOf(until))) this.tables?.book(due, later);
+    this.calls?.bookUntil(until);
+    this.bookedUntil = until;
+    return true;
+  }
+
+  /** The events that end the history of a closed window. */
+  eventsOf(window: number): readonly Event[] {
+    const { sent, changed } = this.parts;
+    const { stage, now } = this.#context;
+    const at = now();
+    sent.complete(window);
+    changed.delete(window);
+    const reading = this.tables?.readingOf(window, this.settings.tables.rules);
+    const outbound = this.calls?.outboundOf(window);
+    // A job may repeat a call because of a fault that came after the window.
+    const faults = sent.faultsAfter(window);
+    const isAffected = outbound?.calls.some((call) => call.at > (faults[0]?.at ?? Infinity));
+    return [
+      ...(isAffected ? faults : []),
+      ...(outbound ? [{ type: "calls", at, stage, outbound } as const] : []),
+      ...(reading
+        ? [
+            {
+              type: "written",
+              at,
+              stage,
+              reading: this.streams.failure === null ? reading : { ...reading, written: null },
+            } as const,
+          ]
+        : []),
+    ];
+  }
+
+  /** Call it with each new verdict on a window, until the window is final. */
+  noteShares(window: number, shares: readonly Share[]): void {
+    const { sent, conservation } = this.parts;
+    const all = [...sent.operationsOf(window).values()];
+    // One attempt executes at most once, unless the service tries again by itself after a failure or a fault.
+    const furtherOf = (one: SentOperation): number =>
+      one.attempts - (one.isInterrupted || sent.hasFault(window) ? 0 : 1);
+    const suspectsAmong = (some: readonly SentOperation[]): Suspects => ({
+      operations: some.length,
+      executions: some.reduce((sum, one) => sum + furtherOf(one), 0),
+      retries: some.reduce((sum, one) => sum + one.attempts - 1, 0),
+    });
+    const suspects = all.filter((one) => furtherOf(one) > 0);
+    const interrupted = suspectsAmong(all.filter((one) => one.isInterrupted));
+    const openedAt = sent.openedAtOf(window) - CLOCK_MS * 1000;
+    conservation.setWindow(window, { openedAt, shares, suspects: suspectsAmong(suspects), interrupted }, suspects);
+  }
+
+  isInterrupted(window: number): boolean {
+    return [...this.parts.sent.operationsOf(window).values()].some((one) => one.isInterrupted);
+  }
+
+  /** These windows are final. What still comes for them counts for the whole load. */
+  forget(windows: readonly number[]): void {
+    if (windows.length === 0) return;
+    for (const window of windows) this.parts.sent.forget(window);
+    this.tables?.forget();
+    this.calls?.forget();
+  }
+
+  #spanOf(fromMs: number, untilMs: number): Span {
+    return {
+      from: Math.floor(fromMs - this.#startMs - CLOCK_MS) * 1000,
+      until: Math.ceil(untilMs - this.#startMs + CLOCK_MS) * 1000,
+    };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.settings.calls?.port.close();
+    await this.streams[Symbol.asyncDispose]();
+  }
+}

@@ -1,0 +1,184 @@
+/**
+ * Learns the operations of a load from the files of its windows, while they grow. So the generator does no work for the
+ * watch, and any kind of traffic that is recorded is watched.
+ */
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
+import { join } from "node:path";
+import type { Event } from "../../model/run/event.ts";
+import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
+import { windowOf } from "../traffic/markers.ts";
+import { historyOfWindow } from "../traffic/windows.ts";
+
+const CHUNK_BYTES = 256 * 1024;
+const NEWLINE = 0x0a;
+/** Such as markers, keys, and the ids of a setup. */
+const LONG_WORD = /[\w-]{12,}/g;
+/** More than come while a window waits for its late calls. */
+const FAULT_EVENTS_MAX = 256;
+
+export interface SentOperation {
+  readonly endpoint: string;
+  /** When its first request was sent. What names it before that is its setup. */
+  readonly from: Micros;
+  /** When its last request ended. Infinity: the service may still work on one. */
+  until: Micros;
+  attempts: number;
+  open: number;
+  /** A request got no response, or a server error. */
+  isInterrupted: boolean;
+}
+
+export interface AttemptListener {
+  /** For the first attempt of an operation, and for each outcome. */
+  note(attempt: Attempt, outcome: Outcome | null): void;
+}
+
+interface Tail {
+  /** By marker. */
+  readonly operations: Map<string, SentOperation>;
+  readonly open: Map<string, Attempt>;
+  offset: number;
+  /** Undefined until its first line is written. */
+  openedAt?: Micros;
+  /** The time of its last fault event. -1: it has none. */
+  faultAt: Micros;
+  isComplete: boolean;
+}
+
+export class SentOperations {
+  /** The time of the latest event that was read. */
+  latestAt: Micros = 0;
+  /** The operations of the target file whose requests have varying values. */
+  readonly varied = new Set<string>();
+  /** The latest ones, in order. */
+  #faults: readonly Event[] = [];
+  readonly #directory: string;
+  readonly #runId: string;
+  readonly #listeners: readonly AttemptListener[];
+  readonly #tails = new Map<number, Tail>();
+  readonly #bodies = new Map<string, string>();
+  #count = 0;
+
+  constructor(directory: string, runId: string, listeners: readonly AttemptListener[]) {
+    this.#directory = directory;
+    this.#runId = runId;
+    this.#listeners = listeners;
+  }
+
+  /** Null: it is not a marker of this load. */
+  windowOf(marker: string): number | null {
+    const window = marker.startsWith(this.#runId) ? windowOf(this.#runId, marker) : Number.NaN;
+    return marker[this.#runId.length + 1] === "w" && window > 0 ? window : null;
+  }
+
+  isForgotten(window: number): boolean {
+    return window <= this.#count && !this.#tails.has(window);
+  }
+
+  operationsOf(window: number): ReadonlyMap<string, SentOperation> {
+    return this.#tails.get(window)?.operations ?? new Map();
+  }
+
+  openedAtOf(window: number): Micros {
+    return this.#tails.get(window)?.openedAt ?? 0;
+  }
+
+  hasFault(window: number): boolean {
+    return (this.#tails.get(window)?.faultAt ?? -1) >= 0;
+  }
+
+  /** The fault events that came after a window was closed. */
+  faultsAfter(window: number): readonly Event[] {
+    return this.#faults.filter(({ at }) => at > (this.#tails.get(window)?.faultAt ?? -1));
+  }
+
+  operationOf(marker: string): SentOperation | undefined {
+    return this.#tails.get(this.windowOf(marker) ?? 0)?.operations.get(marker);
+  }
+
+  /** Reads what is new in the windows that began before this time. */
+  readUntil(time: Micros): void {
+    for (const [window, tail] of this.#tails) if (!tail.isComplete) this.#read(window, tail);
+    while ((this.#tails.get(this.#count)?.openedAt ?? 0) < time && existsSync(this.#pathOf(this.#count + 1))) {
+      this.#count += 1;
+      const tail = { operations: new Map(), open: new Map(), offset: 0, faultAt: -1, isComplete: false };
+      this.#tails.set(this.#count, tail);
+      this.#read(this.#count, tail);
+    }
+  }
+
+  /** Call it for a closed window, before the judge adds to its file. */
+  complete(window: number): void {
+    while (this.#count < window) this.readUntil((this.#tails.get(this.#count)?.openedAt ?? 0) + 1);
+    const tail = this.#tails.get(window);
+    if (tail === undefined || tail.isComplete) return;
+    this.#read(window, tail);
+    tail.isComplete = true;
+  }
+
+  forget(window: number): void {
+    this.#tails.delete(window);
+  }
+
+  #read(window: number, tail: Tail): void {
+    const file = openSync(this.#pathOf(window), "r");
+    try {
+      for (let size = CHUNK_BYTES; ; ) {
+        const chunk = Buffer.allocUnsafe(size);
+        const length = readSync(file, chunk, 0, size, tail.offset);
+        const end = chunk.subarray(0, length).lastIndexOf(NEWLINE) + 1;
+        for (const line of chunk.toString("utf8", 0, end).split("\n"))
+          if (line !== "") this.#add(JSON.parse(line), tail);
+        tail.offset += end;
+        if (length < size) return;
+        if (end === 0) size *= 2;
+      }
+    } finally {
+      closeSync(file);
+    }
+  }
+
+  #add(event: Event, tail: Tail): void {
+    tail.openedAt ??= event.at;
+    this.latestAt = Math.max(this.latestAt, event.at);
+    if (event.type === "invoked") this.#begin(event.attempt, event.at, tail);
+    else if (event.type === "completed") this.#end(event, tail);
+    else if (event.type === "fault") {
+      tail.faultAt = event.at;
+      if (event.at > (this.#faults.at(-1)?.at ?? -1)) this.#faults = [...this.#faults, event].slice(-FAULT_EVENTS_MAX);
+    }
+  }
+
+  #begin(attempt: Attempt, at: Micros, { operations, open }: Tail): void {
+    const { id, reference, endpoint, payload, request } = attempt;
+    open.set(id, attempt);
+    const known = operations.get(reference);
+    if (known !== undefined) {
+      known.attempts += 1;
+      known.open += 1;
+      known.until = Infinity;
+      return;
+    }
+    operations.set(reference, { endpoint, from: at, until: Infinity, attempts: 1, open: 1, isInterrupted: false });
+    for (const listener of this.#listeners) listener.note(attempt, null);
+    if (payload.kind !== "original" || this.varied.has(endpoint)) return;
+    const body = request.body.replaceAll(LONG_WORD, "");
+    if ((this.#bodies.get(endpoint) ?? body) !== body) this.varied.add(endpoint);
+    this.#bodies.set(endpoint, body);
+  }
+
+  #end({ attemptId, outcome, at }: Extract<Event, { type: "completed" }>, { operations, open }: Tail): void {
+    const attempt = open.get(attemptId);
+    const operation = attempt && operations.get(attempt.reference);
+    if (attempt === undefined || operation === undefined) return;
+    open.delete(attemptId);
+    operation.open -= 1;
+    operation.isInterrupted ||= outcome.kind === "responded" ? outcome.status >= 500 : outcome.kind !== "refused";
+    if (operation.open === 0 && !operation.isInterrupted) operation.until = at;
+    for (const listener of this.#listeners) listener.note(attempt, outcome);
+  }
+
+  #pathOf(window: number): string {
+    return join(this.#directory, historyOfWindow(window));
+  }
+}

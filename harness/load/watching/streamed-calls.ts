@@ -1,0 +1,168 @@
+/** Gives each call of a load to the window of its operation, or else to the conservation of the whole load. */
+import { receiveMessageOnPort } from "node:worker_threads";
+import { RecentMap } from "../../core/recent-map.ts";
+import { Owners } from "../../environment/dependencies/owners.ts";
+import type { SeenCall, Tie } from "../../environment/dependencies/seen-call.ts";
+import { CALLS_OF_ONE_ID_MAX } from "../../environment/dependencies/settled-calls.ts";
+import type { CallBatch, EndedCall } from "../../environment/dependencies/stand-in-thread.ts";
+import { Ties } from "../../environment/dependencies/ties.ts";
+import { textWithIds } from "../../model/run/name-index.ts";
+import { type Outbound, type OutboundCall, siteOf } from "../../model/run/outbound.ts";
+import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
+import { outboundCallOf } from "../../runner/record-calls.ts";
+import type { AttemptListener } from "./sent-operations.ts";
+import type { WatchParts } from "./watch-parts.ts";
+import type { CallSettings } from "./watch-settings.ts";
+
+/** An id that many calls share comes again within this many names. */
+const NAMES_COUNTED = 20_000;
+
+export class StreamedCalls implements AttemptListener {
+  /** Calls without a tie to routes that no sample called, by route. */
+  readonly unexplained = new Set<string>();
+  readonly #settings: CallSettings;
+  readonly #parts: WatchParts;
+  readonly #owners = new Owners();
+  readonly #uses = new RecentMap<string, number>(NAMES_COUNTED);
+  // So many requests are in flight that being one of them shows nothing.
+  readonly #ties = new Ties(this.#owners, {
+    isLate: () => true,
+    isCommon: (name) => (this.#uses.get(name) ?? 0) > CALLS_OF_ONE_ID_MAX,
+  });
+  /** By route: does the response wait for it? */
+  readonly #awaited = new Map<string, boolean>();
+  readonly #tied = new Map<number, OutboundCall[]>();
+  readonly #called: Set<string>;
+  #waiting: EndedCall[] = [];
+  #refusedHosts: readonly string[] = [];
+  #untiedAt: Micros = -1;
+
+  constructor(settings: CallSettings, parts: WatchParts) {
+    this.#settings = settings;
+    this.#parts = parts;
+    this.#called = new Set(settings.called);
+    for (const site of Object.values(settings.footprints).flat())
+      this.#awaited.set(siteOf(site), site.isAwaited && this.#awaited.get(siteOf(site)) !== false);
+  }
+
+  note(attempt: Attempt, outcome: Outcome | null): void {
+    const { endpoint, request } = attempt;
+    if (outcome === null) this.#owners.noteSent(attempt);
+    else this.#owners.names.noteIds(attempt, textWithIds(outcome));
+    if (outcome === null && this.#parts.withSetup.includes(endpoint))
+      this.#owners.names.noteIds(attempt, `${request.path} ${request.body}`);
+  }
+
+  /** Books the calls that arrived up to this time. */
+  bookUntil(time: Micros): void {
+    const atOf = ({ atMs }: EndedCall): Micros => this.#parts.spanOf(atMs, atMs).until;
+    // The other calls wait in the port, where they take less memory.
+    while (this.#waiting.length === 0 || atOf(this.#waiting.at(-1) as EndedCall) <= time) if (!this.#receive()) break;
+    const due = this.#waiting.filter((call) => atOf(call) <= time);
+    this.#waiting = this.#waiting.filter((call) => atOf(call) > time);
+    for (const call of due) this.#book(call, atOf(call));
+  }
+
+  outboundOf(window: number): Outbound {
+    const operations = this.#parts.sent.operationsOf(window);
+    const [first] = operations.values();
+    return {
+      calls: this.#tied.get(window) ?? [],
+      uncertain: this.#untiedAt >= (first?.from ?? Infinity) ? [...operations.keys()] : [],
+      markers: {},
+      footprints: this.#settings.footprints,
+      called: [...this.#called],
+      refusedHosts: this.#refusedHosts.map(this.#parts.clean),
+    };
+  }
+
+  /** Frees what belongs to windows that `SentOperations` has forgotten. */
+  forget(): void {
+    const { sent } = this.#parts;
+    const isOld = (marker: string): boolean => sent.isForgotten(sent.windowOf(marker) ?? Infinity);
+    for (const window of this.#tied.keys()) if (sent.isForgotten(window)) this.#tied.delete(window);
+    this.#owners.forget(isOld);
+    this.#ties.forget(isOld);
+  }
+
+  #receive(): boolean {
+    const batch = receiveMessageOnPort(this.#settings.port)?.message as CallBatch | undefined;
+    if (batch === undefined) return false;
+    this.#refusedHosts = batch.refusedHosts;
+    for (const call of batch.calls) {
+      this.#waiting.push(call);
+      this.#called.add(call.dependency);
+      if (call.noun !== null) for (const name of call.names) this.#uses.set(name, (this.#uses.get(name) ?? 0) + 1);
+    }
+    return true;
+  }
+
+  #book(ended: EndedCall, at: Micros): void {
+    const { sent, changed, clean, withSetup } = this.#parts;
+    const call: SeenCall = { ...ended, ...UNSEEN, at };
+    const tie = this.#tieOf(call);
+    const operation = tie && sent.operationOf(tie.owner.reference);
+    const window = tie && sent.windowOf(tie.owner.reference);
+    if (tie === null || !operation || window === null) {
+      this.#count(call);
+      return;
+    }
+    const first = this.#ties.firstUseOf(call);
+    this.#ties.learn(call, tie);
+    const isOfSetup = at < operation.from && withSetup.includes(operation.endpoint);
+    if (isOfSetup && this.#awaited.get(siteOf(call)) !== false) return;
+    const calls = this.#tied.get(window) ?? [];
+    this.#tied.set(window, calls);
+    // The stand-in forgets its keys sooner than a provider does.
+    const isForgotten = first?.owner === tie.owner && call.result === "executed" && hasExecuted(calls, call, clean);
+    const sharedWith = first !== undefined && first.owner !== tie.owner ? first.owner : null;
+    calls.push(
+      outboundCallOf({ call: isForgotten ? { ...call, result: "replayed" } : call, tie, sharedWith }, at, clean),
+    );
+    changed.add(window);
+    if (call.noun !== null) this.#parts.noteWork("tied", at);
+  }
+
+  /** Unless a job makes the call, an id or a provider key ties it only to an operation that is still at work. */
+  #tieOf(call: SeenCall): Tie | null {
+    const tie = this.#ties.of(call);
+    if (tie === null || tie.by === "name" || this.#awaited.get(siteOf(call)) !== true) return tie;
+    return call.at <= (this.#parts.sent.operationOf(tie.owner.reference)?.until ?? 0) + CLOCK_MICROS ? tie : null;
+  }
+
+  #count(call: SeenCall): void {
+    const { sent, conservation, runId } = this.#parts;
+    const [site, span] = [siteOf(call), { from: call.at - CLOCK_MICROS, until: call.at }];
+    const marker = call.names.find((name) => name.startsWith(`${runId}-`));
+    const isLate = marker !== undefined && sent.isForgotten(sent.windowOf(marker) ?? Infinity);
+    // Any other marker is that of a sample, or of a setup whose operation has not begun.
+    if (call.noun === null || (marker !== undefined && !isLate)) return;
+    if (!this.#awaited.has(site) && call.made.undoes === undefined) {
+      this.unexplained.add(site);
+      return;
+    }
+    if (!isLate) this.#untiedAt = call.at;
+    if (call.result === "declined") conservation.count(site, "unknown", span);
+    if (call.result !== "executed") return;
+    this.#parts.noteWork(site, call.at);
+    if (this.#awaited.has(site)) conservation.count(site, isLate ? "late" : "usual", span);
+    else for (const other of this.#awaited.keys()) conservation.count(other, "undone", span);
+  }
+}
+
+/** What only a run can tell of a call. */
+const UNSEEN = {
+  flights: [],
+  lingering: [],
+  followsInterruption: false,
+  guess: null,
+  isFired: false,
+  isAwaited: false,
+};
+/** The times of two threads agree within this. */
+const CLOCK_MICROS = 3_000;
+
+function hasExecuted(calls: readonly OutboundCall[], call: SeenCall, clean: (text: string) => string): boolean {
+  const key = call.key && clean(call.key);
+  return calls.some((one) => one.key === key && one.result === "executed" && siteOf(one) === siteOf(call));
+}

@@ -1,0 +1,159 @@
+/** Gives each change of a load to the window of its operation, or else to the conservation of the whole load. */
+import { grouped } from "../../core/grouped.ts";
+import { idOf, type Measure } from "../../judge/footprints/measures.ts";
+import { stepCountOf } from "../../judge/footprints/untied-steps.ts";
+import type { Span, TableReading, TableRules, Write } from "../../model/run/writes.ts";
+import type { Attempt, Outcome } from "../../model/target/operation.ts";
+import type { Commit, OwnedChange, RowChange } from "../../probes/tables/change-log.ts";
+import { kindOfWork } from "../../probes/tables/lateness.ts";
+import { OperationNames } from "../../probes/tables/operation-names.ts";
+import { RowOwners } from "../../probes/tables/row-owners.ts";
+import { type TableCalibration, writtenBy } from "../../probes/tables/table-probe.ts";
+import type { StepKind } from "./conservation.ts";
+import { measuresByPlace, SampledTables } from "./sampled-tables.ts";
+import type { AttemptListener } from "./sent-operations.ts";
+import type { WatchParts } from "./watch-parts.ts";
+
+export class StreamedTables implements AttemptListener {
+  readonly sampled: SampledTables;
+  /** Tables that no sample wrote, and whose changes name no operation. */
+  readonly unexplained = new Set<string>();
+  readonly #parts: WatchParts;
+  readonly #names: OperationNames;
+  readonly #owners: RowOwners;
+  readonly #places: ReadonlyMap<string, readonly Measure[]>;
+  /** By window and by marker, in the order of the log. */
+  readonly #tied = new Map<number, Map<string, OwnedChange[]>>();
+
+  constructor(calibration: TableCalibration, parts: WatchParts) {
+    this.#parts = parts;
+    this.#names = new OperationNames(parts.shard.count > 1 ? null : parts.runId);
+    for (const { attempt, response } of calibration.samples) {
+      this.note(attempt, null);
+      this.note(attempt, response);
+    }
+    this.sampled = new SampledTables(calibration, this.#names, (text) => parts.clean(text) === text);
+    this.#places = measuresByPlace(this.sampled.comparisonFor([]).samples);
+    // There is no second pass, which would find a row that one operation inserted and all later ones update.
+    this.#owners = new RowOwners(this.#names, new Map(), new Set(), (table) => this.sampled.ownRows.has(table));
+  }
+
+  note(attempt: Attempt, outcome: Outcome | null): void {
+    const { reference, endpoint, request } = attempt;
+    this.#names.note(attempt, outcome);
+    if (outcome === null && this.#parts.withSetup.includes(endpoint))
+      this.#names.noteSetup(reference, `${request.path} ${request.body}`);
+  }
+
+  /** `later`: the commits that follow them. They show what became of a row. */
+  book(commits: readonly Commit[], later: readonly Commit[]): void {
+    const { sent, changed } = this.#parts;
+    this.sampled.learn(commits);
+    this.#countUnknown(commits);
+    const [owned, late] = [new Set<RowChange>(), new Set<RowChange>()];
+    for (const [marker, changes] of this.#owners.over(commits)) {
+      const window = sent.windowOf(marker);
+      const isLate = window !== null && sent.isForgotten(window);
+      for (const { change } of changes) (isLate ? late : owned).add(change);
+      if (window === null || isLate) continue;
+      const tied = this.#tied.get(window) ?? new Map<string, OwnedChange[]>();
+      this.#tied.set(window, tied.set(marker, [...(tied.get(marker) ?? []), ...changes]));
+      changed.add(window);
+      const last = changes.findLast(
+        ({ change }) => change.kind !== "delete" && this.sampled.kinds.has(kindOfWork(change)),
+      );
+      if (last !== undefined) this.#parts.noteWork("tied", this.#spanOf(last.commit).until);
+    }
+    const untied = commits.flatMap((commit) =>
+      commit.changes.flatMap((change) => (owned.has(change) ? [] : { change, commit, isLinked: false })),
+    );
+    const counted = untied.filter(({ change }) => this.sampled.written.has(change.table.name));
+    for (const { change } of untied)
+      if (change.kind !== "delete" && !this.sampled.written.has(change.table.name))
+        this.unexplained.add(change.table.name);
+    if (counted.length > 0) this.#count(counted, late, [...commits, ...later]);
+  }
+
+  readingOf(window: number, rules: TableRules): TableReading {
+    const { sent } = this.#parts;
+    const tied = [...(this.#tied.get(window) ?? [])];
+    const { samples, writesOf } = this.sampled.comparisonFor(
+      tied.flatMap(([, changes]) => changes.map(({ change, commit }) => ({ ...commit, changes: [change] }))),
+    );
+    const operations = tied.map(([reference, changes]) => ({
+      reference,
+      writes: writesOf(this.#withoutSetup(reference, changes)),
+    }));
+    const ofLoad = { varied: [...sent.varied], traced: this.sampled.traced };
+    return { written: writtenBy(operations), untied: [], ofLoad, quiet: true, omitted: [], samples, rules };
+  }
+
+  /** Frees what belongs to windows that `SentOperations` has forgotten. */
+  forget(): void {
+    const { sent } = this.#parts;
+    const isOld = (marker: string): boolean => sent.isForgotten(sent.windowOf(marker) ?? Infinity);
+    for (const window of this.#tied.keys()) if (sent.isForgotten(window)) this.#tied.delete(window);
+    this.#names.forget(isOld);
+    this.#owners.forget((marker) => sent.windowOf(marker) === null || isOld(marker));
+  }
+
+  /** Where the time of a commit leaves it open, its changes decide. */
+  #withoutSetup(marker: string, changes: readonly OwnedChange[]): readonly OwnedChange[] {
+    const operation = this.#parts.sent.operationOf(marker);
+    if (operation === undefined) return [];
+    if (!this.#parts.withSetup.includes(operation.endpoint)) return changes;
+    return [...grouped(changes, ({ commit }) => commit)].flatMap(([commit, own]) => {
+      const { from, until } = this.#spanOf(commit);
+      const isLike = (): boolean =>
+        this.sampled.isLike(
+          operation.endpoint,
+          own.map(({ change }) => change),
+        );
+      return from > operation.from || (until >= operation.from && isLike()) ? own : [];
+    });
+  }
+
+  #count(changes: readonly OwnedChange[], late: ReadonlySet<RowChange>, commits: readonly Commit[]): void {
+    const { conservation } = this.#parts;
+    const { samples, writesOf } = this.sampled.comparisonFor(commits);
+    const places = measuresByPlace(samples);
+    for (const [commit, own] of grouped(changes, (one) => one.commit)) {
+      const span = this.#spanOf(commit);
+      const isLate = own.some(({ change }) => late.has(change));
+      for (const write of writesOf(own)) {
+        // A compensation may delete the row that an earlier transaction inserted.
+        const isRemoval = write.kind === "deleted" && !places.has(idOf(write));
+        const place = idOf(isRemoval ? { table: write.table, kind: "rows" } : write);
+        const measures = places.get(place);
+        if (measures === undefined || (isRemoval && measures.some(({ isTransient }) => isTransient))) continue;
+        const [kind, steps] = isRemoval ? (["undone", 1] as const) : stepsOf(write, measures, commit);
+        conservation.count(place, kind === "usual" && isLate ? "late" : kind, span, steps);
+        if (kind === "usual" && steps > 0) this.#parts.noteWork(place, span.until);
+      }
+    }
+  }
+
+  /** Such an update may be the write of any operation. */
+  #countUnknown(commits: readonly Commit[]): void {
+    for (const commit of commits) {
+      for (const { kind, before, table } of commit.changes) {
+        if (kind !== "update" || before !== null) continue;
+        for (const [place, [measure]] of this.#places)
+          if (measure?.table === table.name && measure.kind !== "rows")
+            this.#parts.conservation.count(place, "unknown", this.#spanOf(commit));
+      }
+    }
+  }
+
+  #spanOf({ fromMs, atMs }: Commit): Span {
+    return this.#parts.spanOf(fromMs, atMs);
+  }
+}
+
+function stepsOf(write: Write, measures: readonly Measure[], { isMerged }: Commit): readonly [StepKind, number] {
+  const count = stepCountOf(write, measures, isMerged ?? false);
+  if (count !== null) return [count < 0 ? "undone" : "usual", Math.abs(count)];
+  if (write.kind === "sum" && measures.every(({ unit }) => unit !== null && unit * write.net < 0)) return ["undone", 1];
+  // The difference between two readings can hold any number of transactions.
+  return isMerged ? ["unknown", Infinity] : ["odd", 1];
+}

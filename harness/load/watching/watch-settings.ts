@@ -1,0 +1,76 @@
+/** What the calibration of a load hands over to the thread that watches its tables and calls. Only plain data. */
+import { MessageChannel, type MessagePort } from "node:worker_threads";
+import type { Backends } from "../../environment/backend.ts";
+import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
+import { settledCalls } from "../../environment/dependencies/settled-calls.ts";
+import { type DependencyFacts, type Outbound, siteOf } from "../../model/run/outbound.ts";
+import type { TableRules } from "../../model/run/writes.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import type { TableCalibration } from "../../probes/tables/table-probe.ts";
+import type { Stage } from "../../runner/stage.ts";
+import type { Watched } from "../../runner/tables/open-logs.ts";
+import { rulesOf } from "../../runner/tables/watch-tables.ts";
+
+export interface TableSettings extends Omit<Watched, "signal"> {
+  readonly isOwnServer: boolean;
+  readonly rules: TableRules;
+  /** A text says why its stream was lost. Null: no database had one. */
+  readonly calibration: TableCalibration | string | null;
+}
+
+export interface CallSettings {
+  /** It gets each `CallBatch`. */
+  readonly port: MessagePort;
+  readonly facts: Readonly<Record<string, DependencyFacts>>;
+  readonly footprints: Outbound["footprints"];
+  /** The dependencies that the calibration saw called. */
+  readonly called: readonly string[];
+  /** The routes that setups or jobs call too. */
+  readonly crowded: readonly string[];
+}
+
+export interface WatchSettings {
+  readonly tables: TableSettings;
+  /** Null: the target has no dependencies. */
+  readonly calls: CallSettings | null;
+  /** The operations that have a `setup`. */
+  readonly withSetup: readonly string[];
+}
+
+/** Call it at the end of the calibration. `file`: as the user wrote it. */
+export function watchSettingsOf(
+  { running, target }: Stage,
+  file: TargetFile,
+  backends: Partial<Backends>,
+  calibration: TableSettings["calibration"],
+): WatchSettings {
+  const { databases, names, unknownStores = [], broker, dependencies } = running;
+  const { tables, effects, totals } = file;
+  return {
+    tables: {
+      target: { file: { tables, effects, totals }, directory: target.directory },
+      running: { databases, names, unknownStores, broker: broker && {} },
+      isOwnServer: backends.database?.kind !== "url",
+      rules: rulesOf(file),
+      calibration,
+    },
+    calls: dependencies === undefined ? null : callSettingsOf(dependencies),
+    withSetup: Object.entries(file.operations).flatMap(([name, { setup }]) => (setup ? name : [])),
+  };
+}
+
+function callSettingsOf({ log, plans, facts, thread }: Dependencies): CallSettings {
+  const { port1, port2 } = new MessageChannel();
+  thread?.handOver(port1);
+  const firstRequestAt = log.calls.find(({ flights }) => flights.length > 0)?.at ?? 0;
+  const strays = settledCalls(log, plans.awaited).filter(
+    ({ call, tie }) => call.at >= firstRequestAt && (tie === null || tie.owner.isSetup),
+  );
+  return {
+    port: port2,
+    facts,
+    footprints: plans.lesson?.footprints() ?? {},
+    called: [...new Set(log.calls.map(({ dependency }) => dependency))],
+    crowded: [...new Set(strays.map(({ call }) => siteOf(call)))],
+  };
+}

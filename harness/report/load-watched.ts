@@ -1,0 +1,79 @@
+/** What a load watched: how the parts of a load add up, and how its reports say it. */
+import type { LoadReport } from "./load-report.ts";
+import { counted } from "./reporters/counted.ts";
+import { fewNames } from "./reporters/few-names.ts";
+import { countText } from "./reporters/load-words.ts";
+import { isQuestion, questionLines } from "./reporters/questions.ts";
+import { remarkText, unjudgedRemarks } from "./reporters/remarks.ts";
+
+export type Watched = NonNullable<LoadReport["watched"]>;
+export type Warning = NonNullable<LoadReport["weakEvidence"]>[number];
+
+const NAMES_MAX = 4;
+
+export const NOTHING_WATCHED: Watched = { tables: [], dependencies: [], queries: [], omitted: [] };
+
+/** For two windows, or two shards. */
+export function joinedWatched(one: Watched, other: Watched): Watched {
+  const union = (list: "tables" | "dependencies" | "queries" | "omitted"): string[] => [
+    ...new Set([...one[list], ...other[list]]),
+  ];
+  const footprints = distinct(
+    [...(one.footprints ?? []), ...(other.footprints ?? [])],
+    ({ operation, name, role }) => `${operation} ${name} ${role}`,
+  );
+  return {
+    ...{ tables: union("tables").sort(), dependencies: union("dependencies"), queries: union("queries") },
+    omitted: union("omitted"),
+    ...(footprints.length > 0 && { footprints }),
+  };
+}
+
+/** The first of each kind. */
+export function joinedWarnings(all: readonly Warning[]): Warning[] {
+  return distinct(all, ({ name, message }) => name ?? message.replaceAll(/\d+|(?<=\w)s\b/g, ""));
+}
+
+/** Such as `orders`, `stripe`, `the effects query`. */
+export function placesOf({ tables, dependencies, queries }: Watched, isShort: boolean): readonly string[] {
+  const named = isShort ? counted(tables.length, "table") : fewNames(tables, NAMES_MAX);
+  return [...(tables.length > 0 ? [named] : []), ...dependencies, ...queries.map((name) => `the ${name} query`)];
+}
+
+/** The lines below the headline. A report of an earlier release has none. */
+export function watchedLines({ watched, watching }: LoadReport): readonly string[] {
+  if (watched === undefined) return [];
+  const places = placesOf(watched, false);
+  const seconds = ((watching?.readMs ?? 0) / 1000).toFixed(1);
+  return [
+    places.length > 0 ? `watched ${places.join(", ")}` : "watched no effects: this load judged responses only",
+    ...(watching?.changes
+      ? [
+          `watching lowers the capacity: reading ${countText(watching.changes)} changed rows took a database session up to ${seconds} s. --no-watch measures without it`,
+        ]
+      : []),
+  ];
+}
+
+/** What was left out, the warnings, and each question with the lines that settle it. */
+export function doubtLines({ watched, weakEvidence = [] }: LoadReport): readonly string[] {
+  const warnings = weakEvidence.filter((one) => !isQuestion(one));
+  return [
+    ...[
+      ...(watched?.omitted ?? []).map((text) => ({ kind: "unwatched", text }) as const),
+      ...unjudgedRemarks({ ...(watched && { watched }) }).slice(0, 1),
+      ...warnings.map(({ message, choices }) => ({
+        kind: "warning" as const,
+        text: message,
+        fixes: choices.map(({ when, line }) => `${line} (${when})`),
+      })),
+    ].map(remarkText),
+    ...weakEvidence.filter(isQuestion).flatMap(questionLines),
+  ];
+}
+
+function distinct<One>(all: readonly One[], keyOf: (one: One) => string): One[] {
+  const first = new Map<string, One>();
+  for (const one of all) if (!first.has(keyOf(one))) first.set(keyOf(one), one);
+  return [...first.values()];
+}
