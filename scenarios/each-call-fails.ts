@@ -1,5 +1,5 @@
 /** Each call of an operation to a dependency fails in turn: before it takes effect, and after. */
-import { phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
+import { mayBeRequired, phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
 import { hasLongLease } from "../harness/model/run/retry-policy.ts";
 import type { Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies } from "../harness/plan/attempts.ts";
@@ -26,7 +26,7 @@ const scenario: Scenario = {
       ...wavesOf(injectionsOf(context, endpoint), forCalls(context).inFlightMax)
         .filter((wave) => wave.length > 0)
         .flatMap((wave) => groupSteps(context, wave)),
-      ...(context.isCoreOnly ? [] : declines(context, endpoint)),
+      ...declines(context, endpoint),
     ]),
 };
 
@@ -54,14 +54,14 @@ function injectionsOf(context: PlanContext, endpoint: Endpoint): readonly Inject
         const operation = `${endpoint.name} ${phase}: ${cell.name}`;
         return { cell, phase, attempt: { operation, endpoint: endpoint.name, caller: callers[0] } };
       });
-    return [...at("after", after), ...at("before", isOther && !isCoreOnly ? before : [])];
+    return [...at("after", after), ...at("before", isOther && (!isCoreOnly || mayBeRequired(call)) ? before : [])];
   });
 }
 
 /** These clients do not wait for a final response: after a decline, no retry can succeed. */
-function declines({ callers }: PlanContext, { name, calls = [], usualCall }: Endpoint): readonly Step[] {
+function declines({ callers, isCoreOnly }: PlanContext, { name, calls = [], usualCall }: Endpoint): readonly Step[] {
   return calls.flatMap((call, index) => {
-    if (siteOf(call) === usualCall) return [];
+    if (siteOf(call) === usualCall || (isCoreOnly && !mayBeRequired(call))) return [];
     const operation = `${name} call ${index + 1} is declined`;
     return underFaults(
       [{ fault: "processor", operation, behaviours: [{ do: "decline" }], call: siteOf(call) }],

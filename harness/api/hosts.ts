@@ -1,6 +1,7 @@
 /** Idemproof sends load to loopback only, unless the user allows another host by name. */
 import { Failure } from "../core/fail.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import { forwardUrl } from "../model/target/target-dependencies.ts";
 
 type Hosts = Pick<TargetFile, "name" | "urls" | "http2"> & Partial<Pick<TargetFile, "callers" | "dependencies">>;
 
@@ -24,7 +25,7 @@ export function checkHosts(file: Hosts, allowed: readonly string[]): void {
     (hosts) => `the login server of ${file.name} is not on this machine (${hosts}). If it may receive the credentials`,
   );
   refuse(
-    Object.values(file.dependencies ?? {}).flatMap(({ forward }) => forward ?? []),
+    Object.values(file.dependencies ?? {}).flatMap(({ forward }) => (forward ? forwardUrl(forward) : [])),
     (hosts) =>
       `a dependency of ${file.name} forwards to a server that is not on this machine (${hosts}). It would really execute every call. If it may`,
   );

@@ -16,6 +16,7 @@ import { urlsOf } from "./databases.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { endInWords } from "./exit-in-words.ts";
 import type { Links } from "./links.ts";
+import { warnOfLiveKeys } from "./live-keys.ts";
 import { LockWaits } from "./lock-waits.ts";
 import { checkEnvironment } from "./platform.ts";
 import { Preparation } from "./preparation.ts";
@@ -29,11 +30,11 @@ import { alreadyRunning, type RunningTarget } from "./running-target.ts";
 import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
 import { skewedClock } from "./skewed-clock.ts";
 import { sqliteFileOf } from "./sqlite-file.ts";
-import { namedPorts, usedNames, withUrlParts } from "./start-names.ts";
+import { namedPorts, usedNames, withForwardPorts, withUrlParts } from "./start-names.ts";
 import { runStep } from "./start-step.ts";
 import { StatementFailpoints } from "./statement-failpoints.ts";
 import { proxiedRoutes } from "./store-proxies.ts";
-import type { TargetStart } from "./target-command.ts";
+import type { Names, TargetStart } from "./target-command.ts";
 
 interface OpenOptions extends EnvironmentOptions {
   /** Shared by the environments of one run. */
@@ -91,7 +92,9 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
   const { file } = target;
   const { preparation = new Preparation() } = options;
   const stack = await preparation.openStack(reaper, target, options);
-  const servers = await startServers(reaper, file, stack, options);
+  await warnOfLiveKeys(target, stack?.plan.project);
+  const ports = file.start === undefined ? {} : await namedPorts(file.start, "sharedPort");
+  const servers = await startServers(reaper, withForwardPorts(file, ports), stack, options);
   options.signal.throwIfAborted();
   const given = {
     ...alreadyRunning(file),
@@ -104,7 +107,7 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
   const running =
     file.start === undefined
       ? given
-      : await startTarget(reaper, target, file.start, given, servers, { ...options, preparation });
+      : await startTarget(reaper, target, file.start, given, servers, { ...options, preparation, ports });
   return { running: await withLinks(running, servers), links: servers.network.links };
 }
 
@@ -114,12 +117,12 @@ async function startTarget(
   start: TargetStart,
   given: RunningTarget,
   servers: Servers,
-  options: OpenOptions & { readonly preparation: Preparation },
+  options: OpenOptions & { readonly preparation: Preparation; readonly ports: Names },
 ): Promise<RunningTarget> {
   const { stack } = servers;
   const names = {
     ...namesOf(servers),
-    ...(await namedPorts(start, "sharedPort")),
+    ...options.ports,
     ...(usedNames(start).has("scratch") && { scratch: await reaper.makeDirectory("idemproof-scratch-") }),
   };
   const linked = await replicaRoutes(servers, start.replicas);

@@ -2,6 +2,8 @@
 import { unescape as decoded } from "node:querystring";
 import { hostOf } from "../core/host.ts";
 import { namesIn, type URL_PARTS, withoutParts } from "../core/placeholder.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import { forwardUrl } from "../model/target/target-dependencies.ts";
 import { migrationOf, templatesOf } from "../model/target/target-start.ts";
 import { freePort } from "./port.ts";
 import type { Names, TargetStart } from "./target-command.ts";
@@ -27,6 +29,16 @@ export async function namedPorts(start: TargetStart, kind: "port" | "sharedPort"
   const ports: Record<string, string> = {};
   for (const name of usedNames(start)) if (name.startsWith(`${kind}.`)) ports[name] = String(await freePort());
   return ports;
+}
+
+/** The file, with these ports in the `forward` of each dependency. */
+export function withForwardPorts(file: TargetFile, ports: Names): TargetFile {
+  if (file.dependencies === undefined) return file;
+  const filled = Object.entries(file.dependencies).map(([name, one]) => [
+    name,
+    one.forward === undefined ? one : { ...one, forward: forwardUrl(one.forward, ports) },
+  ]);
+  return { ...file, dependencies: Object.fromEntries(filled) };
 }
 
 /** Adds the parts of each URL. They follow the URL, so a replica's `${postgres.port}` is that of its store proxy. */

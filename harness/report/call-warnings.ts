@@ -16,6 +16,7 @@ import {
   type Route,
   routeLine,
   siteOf,
+  unmodelledText,
 } from "../model/run/outbound.ts";
 import type { Report } from "./report.ts";
 
@@ -53,8 +54,14 @@ export function watchedCalls(history: RunHistory): WatchedCalls {
 
 function refused(environments: readonly Outbound[], calls: readonly OutboundCall[]): readonly Warning[] {
   const hosts = new Set(environments.flatMap(({ refusedHosts }) => refusedHosts));
-  const routes = bySite(calls.filter(({ result }) => result === "undeclared"));
+  const routes = bySite(calls.filter(({ result, parameter }) => result === "undeclared" && parameter === undefined));
+  const unmodelled = new Map(
+    calls.flatMap((call) =>
+      call.parameter === undefined ? [] : [[unmodelledText(call, call.parameter), routeLine(call)]],
+    ),
+  );
   return [
+    ...[...unmodelled].map(([message, line]) => ({ message, choices: [{ when: "if it does not matter here", line }] })),
     ...[...hosts].map((host) => ({
       message: `the proxy refused calls to the undeclared host ${host}`,
       choices: [{ when: "to watch them", line: hostLine(host) }],

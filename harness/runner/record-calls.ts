@@ -99,6 +99,7 @@ export function outboundCallOf(
     ...(made.id !== undefined && { id: clean(made.id) }),
     ...(made.amount !== undefined && { amount: clean(made.amount) }),
     ...(made.undoes !== undefined && { undoes: clean(made.undoes) }),
+    ...(made.parameter !== undefined && { parameter: clean(made.parameter) }),
     ...(isGuarded && { isGuarded }),
     ...(tie && { tie: { reference: tie.owner.reference, endpoint: tie.owner.endpoint, by: tie.by } }),
     ...(tie && !call.names.includes(tie.owner.reference) && { isUnmarked: true as const }),

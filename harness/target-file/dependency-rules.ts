@@ -1,11 +1,14 @@
 /** Rules for `dependencies`: each must have responses, and an address that the target gets. */
 import { namesIn, URL_PARTS, withoutParts } from "../core/placeholder.ts";
+import { sharedPortIn } from "../model/target/target-dependencies.ts";
 import { isMap, type Json, mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";
 import { startTexts } from "./start-texts.ts";
 
 const NAME = /^[A-Za-z]\w*$/;
+/** The keys that only one preset has. */
+const PRESET_OF = { searchLagMs: "stripe", oneAccount: "stripe", ignoredParameters: "stripe", starttls: "smtp" };
 
 export function dependencyRules(file: Json): readonly Mistake[] {
   const entries = Object.entries(mapIn(file, ["dependencies"]));
@@ -17,7 +20,9 @@ export function dependencyRules(file: Json): readonly Mistake[] {
   const used = withoutParts(startTexts(file).flatMap(({ text }) => namesIn(text)));
   return entries.flatMap(([name, one], index) => {
     const earlier = entries.slice(0, index).map(([, other]) => (isMap(other) ? other["host"] : undefined));
-    const problem = isMap(one) ? (badName(name) ?? badKeys(one, earlier) ?? unused(name, one, used)) : null;
+    const problem = isMap(one)
+      ? (badName(name) ?? badKeys(one, earlier) ?? badRoutes(one) ?? badPort(one, used) ?? unused(name, one, used))
+      : null;
     return problem === null ? [] : { path: ["dependencies", name], isName: true, problem };
   });
 }
@@ -27,7 +32,9 @@ export function dependencyNameProblem(name: string, file: Json): string | null |
   const [kind, which = "", part] = name.split(".");
   const all = mapIn(file, ["dependencies"]);
   if (kind === "proxy" && ["", "ca", "host", "port"].includes(which))
-    return Object.values(all).some((one) => isMap(one) && "host" in one)
+    return Object.values(all).some(
+      (one) => isMap(one) && ("host" in one || (which === "ca" && one["starttls"] === true)),
+    )
       ? null
       : "expected a dependency with `host` too";
   if (kind !== "dependency") return undefined;
@@ -51,9 +58,27 @@ function badKeys(one: Json, earlierHosts: readonly unknown[]): string | null {
   const ofHttp = one["preset"] === "smtp" ? ["respond", "key", "host", "safe"].find(has) : undefined;
   if (ofHttp !== undefined)
     return `found \`${ofHttp}\` with the preset smtp, expected it only for a dependency that speaks HTTP`;
+  const [key, preset] = Object.entries(PRESET_OF).find(([key, id]) => has(key) && one["preset"] !== id) ?? [];
+  if (key !== undefined) return `found \`${key}\`, expected it only with \`preset: ${preset}\``;
   if (has("host") && earlierHosts.includes(one["host"]))
     return `found the host ${one["host"]} again, expected one dependency for each host`;
   return null;
+}
+
+function badRoutes(one: Json): string | null {
+  const routes = (key: string): readonly unknown[] => [one[key] ?? []].flat();
+  for (const other of ["safe", "optional"]) {
+    const both = routes("required").find((route) => routes(other).includes(route));
+    if (both !== undefined) return `found ${both} in \`required\` and in \`${other}\`, expected it in one of them`;
+  }
+  return null;
+}
+
+function badPort({ forward }: Json, used: ReadonlySet<string>): string | null {
+  const port = sharedPortIn(String(forward));
+  if (port === undefined || used.has(port)) return null;
+  const hint = suggestion(port, [...used]);
+  return `found \${${port}} only in \`forward\`, expected it also in \`start\`, for the server that listens there${hint}`;
 }
 
 function unused(name: string, one: Json, used: ReadonlySet<string>): string | null {

@@ -1,5 +1,7 @@
 /** The containers of one environment: one for each replica of each service. */
+
 import { namesIn } from "../../core/placeholder.ts";
+import { usesTls } from "../../model/target/target-dependencies.ts";
 import { type LocalRoutes, localRoutesOf } from "./local-routes.ts";
 import { isApplication, type Plan, variablesFor } from "./plan.ts";
 import { portsOf } from "./project.ts";
@@ -19,7 +21,7 @@ export interface Unit {
 
 export function unitsOf(plan: Plan): readonly Unit[] {
   const { project, compose, start, stores, file, images } = plan;
-  const hasProxy = Object.values(file.dependencies ?? {}).some(({ host }) => host !== undefined);
+  const hasProxy = Object.values(file.dependencies ?? {}).some(usesTls);
   return Object.entries(project.services).flatMap(([service, definition]) => {
     const isTested = service === compose.service;
     const isStore = stores.some((one) => one.service === service);

@@ -3,6 +3,7 @@
 import { messageOf } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
+import { movesMoney } from "../../model/run/outbound.ts";
 import type { DependencyFile } from "../../model/target/target-dependencies.ts";
 import { forwarded } from "../processor/forward.ts";
 import { type Incoming, jsonReply } from "../processor/processor-server.ts";
@@ -11,16 +12,19 @@ import { type Executed, type Handler, newId, type Preset } from "./preset.ts";
 /** Longer than the target's own clients wait. */
 const FORWARD_MS = 30_000;
 
+type Target = Pick<Incoming, "method" | "path">;
+
 /** Null: neither the file nor the preset has this route. */
 export function handlerOf(file: DependencyFile, preset: Preset, request: Incoming, text: string): Handler | null {
-  const handler = fixedHandler(file, request) ?? preset.handlerFor(request, text) ?? forwardHandler(file, request);
+  const ofPreset = preset.handlerFor(request, text);
+  const handler = fixedHandler(file, request, ofPreset?.noun ?? "call") ?? ofPreset ?? forwardHandler(file, request);
   if (handler === null) return null;
   const isSafe = file.safe.some((pattern) => matches(pattern, request)) || isRead(request, text);
   return isSafe ? { ...handler, noun: null } : handler;
 }
 
 /** The method and the path, with `*` for each part that looks like an id. */
-export function routeOf({ method, path }: Incoming): string {
+export function routeOf({ method, path }: Target): string {
   const isId = (part: string): boolean => /\d|@|%40/.test(part) && !/^(v\d\w*|\d{4}-\d\d(-\d\d)?|oauth2)$/.test(part);
   const parts = path.split("/").map((part) => (isId(part) ? "*" : part));
   return `${method} ${parts.join("/")}`;
@@ -32,12 +36,19 @@ export function isRead({ method, headers }: Incoming, text: string): boolean {
   return /^\s*(query\b[^{]*)?\{/.test(graphql ?? "");
 }
 
-function matches(pattern: string, { method, path }: Incoming): boolean {
+/** Whether a route of the target file means this recorded route, which has no ids. */
+export function covers(pattern: string, route: string): boolean {
+  const targetOf = (text: string): Target => ({ method: text.replace(/ .*/s, ""), path: text.replace(/^\S* ?/, "") });
+  return matches(pattern, targetOf(route)) || routeOf(targetOf(pattern)) === route.replaceAll(/\{\w+\}/g, "*");
+}
+
+function matches(pattern: string, { method, path }: Target): boolean {
   const parts = pattern.split(/\*|\{\w+\}/).map((part) => part.replace(/\W/g, "\\$&"));
   return new RegExp(`^${parts.join(".*")}$`).test(`${method} ${path}`);
 }
 
-function fixedHandler({ respond = {} }: DependencyFile, request: Incoming): Handler | null {
+/** `noun` is that of the preset. A route that moves money there also does so with a fixed response. */
+function fixedHandler({ respond = {} }: DependencyFile, request: Incoming, noun: string): Handler | null {
   const [pattern, response] = Object.entries(respond).find(([one]) => matches(one, request)) ?? [];
   if (pattern === undefined || response === undefined) return null;
   const execute = (): Executed => {
@@ -51,7 +62,11 @@ function fixedHandler({ respond = {} }: DependencyFile, request: Incoming): Hand
     return { result: resultOf(status), id, reply };
   };
   // `POST /*` stands for many routes, and each has its own count.
-  return { route: pattern.includes("*") ? routeOf(request) : pattern, noun: "call", execute };
+  return {
+    route: pattern.includes("*") ? routeOf(request) : pattern,
+    noun: movesMoney({ noun }) ? noun : "call",
+    execute,
+  };
 }
 
 function forwardHandler({ forward }: DependencyFile, request: Incoming): Handler | null {

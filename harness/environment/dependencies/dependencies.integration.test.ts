@@ -55,7 +55,7 @@ async function payAndRefund(stripe: Stripe): Promise<void> {
 }
 
 test("Stripe's SDK takes a payment through its life at the preset", async () => {
-  await using standIns = await openStandIns({ stripe: { preset: "stripe" } });
+  await using standIns = await openStandIns({ stripe: { preset: "stripe", searchLagMs: 0 } });
   await payAndRefund(sdkAt(standIns.urlOf("stripe")));
   expect(standIns.results().slice(1, 4)).toEqual(["executed", "replayed", "mismatch"]);
 });
@@ -82,6 +82,39 @@ test("an SDK that ignores HTTPS_PROXY reaches its stand-in, and an undeclared ho
   expect(stdout).toMatch(/^cus_\w+\nStripeConnectionError\n$/);
   expect(standIns.dependencies.log.calls).toMatchObject([{ route: "POST /v1/customers", replica: 1 }]);
   expect([...standIns.dependencies.log.refusedHosts]).toEqual(["other.invalid"]);
+});
+
+test("a client of Node.js reaches a declared host at any port", async () => {
+  await using standIns = await openStandIns({ stripe: { preset: "stripe", host: "api.stripe.invalid" } });
+  const program = `
+    require("dns").lookup = (host) => { throw new Error("looked up " + host); };
+    (async () => {
+      for (const origin of ["http://api.stripe.invalid", "https://api.stripe.invalid:8443"])
+        console.log((await fetch(origin + "/v1/customers", { method: "POST" })).status);
+    })();`;
+  const env = withProxy(ownEnvironment(), {}, standIns.dependencies.namesOf(0));
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=commonjs", "-e", program], { env });
+  expect(stdout).toMatch(/200\S*\n\S*200/);
+  expect(standIns.results()).toEqual(["executed", "executed"]);
+});
+
+test("with `starttls`, a process of the target trusts the mail server, and gets no proxy", async () => {
+  await using standIns = await openStandIns({ smtp: { preset: "smtp", starttls: true } });
+  const program = `
+    const socket = require("net").connect(${standIns.urlOf("smtp").port}, "127.0.0.1");
+    const reply = () => require("events").once(socket, "data").then(String);
+    (async () => {
+      await reply();
+      socket.write("EHLO a\\r\\n");
+      if (!(await reply()).includes("STARTTLS")) throw new Error("it is not offered");
+      socket.write("STARTTLS\\r\\n");
+      await reply();
+      const secure = require("tls").connect({ socket, host: "127.0.0.1" }, () => secure.end(console.log("trusted")));
+      secure.resume();
+    })();`;
+  const env = withProxy({}, {}, standIns.dependencies.namesOf(0));
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=commonjs", "-e", program], { env });
+  expect([stdout, env["HTTPS_PROXY"]]).toEqual(["trusted\n", undefined]);
 });
 
 test("the proxy opens a tunnel only to a declared host", async () => {

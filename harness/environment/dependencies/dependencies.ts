@@ -4,6 +4,7 @@ import { once } from "node:events";
 import type { AddressInfo, Server, Socket } from "node:net";
 import type { DependencyFacts } from "../../model/run/outbound.ts";
 import type { TargetFile } from "../../model/target/target.ts";
+import { usesTls } from "../../model/target/target-dependencies.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { type Api, processorServer } from "../processor/processor-server.ts";
@@ -12,7 +13,7 @@ import type { Names } from "../target-command.ts";
 import type { CallFaults } from "./call-faults.ts";
 import { CallLog } from "./call-log.ts";
 import type { CallPlans } from "./call-plans.ts";
-import { proxyServer } from "./proxy.ts";
+import { type ProxyOptions, proxyServer } from "./proxy.ts";
 import { writeProxyFiles } from "./proxy-settings.ts";
 import { StandIn } from "./stand-in.ts";
 import { StandInThread } from "./stand-in-thread.ts";
@@ -56,22 +57,19 @@ export class Dependencies implements Disposable {
     }
     const hosts = opened.#standIns.flatMap(({ file }) => file.host ?? []);
     // Loading its library takes a noticeable time, and most targets need no TLS.
-    const tls = hosts.length > 0 && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
-    const bundle = tls && (await writeProxyFiles(await reaper.makeDirectory("idemproof-proxy-"), tls.authority));
+    const hasTls = opened.#standIns.some(({ file }) => usesTls(file));
+    const tls = hasTls && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
+    const bundle = tls && (await writeProxyFiles(await reaper.makeDirectory("idemproof-proxy-"), tls.authority, hosts));
     for (const replica of [null, ...Array(file.start?.replicas ?? 0).keys()]) {
-      const proxy = tls && bundle ? { proxy: await opened.#openProxy(tls, replica), "proxy.ca": bundle } : {};
-      opened.#names.set(replica, { ...(await opened.#openStandIns(replica)), ...proxy });
+      const proxy = tls && hosts.length > 0 && { proxy: await opened.#openProxy(tls, replica) };
+      const standIns = await opened.#openStandIns(replica, tls || undefined);
+      opened.#names.set(replica, { ...standIns, ...proxy, ...(bundle && { "proxy.ca": bundle }) });
     }
     return opened;
   }
 
   get facts(): Readonly<Record<string, DependencyFacts>> {
-    return Object.fromEntries(
-      this.#standIns.map(({ name, keyPlace, file }) => [
-        name,
-        { honoursKeys: keyPlace !== null, atMostOnce: file.atMostOnce },
-      ]),
-    );
+    return Object.fromEntries(this.#standIns.map(({ name, facts }) => [name, facts]));
   }
 
   /** What `${dependency.NAME}` and `${proxy}` stand for. Null: in any process that is not a replica. */
@@ -96,13 +94,16 @@ export class Dependencies implements Disposable {
     };
   }
 
-  async #openStandIns(replica: number | null): Promise<Names> {
+  async #openStandIns(replica: number | null, tls?: ProxyOptions["tls"]): Promise<Names> {
     const names: Record<string, string> = {};
     for (const standIn of this.#standIns) {
       const api = this.#apiOf(standIn, replica);
       names[`dependency.${standIn.name}`] =
         standIn.file.preset === "smtp"
-          ? await this.#listen("smtp", (await import("./smtp-listener.ts")).smtpServer(api))
+          ? await this.#listen(
+              "smtp",
+              (await import("./smtp-listener.ts")).smtpServer(api, standIn.file.starttls ? tls : undefined),
+            )
           : await this.#listen("http", processorServer(api));
     }
     return names;

@@ -11,6 +11,8 @@ export interface Executed {
   readonly amount?: string;
   /** The id of an earlier effect that this one reverses. */
   readonly undoes?: string;
+  /** It was refused, and its key stays used all the same. */
+  readonly keepsKey?: boolean;
 }
 
 /** The first use of a key. Null: it is in flight. Undefined: there was none. */
@@ -28,16 +30,33 @@ export interface Handler {
   readonly isForwarded?: boolean;
   /** The marker of its operation, if the API has a field for it. Then a fault needs no tie to find the call. */
   readonly marker?: string;
+  /** A parameter that the preset does not model. The call is refused. */
+  readonly unmodelled?: string;
   /** An injected decline, if it is more than the preset's error. */
   decline?(): Executed;
   execute(lookup: KeyLookup): Executed | Promise<Executed>;
 }
 
 /** `fatal` is a server error that an SDK does not retry by itself. */
-export type Problem = "declined" | "unavailable" | "fatal" | "mismatch" | "in-flight" | "undeclared";
+export type Problem =
+  | "declined"
+  | "unavailable"
+  | "fatal"
+  | "mismatch"
+  | "in-flight"
+  | "long-key"
+  | "undeclared"
+  | "unmodelled";
 
 export interface Preset {
   readonly key: KeyPlace | null;
+  readonly keyLengthMax?: number;
+  /** A POST that is safe to repeat uses its key too. */
+  readonly keysEveryPost?: boolean;
+  /** How long a search does not see a write. */
+  readonly searchLagMs?: number;
+  /** Each account has its own keys. Default: there is one account. */
+  readonly accountOf?: (request: Incoming) => string;
   /** The header that marks a replay. */
   readonly replayHeader?: string;
   /** It executes every call. Its keys serve only to look a call up. */
@@ -46,7 +65,7 @@ export interface Preset {
   readonly reactions?: Partial<Record<ProcessorBehaviour["do"], Reaction>>;
   /** `text` is the body. Null: the preset has no such route. */
   handlerFor(request: Incoming, text: string): Handler | null;
-  errorReply(problem: Problem, noun: string | null): Reply;
+  errorReply(problem: Problem, noun: string | null, message?: string): Reply;
   /** As `StandIn.forgetBefore`, for a preset that keeps objects. */
   forgetBefore?(time: number): void;
 }
@@ -57,6 +76,8 @@ export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, messag
   fatal: [500, "An internal error occurred."],
   mismatch: [422, "The idempotency key was used for another request."],
   "in-flight": [409, "A request with this idempotency key is still in progress."],
+  "long-key": [400, "The idempotency key is too long."],
+  unmodelled: [400, "Idemproof does not model a parameter of this call."],
   undeclared: [404, "Idemproof does not know this route. Add it to `dependencies` in the target file."],
 };
 
@@ -64,7 +85,7 @@ export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, messag
 export const NO_PRESET: Preset = {
   key: null,
   handlerFor: () => null,
-  errorReply: (problem) => jsonReply(PROBLEMS[problem][0], { error: PROBLEMS[problem][1] }),
+  errorReply: (problem, _, error = PROBLEMS[problem][1]) => jsonReply(PROBLEMS[problem][0], { error }),
 };
 
 export function newId(prefix: string): string {

@@ -30,7 +30,8 @@ export interface SeenCall extends Arrival {
   /** An interrupted handler may have made it. */
   readonly followsInterruption: boolean;
   result: OutboundResult;
-  made: Partial<Record<"id" | "amount" | "undoes", string | undefined>>;
+  /** These are as in `OutboundCall`. */
+  made: Partial<Record<"id" | "amount" | "undoes" | "parameter", string | undefined>>;
   /** The best guess at its arrival, by which faults are placed. */
   guess: Tie | null;
   /** A fault was injected at this call for the guessed operation. */

@@ -6,19 +6,27 @@ import { SMTPServer } from "smtp-server";
 import { type Api, BODY_BYTES_MAX, type Reaction } from "../processor/processor-server.ts";
 
 /** RFC 5321 section 4.2.3. The library closes the connection after a 421. */
-const CODES = { closing: 421, tryLater: 451, refused: 550 } as const;
+const CODES = { closing: 421, tryLater: 451, refused: 550, tooLarge: 552 } as const;
 
-export function smtpServer(api: Api): Server {
+/** With `tls` it offers STARTTLS. It does not by default: many clients would take it, and then refuse its certificate. */
+export function smtpServer(api: Api, tls?: { readonly key: string; readonly cert: string }): Server {
   const smtp = new SMTPServer({
     authOptional: true,
     allowInsecureAuth: true,
-    disabledCommands: ["STARTTLS"],
+    ...(tls === undefined ? { disabledCommands: ["STARTTLS"] } : { key: tls.key, cert: tls.cert }),
     disableReverseLookup: true,
     size: BODY_BYTES_MAX,
     onAuth: ({ username }, _, done) => done(null, { user: username }),
-    onData: (stream, _, done) => {
+    onData: (stream, { envelope }, done) => {
       buffer(stream)
-        .then(readable)
+        .then((message) => {
+          if (stream.sizeExceeded)
+            throw Object.assign(new Error("The message is too large"), { responseCode: CODES.tooLarge });
+          return readable(
+            message,
+            envelope.rcptTo.map(({ address }) => address),
+          );
+        })
         .then((body) =>
           api({ method: "DATA", path: "", query: "", headers: {}, body, left: new AbortController().signal }),
         )
@@ -30,10 +38,10 @@ export function smtpServer(api: Api): Server {
   return smtp.server;
 }
 
-/** Base64 and quoted-printable would hide the names in a message. */
-async function readable(message: Buffer): Promise<Buffer> {
+/** Base64 and quoted-printable would hide the names in a message. Only `recipients` has those of Bcc. */
+async function readable(message: Buffer, recipients: readonly string[]): Promise<Buffer> {
   const { headers, subject, text, html } = await PostalMime.parse(message);
-  return Buffer.from([subject, ...headers.map(({ value }) => value), text, html].join("\n"));
+  return Buffer.from([subject, ...recipients, ...headers.map(({ value }) => value), text, html].join("\n"));
 }
 
 function errorOf(reaction: Reaction): Error | null {

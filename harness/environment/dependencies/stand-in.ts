@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { bodyFields } from "../../model/client/request-fields.ts";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
-import type { OutboundResult } from "../../model/run/outbound.ts";
+import { type DependencyFacts, type OutboundResult, routeLine } from "../../model/run/outbound.ts";
 import type { DependencyFile, KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { KeyStore, type KeyUse } from "../processor/key-store.ts";
@@ -36,16 +36,27 @@ export class StandIn {
   readonly #keys = new KeyStore<Executed>();
   /** The last PUT or DELETE of each URL. To repeat it changes nothing (RFC 9110 section 9.2.2). */
   readonly #lastWrites = new Map<string, { readonly payload: string; readonly at: number }>();
+  /** The account of the first call with a key. */
+  #usualAccount: string | undefined;
   readonly #log: CallLog;
   readonly #faults: CallFaults;
 
   constructor(name: string, file: DependencyFile, log: CallLog, faults: CallFaults, preset?: Preset) {
     this.name = name;
     this.file = file;
-    this.#preset = preset ?? (file.preset === undefined ? NO_PRESET : PRESETS[file.preset]());
+    this.#preset = preset ?? (file.preset === undefined ? NO_PRESET : PRESETS[file.preset](file));
     this.keyPlace = file.key ?? this.#preset.key;
     this.#log = log;
     this.#faults = faults;
+  }
+
+  get facts(): DependencyFacts {
+    const { searchLagMs } = this.#preset;
+    return {
+      honoursKeys: this.keyPlace !== null,
+      atMostOnce: this.file.atMostOnce,
+      ...(searchLagMs && { searchLagMs }),
+    };
   }
 
   /** `replica` is null for any other process of the target. `proxy` is the store proxy of the replica. */
@@ -54,11 +65,12 @@ export class StandIn {
     const text = unpacked(request.body, headers["content-encoding"]);
     const fields = bodyFields(text, headers["content-type"] ?? "");
     const handler = handlerOf(this.file, this.#preset, request, text);
+    const key = (this.keyPlace && valueIn(request, text, fields, this.keyPlace)) || null;
     const call = this.#log.add({
       dependency: this.name,
       route: handler?.route ?? routeOf(request),
       noun: handler === null ? (isRead(request, text) ? null : "call") : handler.noun,
-      key: (this.keyPlace && valueIn(request, text, fields, this.keyPlace)) || null,
+      key: key && this.#inAccount(key, request),
       digest: digestWithoutKey(request, fields, this.keyPlace),
       isGuarded: handler?.isGuarded ?? false,
       marker: handler?.marker,
@@ -67,8 +79,15 @@ export class StandIn {
     });
     try {
       if (handler === null) return { call, reaction: this.#refuse(call, "undeclared") };
+      if (handler.unmodelled !== undefined) return { call, reaction: this.#refuseParameter(call, handler.unmodelled) };
+      const usesKey = key !== null && (handler.noun !== null || (method === "POST" && this.#preset.keysEveryPost));
+      if (usesKey && key.length > (this.#preset.keyLengthMax ?? Infinity))
+        return { call, reaction: this.#refuseKey(call) };
       const payload = digestOf([method, path, query, [...fields].sort()]);
-      const execute = () => (handler.noun === null ? this.#read(call, handler) : this.#write(call, handler, payload));
+      const execute = () => {
+        if (handler.noun !== null) return this.#write(call, handler, payload);
+        return usesKey ? this.#update(call, handler, payload) : this.#read(call, handler);
+      };
       const isStep = proxy?.isScheduled && this.#log.isOfRequest(call);
       const reaction = await (isStep ? asStep(proxy, { call, left: request.left, execute }) : execute());
       if (call.result === "executed" && ["PUT", "DELETE"].includes(method))
@@ -94,9 +113,24 @@ export class StandIn {
     for (const [url, { at }] of this.#lastWrites) if (at < time) this.#lastWrites.delete(url);
   }
 
+  /** The same text in another account is another key, here and for the judge. */
+  #inAccount(key: string, request: Incoming): string {
+    const account = this.#preset.accountOf?.(request) ?? "";
+    this.#usualAccount ??= account;
+    return account === this.#usualAccount ? key : `${key} (in account ${digestOf(account).slice(0, 8)})`;
+  }
+
   async #read(call: SeenCall, handler: Handler): Promise<Reply> {
     call.result = "read";
     return (await this.#execute(handler)).reply;
+  }
+
+  /** It is no effect and gets no faults, but it uses its key. */
+  async #update(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
+    const used = this.#keys.get(String(call.key));
+    const reply = await (used ? this.#again(call, handler, payload, used) : this.#first(call, handler, payload));
+    if (call.result !== "mismatch") Object.assign(call, { result: "read", made: {} });
+    return reply;
   }
 
   async #write(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
@@ -108,12 +142,13 @@ export class StandIn {
   }
 
   async #first(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
-    const behaviour = this.#faults.behaviourFor(call);
+    const behaviour = call.noun === null ? undefined : this.#faults.behaviourFor(call);
     if (behaviour?.do.endsWith("-before")) return this.#misbehave(call, behaviour, "close");
     const claim = call.key === null ? null : this.#keys.claim(call.key, payload);
     if (behaviour?.do === "late") await sleep(behaviour.ms);
     const executed = behaviour?.do === "decline" ? this.#decline(call, handler) : await this.#execute(handler);
-    if (executed.result === "executed" || executed.result === "declined") claim?.complete(executed);
+    if (executed.result === "executed" || executed.result === "declined" || executed.keepsKey)
+      claim?.complete(executed);
     else claim?.release();
     call.result = executed.result;
     call.made = { id: executed.id, amount: executed.amount, undoes: executed.undoes };
@@ -132,7 +167,7 @@ export class StandIn {
     }
     if (used.request !== payload) return this.#refuse(call, "mismatch");
     if (first === null) return this.#refuse(call, "in-flight");
-    call.result = "replayed";
+    call.result = first.result === "refused" ? "refused" : "replayed";
     const { replayHeader } = this.#preset;
     return replayHeader === undefined ? first.reply : withHeader(first.reply, replayHeader, "true");
   }
@@ -143,7 +178,8 @@ export class StandIn {
 
   #decline({ noun }: SeenCall, handler: Handler): Executed {
     const reply = this.#preset.errorReply("declined", noun);
-    return handler.decline?.() ?? { result: "declined", id: newId("declined"), reply };
+    const declined = handler.decline?.() ?? { result: "declined", reply };
+    return declined.result === "declined" ? { id: newId("declined"), ...declined } : declined;
   }
 
   async #misbehave(call: SeenCall, behaviour: ProcessorBehaviour, reply: Reply | "close"): Promise<Reaction> {
@@ -170,6 +206,20 @@ export class StandIn {
   #refuse(call: SeenCall, problem: OutboundResult & ("undeclared" | "mismatch" | "in-flight")): Reply {
     call.result = problem;
     return this.#preset.errorReply(problem, call.noun);
+  }
+
+  #refuseParameter(call: SeenCall, parameter: string): Reply {
+    call.result = "undeclared";
+    call.made = { parameter };
+    const line = routeLine({ ...call, parameter });
+    const message = `Idemproof does not model the parameter ${parameter}. If it does not matter here, add \`${line}\`.`;
+    return this.#preset.errorReply("unmodelled", call.noun, message);
+  }
+
+  #refuseKey(call: SeenCall): Reply {
+    call.result = "refused";
+    const message = `An idempotency key can have at most ${this.#preset.keyLengthMax} characters.`;
+    return this.#preset.errorReply("long-key", call.noun, message);
   }
 
   #noteWrite(call: SeenCall, url: string, payload: string): void {

@@ -13,6 +13,7 @@ import { callFindings } from "./call-findings.ts";
 
 const CHARGE = { dependency: "stripe", route: "POST /v1/charges", noun: "charge" };
 const MAIL = { dependency: "mail", route: "POST /send", noun: "call" };
+const SEARCH = { route: "GET /v1/charges/search", result: "read" } as const;
 const tie = { reference: "op", endpoint: "create", by: "name" } as const;
 
 type Changes = Partial<OutboundCall>;
@@ -49,7 +50,10 @@ function judged(
     if (event.type !== "run") return event;
     const facts = { success: [201], invalidStatus: [400], answer: null, slowMs: null };
     const create = { ...facts, isDownstream: true, mainCall: { ...CHARGE, isRequired: true } };
-    const dependencies = { stripe: { honoursKeys: true, atMostOnce: false }, mail: { honoursKeys: false, atMostOnce } };
+    const dependencies = {
+      stripe: { honoursKeys: true, atMostOnce: false, searchLagMs: 15 },
+      mail: { honoursKeys: false, atMostOnce },
+    };
     return { ...event, run: { ...event.run, dependencies, endpoints: { create } } };
   });
   const run = historyOf([...events, { type: "calls", at: 0, stage: "calm", outbound }]);
@@ -74,6 +78,16 @@ test.each<[string, OutboundCall[], string[]]>([
   [
     "a new key after a read",
     [charge(10, { result: "failed" }), charge(35, { result: "read", route: "GET /" }), charge(40, { key: "other" })],
+    [],
+  ],
+  [
+    "a new key after a search that cannot see the first call yet",
+    [charge(10, { result: "failed" }), charge(20, SEARCH), charge(40, { key: "other" })],
+    ["changed-key"],
+  ],
+  [
+    "a new key after a later search",
+    [charge(10, { result: "failed" }), charge(35, SEARCH), charge(40, { key: "other" })],
     [],
   ],
   [
@@ -174,4 +188,31 @@ test("a success without a charge is lost, but a call without a tie accuses no op
 test("a write of an operation to an undeclared route prevents a pass, and names the line to add", () => {
   const { run } = judged(retried(), [mail(10, { result: "undeclared" })]);
   expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining('mail: { respond: { "POST /send":')]);
+});
+
+test("a read with a parameter that is not modelled prevents a pass, and is not blamed on the service", () => {
+  const { run, warnings } = judged(retried(), [
+    charge(10),
+    charge(11, { noun: "read", result: "undeclared", parameter: "x" }),
+  ]);
+  expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining('stripe: { ignoredParameters: ["x"] }')]);
+  expect(warnings).toEqual([expect.stringContaining("no fault of the service")]);
+});
+
+const TRANSFER = { ...CHARGE, route: "POST /v1/transfers", noun: "transfer" };
+
+test.each<[Partial<CallSite>, OutboundCall["result"], string, string[]]>([
+  [{ ...MAIL, isRequired: true }, "failed", "fail", []],
+  [{ ...MAIL, isRequired: true }, "executed", "pass", []],
+  [MAIL, "failed", "pass", []],
+  [{ isRequired: true }, "declined", "fail", []],
+  [{}, "failed", "pass", ["lost"]],
+  [{}, "executed", "pass", []],
+  [{ isRequired: false }, "failed", "pass", []],
+])("a success whose second call %j has %s gets a %s, and leaves open %j", (changes, result, verdict, harms) => {
+  const usual = { count: 1, isAwaited: true, isNamed: true };
+  const site = { ...TRANSFER, ...usual, ...changes };
+  const second = charge(11, { dependency: site.dependency, route: site.route, noun: site.noun, key: "other", result });
+  const { history, openHarms } = judged(retried(), [charge(10), second], { sites: [{ ...CHARGE, ...usual }, site] });
+  expect([acknowledgedEffectExists.check(history).result, openHarms]).toEqual([verdict, harms]);
 });

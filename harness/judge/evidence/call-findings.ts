@@ -97,7 +97,7 @@ function kindOf(history: History, subject: Subject, all: readonly OutboundCall[]
   if (honoursKeys && isLockedOut(history, subject)) return "changed-key";
   if (!honoursKeys || calls.some(({ isGuarded }) => isGuarded)) return null;
   if (calls.some((call) => suffersFromSharedKey(history, use, call))) return "shared-key";
-  return openKeys(calls, all) > allowed ? "changed-key" : null;
+  return openKeys(history, calls, all) > allowed ? "changed-key" : null;
 }
 
 /** Its capture took effect, each retry was refused under a new key, and it never succeeded. */
@@ -140,16 +140,21 @@ function suffersFromSharedKey(history: History, { attempts }: ReferenceUse, call
 
 /**
  * Counts the keys under which the call may have taken effect, as far as the target knew. After a refusal or a decline a
- * new key is needed, and after a read the target may know that the earlier call did nothing.
+ * new key is needed, and after a read the target may know that the earlier call did nothing. A search shows that only
+ * if the calls before it are older than its lag.
  */
-function openKeys(calls: Subject["calls"], all: readonly OutboundCall[]): number {
+function openKeys({ run }: History, calls: Subject["calls"], all: readonly OutboundCall[]): number {
   const closed = new Set(calls.filter(({ result }) => ["declined", "refused"].includes(result)).map(({ key }) => key));
   const open = calls.filter(({ key, result }) =>
     key === null ? result !== "declined" && result !== "refused" : !closed.has(key),
   );
   const keys = new Set(open.map((call) => call.key ?? call));
   const { dependency, at } = calls[0];
-  return keys.size - all.filter((one) => one.result === "read" && one.dependency === dependency && one.at > at).length;
+  const lagMicros = (run.dependencies?.[dependency]?.searchLagMs ?? 0) * 1000;
+  const isStale = (read: OutboundCall): boolean =>
+    read.route.endsWith("/search") && calls.some((call) => call.at < read.at && read.at < call.at + lagMicros);
+  const reads = all.filter((one) => one.result === "read" && one.dependency === dependency && one.at > at);
+  return keys.size - reads.filter((read) => !isStale(read)).length;
 }
 
 /** Without keys, a target that does not know whether its call arrived, or that lost its record of it, must call again. */

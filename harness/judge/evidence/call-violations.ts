@@ -8,7 +8,12 @@ import { type CallFinding, callFindings, isLockedOut } from "./call-findings.ts"
 import { name } from "./responses.ts";
 
 const NAMED_MAX = 8;
-const VERBS: Readonly<Record<string, string>> = { charge: "charged", refund: "refunded", capture: "captured" };
+const VERBS: Readonly<Record<string, string>> = {
+  charge: "charged",
+  refund: "refunded",
+  capture: "captured",
+  transfer: "transferred",
+};
 
 export function callViolations(history: History): readonly Violation[] {
   return callFindings(history).findings.flatMap((finding) => {

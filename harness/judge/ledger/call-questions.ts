@@ -12,6 +12,7 @@ import {
   safeLine,
   siteOf,
 } from "../../model/run/outbound.ts";
+import { missingCalls } from "../evidence/missing-calls.ts";
 import { untiedCalls } from "../evidence/untied-calls.ts";
 
 export const HOW_TO_TIE = "Put ${operation} into a field of the request that the service passes on";
@@ -19,7 +20,7 @@ export const HOW_TO_TIE = "Put ${operation} into a field of the request that the
 export function callQuestions({ run, scenarios }: RunHistory): readonly Question[] {
   if (run?.dependencies === undefined) return [];
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
-  return [...unbalanced(scenarios), ...identical(run.dependencies, environments)];
+  return [...unbalanced(scenarios), ...identical(run.dependencies, environments), ...skipped(scenarios)];
 }
 
 function unbalanced(scenarios: readonly History[]): readonly Question[] {
@@ -45,6 +46,27 @@ function identical(facts: Readonly<Record<string, DependencyFacts>>, environment
       ...safeChoices(site),
     ],
   }));
+}
+
+/** A service may record that a second payment has failed, and make it later. Only the owner knows. */
+function skipped(scenarios: readonly History[]): readonly Question[] {
+  const sites = scenarios.flatMap((history) => {
+    const missing = [...missingCalls(history).values()].flat();
+    history.putAway();
+    return missing.filter(({ isRequired }) => isRequired === undefined);
+  });
+  return [...grouped(sites, siteOf).values()].map(([site, ...more]) => {
+    const line = (key: string): string => dependencyLine(site.dependency, `${key}: [${JSON.stringify(site.route)}]`);
+    return {
+      name: siteOf(site),
+      harms: ["lost"],
+      message: `${counted(more.length + 1, "operation")} succeeded without the ${site.noun} that a fault-free one makes with ${siteOf(site)}`,
+      choices: [
+        { when: "if a success needs it", line: line("required") },
+        { when: "if the service makes up for it later", line: line("optional") },
+      ],
+    };
+  });
 }
 
 export function safeChoices(call: Route & { readonly noun: string }): Question["choices"] {

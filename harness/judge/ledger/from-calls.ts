@@ -5,22 +5,24 @@ import type { Tally } from "../../model/run/tally.ts";
 import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
 import { callFindings } from "../evidence/call-findings.ts";
 import { chargeCountOf, dependencyCallsOf, hasOptionalMainCall, usualSiteOf } from "../evidence/calls-of.ts";
+import { missingCalls } from "../evidence/missing-calls.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
 import { endpointOf } from "../evidence/responses.ts";
+import { CHARGES } from "./words.ts";
 
 export function fromCalls(history: History, use: ReferenceUse): readonly Tally[] {
   if (!history.calls.known) return [];
   const { reference, attempts, requests } = use;
-  const repeated = repeatedCalls(history).get(reference) ?? [];
+  const others = [...(repeatedCalls(history).get(reference) ?? []), ...missingRequired(history, use)];
   const count = chargeCountOf(history, reference);
   const askers = acknowledgementsByReference(history).get(reference)?.witnesses ?? attempts;
   const isRequired = askers.every((one) => endpointOf(history, one).isDownstream);
-  if (!isCertain(history, use, count) || (!isRequired && count === 0)) return repeated;
+  if (!isCertain(history, use, count) || (!isRequired && count === 0)) return others;
   // A fault-free operation may make its main call several times. `repeatedCalls` knows how often.
   const hasMainCall = attempts.some((one) => endpointOf(history, one).mainCall !== undefined);
   const range = { least: hasMainCall ? Math.min(count, requests) : count, most: isRequired ? count : Infinity };
-  return [{ source: "call", site: "charges", ...range, isProof: true, isMain: true }, ...repeated];
+  return [{ source: "call", site: CHARGES, ...range, isProof: true, isMain: true }, ...others];
 }
 
 /**
@@ -38,6 +40,12 @@ function isCertain(history: History, { reference, attempts }: ReferenceUse, coun
   if (mayBeUndone && hasOptionalMainCall(history, calls)) return false;
   const isOptional = attempts.some((one) => endpointOf(history, one).mainCall?.isRequired === false);
   return !isOptional || count >= new Set(attempts.map(({ attempt }) => attempt.operation)).size;
+}
+
+function missingRequired(history: History, { reference }: ReferenceUse): readonly Tally[] {
+  return (missingCalls(history).get(reference) ?? [])
+    .filter(({ isRequired }) => isRequired)
+    .map((site) => ({ source: "call", site: siteOf(site), least: 0, most: 0, isProof: true, isMain: true }));
 }
 
 const nearUntiedCalls = oncePerHistory(({ outbound }): ReadonlySet<string> => new Set(outbound?.uncertain));

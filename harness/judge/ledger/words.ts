@@ -2,12 +2,15 @@
 import { counted } from "../../core/counted.ts";
 import type { Tally } from "../../model/run/tally.ts";
 
-export function nounOf({ source, isMain }: Tally): string {
-  return source !== "call" ? "effect" : isMain ? "charge" : "call";
+/** The site of the tally of an operation's main call. */
+export const CHARGES = "charges";
+
+export function nounOf({ source, site }: Tally): string {
+  return source !== "call" ? "effect" : site === CHARGES ? "charge" : "call";
 }
 
 export function placeOf({ source, site, isMain }: Tally): string {
-  if (source === "call") return isMain ? "the processor's records" : site;
+  if (source === "call") return site === CHARGES ? "the processor's records" : site;
   return isMain ? "the database" : site;
 }
 

@@ -48,6 +48,8 @@ export interface OutboundCall extends Route {
   readonly isGuarded?: true;
   /** The id of an earlier effect that it reverses. */
   readonly undoes?: string;
+  /** An `undeclared` call has a known route, and this parameter that the preset does not model. */
+  readonly parameter?: string;
   /** Left out if the call could not be tied to an operation. */
   readonly tie?: { readonly reference: string; readonly endpoint: string; readonly by: TiedBy };
   /** It has a tie, but not the marker. So it may belong to any payload that was sent with the operation's key. */
@@ -67,6 +69,8 @@ export interface CallSite extends Route {
   readonly isAwaited: boolean;
   /** The call shows its operation, so that several operations may be in flight. */
   readonly isNamed: boolean;
+  /** True: the target file lists it as `required`. False: as `optional`. */
+  readonly isRequired?: boolean;
 }
 
 export interface Outbound {
@@ -87,6 +91,8 @@ export interface Outbound {
 export interface DependencyFacts {
   readonly honoursKeys: boolean;
   readonly atMostOnce: boolean;
+  /** How long a search does not see a write. Left out: it sees each at once. */
+  readonly searchLagMs?: number;
 }
 
 /** The call that decides an operation, such as its charge. `isRequired`: a success without it is a lost operation. */
@@ -99,7 +105,12 @@ export function siteOf({ dependency, route }: Route): string {
 }
 
 export function movesMoney({ noun }: { readonly noun: string }): boolean {
-  return noun === "charge" || noun === "refund" || noun === "capture";
+  return noun === "charge" || noun === "refund" || noun === "capture" || noun === "transfer";
+}
+
+/** A success without this call is lost, or may be. */
+export function mayBeRequired(site: CallSite): boolean {
+  return site.isRequired ?? (site.isAwaited && movesMoney(site));
 }
 
 /** The effects of one execution at a route. An identical second charge is a defect, even if every operation makes it. */
@@ -122,8 +133,14 @@ export function dependencyLine(dependency: string, setting: string): string {
   return `dependencies: { ${dependency}: { ${setting} } }`;
 }
 
-export function routeLine({ dependency, route }: Route): string {
+/** The line that lets an undeclared call through. */
+export function routeLine({ dependency, route, parameter }: Route & Pick<OutboundCall, "parameter">): string {
+  if (parameter !== undefined) return dependencyLine(dependency, `ignoredParameters: [${JSON.stringify(parameter)}]`);
   return dependencyLine(dependency, `respond: { ${JSON.stringify(route)}: { status: 200, body: {} } }`);
+}
+
+export function unmodelledText(call: Route, parameter: string): string {
+  return `the stand-in refused ${siteOf(call)}, because Idemproof does not model its parameter ${parameter}. Errors that follow from this are no fault of the service`;
 }
 
 /** Only the user knows what a call to an API without a preset does. */

@@ -4,6 +4,12 @@ import { status } from "./contract.ts";
 import { headers, json, pointer, route, text } from "./schema-text.ts";
 
 export const PRESET_IDS = ["stripe", "smtp", "processor"] as const;
+/** Stripe's "under 1 minute" (https://docs.stripe.com/search). */
+export const SEARCH_LAG_MS = 60_000;
+
+/** Only the port can be a name, so the host of `forward` is known before the start. */
+const SHARED_PORT = /(?<=^https?:\/\/[^/?#]+:)\$\{(sharedPort\.\w+)\}(?=\/|$)/;
+const FORWARD = "a URL such as http://127.0.0.1:4010 or http://127.0.0.1:${sharedPort.mock}";
 
 const response = z.strictObject({
   status: status.default(200).describe("The status of the response"),
@@ -27,10 +33,13 @@ const dependency = z.strictObject({
     .optional()
     .describe("Fixed responses by route, such as `POST /send`. `*` matches any text. They win over a preset"),
   forward: z
-    .url({ protocol: /^https?$/ })
-    .meta({ title: "a URL such as http://127.0.0.1:4010" })
+    .string()
+    .refine((url) => isHttpUrl(forwardUrl(url)))
+    .meta({ title: FORWARD })
     .optional()
-    .describe("Where all other calls go: your own mock or service. A host outside loopback needs `--allow-host`"),
+    .describe(
+      "Where all other calls go: your own mock or service. Its port can be ${sharedPort.NAME}. A host outside loopback needs `--allow-host`",
+    ),
   key: keyPlace
     .optional()
     .describe("Where a call has its idempotency key. Default: as in the preset, or else the dependency has no keys"),
@@ -45,9 +54,55 @@ const dependency = z.strictObject({
     .boolean()
     .default(false)
     .describe("For a dependency without keys. `true`: a repeated call fails the run even after a fault"),
+  required: z
+    .array(route)
+    .optional()
+    .describe(
+      "Routes that an operation must call to succeed, if a fault-free one calls them. Default: its first call that moves money",
+    ),
+  optional: z
+    .array(route)
+    .optional()
+    .describe("Routes that move money, and without which an operation may still succeed"),
+  searchLagMs: z
+    .int()
+    .min(0)
+    .optional()
+    .describe(`For the preset stripe: how long a search does not see a change. Default: ${SEARCH_LAG_MS}`),
+  oneAccount: z
+    .boolean()
+    .optional()
+    .describe("For the preset stripe. `true`: all API keys belong to one account. Default: each has its own"),
+  ignoredParameters: z
+    .array(z.string().min(1))
+    .optional()
+    .describe("For the preset stripe: parameters that it does not model, and may ignore. It refuses any other"),
+  starttls: z
+    .boolean()
+    .optional()
+    .describe("For the preset smtp. `true`: it offers STARTTLS, and the target's processes trust its certificate"),
 });
 
 export const dependencies = z.record(z.string(), dependency).meta({ title: "a map of dependencies" });
+
+/** The name of the port in a `forward`, such as `sharedPort.mock`. */
+export function sharedPortIn(forward: string): string | undefined {
+  return SHARED_PORT.exec(forward)?.[1];
+}
+
+/** Without the ports, it shows only the host. */
+export function forwardUrl(forward: string, ports: Readonly<Record<string, string>> = {}): string {
+  return forward.replace(SHARED_PORT, (_, name: string) => ports[name] ?? "0");
+}
+
+function isHttpUrl(url: string): boolean {
+  return URL.canParse(url) && /^https?:$/.test(new URL(url).protocol) && !url.includes("${sharedPort");
+}
+
+/** Its certificate is from the test authority, which the target's processes must trust. */
+export function usesTls({ host, starttls }: DependencyFile): boolean {
+  return host !== undefined || starttls === true;
+}
 
 export type DependencyFile = z.output<typeof dependency>;
 export type KeyPlace = z.output<typeof keyPlace>;

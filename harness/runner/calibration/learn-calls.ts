@@ -1,8 +1,17 @@
 /** Sends each operation alone, and learns which dependencies it calls. Faults can then be placed at these calls. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { warn } from "../../core/warning.ts";
 import type { CallPlan, Lesson } from "../../environment/dependencies/call-plans.ts";
+import { covers } from "../../environment/dependencies/declared-routes.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
-import { CALL_PHASES, type CallSite, type MainCall, movesMoney, siteOf } from "../../model/run/outbound.ts";
+import {
+  CALL_PHASES,
+  type CallSite,
+  type MainCall,
+  mayBeRequired,
+  movesMoney,
+  siteOf,
+} from "../../model/run/outbound.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Outcome, Payload } from "../../model/target/operation.ts";
 import { changeableFields } from "../../model/target/payload.ts";
@@ -35,19 +44,39 @@ export async function learnCalls(stage: Stage): Promise<CallLesson | null> {
   if (dependencies === undefined) return null;
   const sampler = new Sampler(stage, dependencies);
   const samples = Object.entries(await sampler.sendSamples());
+  const sitesOf = (references: readonly string[]) =>
+    footprintOf(dependencies, references).map((one) => marked(stage, one));
   const all: CallSite[] = [];
   const plans = new Map<string, CallPlan>();
   for (const [endpoint, references] of samples) {
-    const sites = footprintOf(dependencies, references);
+    const sites = sitesOf(references);
     // The ties of the next samples depend on which calls come after the response.
     dependencies.plans.noteSites(sites);
     all.push(...sites);
     const plan = planOf(stage, dependencies, endpoint, sites);
     plans.set(endpoint, { ...plan, ...(await sampler.secondOperation(endpoint, sites)) });
   }
-  const footprints = () =>
-    Object.fromEntries(samples.map(([endpoint, marks]) => [endpoint, footprintOf(dependencies, marks)]));
+  warnOfUncalled(stage, all);
+  const footprints = () => Object.fromEntries(samples.map(([endpoint, marks]) => [endpoint, sitesOf(marks)]));
   return { sites: all, plans, endedAt: performance.now(), footprints };
+}
+
+function marked({ target }: Stage, site: CallSite): CallSite {
+  const { required = [], optional = [] } = target.file.dependencies?.[site.dependency] ?? {};
+  const isAmong = (routes: readonly string[]): boolean => routes.some((route) => covers(route, site.route));
+  if (isAmong(optional)) return { ...site, isRequired: false };
+  return isAmong(required) ? { ...site, isRequired: true } : site;
+}
+
+/** A route with a typing error would look checked. */
+function warnOfUncalled({ target }: Stage, sites: readonly CallSite[]): void {
+  for (const [name, { required = [] }] of Object.entries(target.file.dependencies ?? {})) {
+    const called = sites.filter(({ dependency, count }) => dependency === name && count > 0).map(({ route }) => route);
+    for (const route of required.filter((one) => !called.some((seen) => covers(one, seen))))
+      warn(
+        `dependencies.${name}.required has ${route}, but no fault-free operation wrote there, so it is not checked. They called: ${[...new Set(called)].join(", ") || "nothing"}`,
+      );
+  }
 }
 
 function planOf(
@@ -60,11 +89,11 @@ function planOf(
   const sites = all.filter(({ count, isAwaited, isNamed }) => count > 0 && (isAwaited || isNamed));
   if (downstream && running.processor !== null) return { sites, phases: [] };
   const keyed = sites.filter(({ dependency }) => facts[dependency]?.honoursKeys);
-  const usual = keyed.find(movesMoney) ?? keyed[0] ?? sites[0];
+  const usual = keyed.find((one) => movesMoney(one) && one.isRequired !== false) ?? keyed[0] ?? sites[0];
   if (usual === undefined) return { sites, phases: [] };
   const phases = Object.values(CALL_PHASES).filter((phase) => usual.isAwaited && !failpoints?.phases.includes(phase));
-  const { dependency, route, isAwaited, count } = usual;
-  const main: MainCall = { dependency, route, isRequired: isAwaited && movesMoney(usual) };
+  const { dependency, route, count } = usual;
+  const main: MainCall = { dependency, route, isRequired: movesMoney(usual) && mayBeRequired(usual) };
   return { sites, usual: siteOf(usual), phases, ...(keyed.includes(usual) && count === 1 && { main }) };
 }
 

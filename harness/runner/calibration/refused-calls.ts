@@ -1,5 +1,5 @@
 /** Says why a plain request may have failed, if a stand-in refused one of its calls. */
-import { hostLine, routeLine, siteOf } from "../../model/run/outbound.ts";
+import { hostLine, routeLine, siteOf, unmodelledText } from "../../model/run/outbound.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Stage } from "../stage.ts";
 
@@ -10,6 +10,14 @@ export function refusedCallAdvice({ running, secrets }: Stage): string | null {
   const [host] = refusedHosts;
   if (call?.result === "mismatch")
     return redacted(`${siteOf(call)} was refused: its provider key ${call.key} was used for another request`, secrets);
+  const parameter = call?.made.parameter;
+  if (call !== undefined && parameter !== undefined) {
+    const line = routeLine({ ...call, parameter });
+    return redacted(
+      `${unmodelledText(call, parameter)}. If the parameter does not matter here, add \`${line}\``,
+      secrets,
+    );
+  }
   if (call !== undefined)
     return redacted(`the undeclared call ${siteOf(call)} was refused, so add \`${routeLine(call)}\``, secrets);
   if (host === undefined) return null;

@@ -1,108 +1,107 @@
-/** Stripe's API v1, as far as payments need it: its routes, its form encoding, and its errors. */
-import qs from "qs";
-import { parseJson } from "../../../core/json.ts";
-import { movesMoney } from "../../../model/run/outbound.ts";
+/** Stripe's API v1, as far as payments need it. `../stripe/` has its routes and objects. */
+import { type DependencyFile, SEARCH_LAG_MS } from "../../../model/target/target-dependencies.ts";
 import { jsonReply, type Reply } from "../../processor/processor-server.ts";
 import { type Executed, type Handler, PROBLEMS, type Preset, type Problem } from "../preset.ts";
-import { type Kind, type Made, type Params, StripeError, StripeObjects } from "./stripe-objects.ts";
-import { StripePayments } from "./stripe-payments.ts";
+import { accountOf } from "../stripe/account.ts";
+import { cardError, type Decline, GENERIC_DECLINE } from "../stripe/cards.ts";
+import { notFound, StripeError } from "../stripe/errors.ts";
+import { expanded } from "../stripe/expand.ts";
+import { type Made, PREFIXES } from "../stripe/kinds.ts";
+import { ObjectStore, StripeObjects } from "../stripe/objects.ts";
+import { listOf, type Params, paramsIn, typed } from "../stripe/params.ts";
+import { ROUTES, type StripeRoute } from "../stripe/routes.ts";
+import { unmodelledIn } from "../stripe/unmodelled.ts";
 
-const PATH = /^\/v1\/(payment_intent|charge|refund|customer)s(?:\/([^/]+)(?:\/(\w+))?)?\/?$/;
+const PATH = /^(\/v1\/\w+)(?:\/([^/]+)(\/\w+)?)?\/?$/;
+/** https://docs.stripe.com/api/idempotent_requests */
+const KEY_LENGTH_MAX = 255;
 
-interface Action extends Pick<Handler, "noun" | "isGuarded"> {
-  readonly run: () => Made;
-}
-
-export function stripePreset(): Preset {
-  const objects = new StripeObjects();
-  const payments = new StripePayments(objects);
+/**
+ * Without a file it serves `serve`, which has no settings for a preset. Then it has one account and no seed data, a search
+ * does not lag, and unknown parameters are ignored.
+ */
+export function stripePreset(file?: DependencyFile): Preset {
+  const searchLagMs = file === undefined ? 0 : (file.searchLagMs ?? SEARCH_LAG_MS);
+  const store = new ObjectStore(searchLagMs);
+  const accountIn: Preset["accountOf"] = ({ headers }) => accountOf(headers, file === undefined || !!file.oneAccount);
   return {
     key: { header: "idempotency-key" },
+    keyLengthMax: KEY_LENGTH_MAX,
+    keysEveryPost: true,
     replayHeader: "idempotent-replayed",
+    searchLagMs,
+    accountOf: accountIn,
     errorReply,
-    forgetBefore: (time) => objects.forgetBefore(time),
-    handlerFor({ method, path, query }, text) {
-      const [, kind, id, verb] = PATH.exec(path) ?? [];
-      if (kind === undefined) return null;
-      const params: Params = Object(parseJson(text) ?? qs.parse(method === "POST" ? text : query.slice(1)));
-      const part = id === undefined ? "" : id === "search" ? "/search" : "/{id}";
-      const route = `${method} /v1/${kind}s${part}${verb === undefined ? "" : `/${verb}`}`;
-      const action =
-        writeOf(route, id ?? "", params, payments) ?? safeOf(route, kind as Kind, id ?? "", params, objects);
-      return action && { ...action, route, execute: () => executed(action, params, objects) };
+    forgetBefore: (time) => store.forgetBefore(time),
+    handlerFor(request, text): Handler | null {
+      const [, resource, id = "", verb = ""] = PATH.exec(request.path) ?? [];
+      const route = `${request.method} ${resource}${id === "" ? "" : id === "search" ? "/search" : "/{id}"}${verb}`;
+      const known = ROUTES.get(route);
+      if (known === undefined) return null;
+      const given = paramsIn(request.query, text);
+      const parameter = file && unmodelledIn(known, given).find((name) => !file.ignoredParameters?.includes(name));
+      const objects = new StripeObjects(store, accountIn(request));
+      const isRetrieval = route === `GET ${resource}/{id}`;
+      const run = (injected?: Decline): Made => {
+        if (isRetrieval && !objects.has(id) && !mayBeSeeded(known, id, file)) throw notFound(known.kind, id);
+        return madeBy(known, objects, given, id, injected);
+      };
+      const effect = known.effectOf(given);
+      return {
+        ...{ route, ...effect, execute: () => executed(run) },
+        ...(usesCard(effect.noun) && { decline: () => executed(() => run(GENERIC_DECLINE)) }),
+        ...(parameter !== undefined && { unmodelled: parameter }),
+      };
     },
   };
 }
 
-function writeOf(route: string, id: string, params: Params, payments: StripePayments): Action | null {
-  switch (route) {
-    case "POST /v1/payment_intents": {
-      const noun = String(params["confirm"]) === "true" ? "charge" : "payment intent";
-      return { noun, run: () => payments.createIntent(params) };
-    }
-    case "POST /v1/payment_intents/{id}/confirm":
-      return { noun: "charge", isGuarded: true, run: () => payments.confirm(id, params) };
-    case "POST /v1/payment_intents/{id}/capture":
-      return { noun: "capture", isGuarded: true, run: () => payments.capture(id, params) };
-    case "POST /v1/payment_intents/{id}/cancel":
-      return { noun: "cancellation", isGuarded: true, run: () => payments.cancel(id) };
-    case "POST /v1/charges":
-      return { noun: "charge", run: () => payments.createCharge(params) };
-    case "POST /v1/charges/{id}/capture":
-      return { noun: "capture", isGuarded: true, run: () => payments.captureCharge(id, params) };
-    case "POST /v1/refunds":
-      // Without an amount it refunds all that is left.
-      return { noun: "refund", isGuarded: params["amount"] === undefined, run: () => payments.refund(params) };
-    case "POST /v1/customers":
-      return { noun: "customer", run: () => payments.createCustomer(params) };
-    default:
-      return null;
-  }
+function mayBeSeeded({ kind }: StripeRoute, id: string, file: DependencyFile | undefined): boolean {
+  return kind === "customer" || (file !== undefined && id.startsWith(`${PREFIXES[kind]}_`));
 }
 
-/** Reads, and updates that set the same values each time. */
-function safeOf(route: string, kind: Kind, id: string, params: Params, objects: StripeObjects): Action | null {
-  const run = {
-    [`GET /v1/${kind}s`]: () => objects.list(kind, params),
-    [`GET /v1/${kind}s/search`]: () => objects.search(kind, params),
-    [`GET /v1/${kind}s/{id}`]: () => (kind === "customer" ? objects.adopt(kind, id) : objects.get(kind, id)),
-    [`POST /v1/${kind}s/{id}`]: () => objects.update(objects.adopt(kind, id), params),
-  }[route];
-  return run === undefined ? null : { noun: null, run: () => ({ object: run() }) };
+function usesCard(noun: string | null): boolean {
+  return noun === "charge" || noun === "capture";
 }
 
-function executed({ run }: Action, params: Params, objects: StripeObjects): Executed {
+function madeBy(route: StripeRoute, objects: StripeObjects, given: Params, id: string, injected?: Decline): Made {
+  const params = typed(Object.fromEntries(Object.entries(given).filter(([name]) => route.accepted.has(name))));
+  const made = route.run(objects, params, id, injected);
+  return { ...made, object: expanded(objects, made.object, listOf(given["expand"])) };
+}
+
+function executed(run: () => Made): Executed {
   try {
-    const { object, undoes } = run();
+    const { object, undoes, isUnpaid } = run();
+    const reply = jsonReply(200, object);
+    if (isUnpaid) return { result: "declined", reply };
     const { id, amount, currency } = object;
     return {
       result: "executed",
-      reply: jsonReply(200, objects.expanded(object, params)),
+      reply,
       ...(typeof id === "string" && { id }),
       ...(typeof amount === "number" && { amount: `${amount} ${currency}` }),
       ...(undoes !== undefined && { undoes }),
     };
   } catch (error) {
     if (!(error instanceof StripeError)) throw error;
-    const { status, code, message } = error;
-    if (status === 402) return { result: "declined", reply: errorReply("declined", "charge") };
-    return { result: "refused", reply: jsonReply(status, { error: { type: "invalid_request_error", code, message } }) };
+    const { status, fields, keepsKey } = error;
+    return { result: status === 402 ? "declined" : "refused", reply: jsonReply(status, { error: fields }), keepsKey };
   }
 }
 
-function errorReply(problem: Problem, noun: string | null): Reply {
-  const [status, message] = PROBLEMS[problem];
+function errorReply(problem: Problem, noun: string | null, message = PROBLEMS[problem][1]): Reply {
+  const [status] = PROBLEMS[problem];
   switch (problem) {
-    case "declined": {
-      if (noun === "refund" || !movesMoney({ noun: noun ?? "" }))
-        return jsonReply(400, { error: { type: "invalid_request_error", message } });
-      const error = { type: "card_error", code: "card_declined", decline_code: "generic_decline" };
-      return jsonReply(status, { error: { ...error, message: "Your card was declined." } });
-    }
+    case "declined":
+      if (usesCard(noun)) return jsonReply(status, { error: cardError(GENERIC_DECLINE).fields });
+      return jsonReply(400, { error: { type: "invalid_request_error", message } });
     case "mismatch":
       return jsonReply(400, { error: { type: "idempotency_error", message } });
     case "in-flight":
       return jsonReply(status, { error: { type: "idempotency_error", code: "idempotency_key_in_use", message } });
+    case "long-key":
+    case "unmodelled":
     case "undeclared":
       return jsonReply(status, { error: { type: "invalid_request_error", message } });
     case "unavailable":

@@ -25,6 +25,12 @@ export class TermIndex<Item extends Numbered> {
     for (let place = placeOf(items, below) - 1; place >= 0; place -= 1) yield items[place] as Item;
   }
 
+  *oldestFirst(terms: readonly string[], above = -Infinity): Generator<Item> {
+    const items = this.#rarest(terms);
+    for (let place = placeOf(items, above); place < items.length; place += 1)
+      if (items[place]?.number !== above) yield items[place] as Item;
+  }
+
   keepOnly(kept: ReadonlySet<Item>): void {
     for (const [term, items] of this.#byTerm) {
       const left = items.filter((item) => kept.has(item));

@@ -1,0 +1,35 @@
+/** Stripe's errors. It stores the response to a key once it has begun to execute (https://docs.stripe.com/error-low-level). */
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export class StripeError extends Error {
+  readonly status: number;
+  /** The `error` of the response. */
+  readonly fields: Fields;
+  /** False: the parameters were refused before execution, so the key stays free. */
+  readonly keepsKey: boolean;
+
+  constructor(status: number, message: string, fields: Fields, keepsKey: boolean) {
+    super(message);
+    this.status = status;
+    this.fields = { type: "invalid_request_error", ...fields, message };
+    this.keepsKey = keepsKey;
+  }
+}
+
+export function invalid(param: string, message: string, code?: string): StripeError {
+  return new StripeError(400, message, { code, param }, false);
+}
+
+export function missing(param: string): StripeError {
+  return invalid(param, `Missing required param: ${param}.`, "parameter_missing");
+}
+
+/** The state of an object does not allow the call. */
+export function refused(message: string, code?: string, more: Fields = {}): StripeError {
+  return new StripeError(400, message, { code, ...more }, true);
+}
+
+export function notFound(kind: string, id: string): StripeError {
+  return new StripeError(404, `No such ${kind}: '${id}'`, { code: "resource_missing", param: "id" }, true);
+}

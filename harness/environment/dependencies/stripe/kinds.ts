@@ -1,0 +1,118 @@
+/** The kinds of objects, with the fields that a new one has, and what is assumed of one from seed data. */
+import type { Params } from "./params.ts";
+
+export type Kind = keyof typeof PREFIXES;
+export type Fields = Readonly<Record<string, unknown>>;
+export type StripeObject = Fields & { readonly id: string; readonly object: Kind };
+
+/** The outcome of a call. */
+export interface Made {
+  readonly object: Fields;
+  /** The id of the effect that it takes back in full. */
+  readonly undoes?: string;
+  /** It was to charge, and waits for the customer instead. */
+  readonly isUnpaid?: boolean;
+}
+
+export const PREFIXES = {
+  payment_intent: "pi",
+  charge: "ch",
+  refund: "re",
+  customer: "cus",
+  transfer: "tr",
+  transfer_reversal: "trr",
+  balance_transaction: "txn",
+} as const;
+
+/** The fields that hold the id of another object. */
+export const LINKS: Readonly<Record<string, Kind>> = {
+  customer: "customer",
+  payment_intent: "payment_intent",
+  charge: "charge",
+  latest_charge: "charge",
+  source_transaction: "charge",
+  transfer: "transfer",
+  transfer_reversal: "transfer_reversal",
+  balance_transaction: "balance_transaction",
+};
+
+const nulls = (names: string): Fields => Object.fromEntries(names.split(/\s+/).map((name) => [name, null]));
+
+/** An intent hands these on to its charge. */
+export const OF_PAYMENT = nulls(`application_fee_amount customer description on_behalf_of payment_method receipt_email
+  shipping source statement_descriptor statement_descriptor_suffix transfer_data transfer_group`);
+
+export const DEFAULTS: Readonly<Record<Kind, Fields>> = {
+  payment_intent: {
+    ...OF_PAYMENT,
+    ...nulls(`allowed_payment_method_types application automatic_payment_methods canceled_at cancellation_reason
+      customer_account excluded_payment_method_types last_payment_error latest_charge managed_payments next_action
+      payment_method_configuration_details payment_method_options payment_record processing review setup_future_usage`),
+    ...{ amount_capturable: 0, amount_received: 0, capture_method: "automatic", confirmation_method: "automatic" },
+    ...{ payment_method_types: ["card"], status: "requires_payment_method" },
+  },
+  charge: {
+    ...OF_PAYMENT,
+    ...nulls(`application application_fee balance_transaction calculated_statement_descriptor
+      failure_balance_transaction failure_code failure_message payment_intent receipt_number review source_transfer`),
+    ...{ amount_captured: 0, amount_refunded: 0, captured: false, disputed: false, paid: true, refunded: false },
+    billing_details: { address: nulls("city country line1 line2 postal_code state"), ...nulls("email name phone") },
+    fraud_details: {},
+    outcome: { network_status: "approved_by_network", reason: null, risk_level: "normal", type: "authorized" },
+    payment_method_details: { type: "card", card: { brand: "visa", last4: "4242" } },
+    receipt_url: "https://pay.stripe.invalid/receipts/test",
+    status: "succeeded",
+  },
+  refund: {
+    ...nulls(`application balance_transaction customer customer_account payment_intent payment_method reason
+      receipt_number source_transfer_reversal transfer_reversal`),
+    status: "succeeded",
+  },
+  customer: {
+    ...nulls(`address business_name currency default_source description discount email individual_name invoice_prefix
+      name phone shipping test_clock`),
+    ...{ balance: 0, delinquent: false, next_invoice_sequence: 1, preferred_locales: [], tax_exempt: "none" },
+    invoice_settings: nulls("custom_fields default_payment_method footer rendering_options"),
+  },
+  transfer: {
+    ...nulls("balance_transaction description destination source_transaction transfer_group"),
+    ...{ amount_reversed: 0, reversed: false, source_type: "card" },
+    reversals: { object: "list", data: [], has_more: false },
+  },
+  transfer_reversal: nulls("balance_transaction destination_payment_refund source_refund"),
+  balance_transaction: { ...nulls("description exchange_rate"), fee_details: [], status: "pending" },
+};
+
+/** The parameters that an object of this kind repeats as its fields. */
+export function fieldsFrom(kind: Kind, params: Params, before: Fields = {}): Fields {
+  const repeated = Object.entries(params).filter(([name]) => Object.hasOwn(DEFAULTS[kind], name));
+  const { metadata } = params;
+  const merged = metadata === null ? {} : { ...Object(before["metadata"]), ...Object(metadata) };
+  const kept = Object.entries(merged).filter(([, value]) => value !== "");
+  return { ...Object.fromEntries(repeated), ...(metadata !== undefined && { metadata: Object.fromEntries(kept) }) };
+}
+
+/** Stripe's largest amount. A payment from seed data has it, so that any capture or refund fits. */
+export const AMOUNT_MAX = 99_999_999;
+
+/** Until a call shows its state, a payment from seed data is taken to have succeeded. */
+export function assumedFields(kind: Kind, id: string): Fields {
+  const money = { amount: AMOUNT_MAX, currency: "usd" };
+  switch (kind) {
+    case "customer":
+      return {};
+    case "payment_intent": {
+      const paid = { status: "succeeded", amount_received: AMOUNT_MAX, latest_charge: `ch_of_${id}` };
+      return { ...money, ...paid, client_secret: `${id}_secret_test` };
+    }
+    case "charge": {
+      const [, intent = null] = /^ch_of_(.+)/.exec(id) ?? [];
+      const paid = { captured: true, amount_captured: AMOUNT_MAX, balance_transaction: `txn_of_${id}` };
+      return { ...money, ...paid, payment_intent: intent };
+    }
+    case "balance_transaction":
+      return { ...money, fee: 0, net: AMOUNT_MAX };
+    default:
+      return money;
+  }
+}

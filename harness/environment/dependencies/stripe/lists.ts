@@ -1,0 +1,42 @@
+/** Stripe's lists: newest first, in pages, and without the lag of a search (https://docs.stripe.com/api/pagination). */
+import { invalid } from "./errors.ts";
+import type { Fields, Kind, StripeObject } from "./kinds.ts";
+import type { StripeObjects, Term } from "./objects.ts";
+import type { Params } from "./params.ts";
+
+const PAGE = { usual: 10, most: 100 };
+/** The shape of a call says which of these its kind has. */
+const FILTERS = ["customer", "payment_intent", "charge", "email", "transfer_group", "destination"];
+
+export function listOfKind(objects: StripeObjects, kind: Kind, params: Params): Fields {
+  const { starting_after: after, ending_before: before } = params;
+  if (after && before) throw invalid("ending_before", "You may only specify one of: starting_after, ending_before.");
+  const terms = FILTERS.flatMap((name): Term[] => (params[name] ? [[name, params[name]]] : []));
+  const [from, until] = spanIn(params["created"]);
+  const limit = limitIn(params);
+  const found: StripeObject[] = [];
+  const cursor = before || after ? String(before || after) : undefined;
+  for (const object of objects.listed(kind, terms, cursor, Boolean(before))) {
+    const created = Number(object["created"]);
+    if (found.length > limit || (before ? created > until : created < from)) break;
+    if (created >= from && created <= until && terms.every(([name, value]) => object[name] === value))
+      found.push(object);
+  }
+  const data = found.slice(0, limit);
+  return { object: "list", url: `/v1/${kind}s`, has_more: found.length > limit, data: before ? data.reverse() : data };
+}
+
+export function limitIn({ limit }: Params): number {
+  return Math.min(PAGE.most, Math.max(1, Number(limit ?? PAGE.usual)));
+}
+
+/** The first and the last second. */
+function spanIn(created: unknown): readonly [number, number] {
+  const bounds =
+    typeof created === "object" || created === undefined ? Object(created) : { gte: created, lte: created };
+  for (const [name, value] of Object.entries(bounds))
+    if (!/^[gl]te?$/.test(name) || !/^\d+$/.test(String(value)))
+      throw invalid("created", `Invalid created[${name}]: ${value}`, "parameter_invalid_integer");
+  const { gt = -Infinity, gte = -Infinity, lt = Infinity, lte = Infinity } = bounds;
+  return [Math.max(Number(gt) + 1, Number(gte)), Math.min(Number(lt) - 1, Number(lte))];
+}

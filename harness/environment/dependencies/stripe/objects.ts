@@ -1,0 +1,154 @@
+/**
+ * The objects of the Stripe preset, as one account sees them. Only `create` and `change` write, and each change keeps the
+ * earlier values of its fields. They are what a search sees for a while, and what an event calls `previous_attributes`.
+ */
+import { newId } from "../preset.ts";
+import { notFound } from "./errors.ts";
+import { assumedFields, DEFAULTS, type Fields, type Kind, LINKS, PREFIXES, type StripeObject } from "./kinds.ts";
+import { TermIndex } from "./term-index.ts";
+
+/** The fields by which lists and searches usually select. */
+const INDEXED = [
+  ...["customer", "payment_intent", "charge", "email"],
+  ...["transfer", "transfer_group", "destination", "source_transaction"],
+];
+
+interface Entry {
+  readonly object: StripeObject;
+  readonly account: string;
+  /** When it was made, by the clock of `performance.now`. No two are equal. */
+  readonly number: number;
+  /** `assumed`: it is from seed data, and no call has shown its state yet. */
+  origin: "made" | "assumed" | "seeded";
+  isWritten: boolean;
+  usedAt: number;
+  /** Oldest first, and only as far back as a search lags. */
+  readonly changes: { readonly at: number; readonly previous: Fields }[];
+}
+
+/** The objects of all accounts. */
+export class ObjectStore {
+  readonly byId = new Map<string, Entry>();
+  readonly index = new TermIndex<Entry>();
+  readonly searchLagMs: number;
+  lastNumber = 0;
+
+  constructor(searchLagMs: number) {
+    this.searchLagMs = searchLagMs;
+  }
+
+  /** An object from seed data that was only read needs no memory: the next read assumes the same. */
+  forgetBefore(time: number): void {
+    const stays = ({ origin, isWritten, usedAt }: Entry) => usedAt >= time || (origin !== "made" && isWritten);
+    const kept = new Set([...this.byId.values()].filter(stays));
+    // The loop also visits what it adds.
+    for (const { object } of kept)
+      for (const name of Object.keys(LINKS)) {
+        const named = this.byId.get(String(object[name]));
+        if (named !== undefined) kept.add(named);
+      }
+    for (const [id, entry] of this.byId) if (!kept.has(entry)) this.byId.delete(id);
+    this.index.keepOnly(kept);
+  }
+}
+
+/** A field and its value, such as `["metadata.order", "7"]`. */
+export type Term = readonly [field: string, value: unknown];
+
+export class StripeObjects {
+  readonly #store: ObjectStore;
+  readonly #account: string;
+
+  constructor(store: ObjectStore, account: string) {
+    this.#store = store;
+    this.#account = account;
+  }
+
+  create(kind: Kind, fields: Fields, id = newId(PREFIXES[kind])): StripeObject {
+    return this.#written(this.#add(kind, id, fields, "made"));
+  }
+
+  change(object: StripeObject, fields: Fields): StripeObject {
+    const entry = this.#entry(object.object, object.id);
+    const [at, { changes }] = [performance.now(), entry];
+    changes.push({ at, previous: Object.fromEntries(Object.keys(fields).map((name) => [name, object[name]])) });
+    while ((changes[0]?.at ?? Infinity) <= at - this.#store.searchLagMs) changes.shift();
+    Object.assign(object, fields);
+    return this.#written(entry);
+  }
+
+  has(id: string): boolean {
+    return this.#store.byId.has(id);
+  }
+
+  /** Seed data may name objects that this stand-in never made, so an unknown id is assumed to exist. */
+  get(kind: Kind, id: string): StripeObject {
+    if (!this.has(id)) this.#add(kind, id, assumedFields(kind, id), "assumed");
+    return this.#entry(kind, id).object;
+  }
+
+  /** As `get`, for a call that needs this state. The first such call decides the state of an object from seed data. */
+  expect(kind: Kind, id: string, state: Fields): StripeObject {
+    const object = this.get(kind, id);
+    const entry = this.#entry(kind, id);
+    if (entry.origin !== "assumed") return object;
+    entry.origin = "seeded";
+    return this.change(object, state);
+  }
+
+  /** Candidates for these terms, which the caller must test. `after` is the id at which the last page ended. */
+  *listed(kind: Kind, terms: readonly Term[], after?: string, isBackwards = false): Generator<StripeObject> {
+    const [{ index }, texts] = [this.#store, this.#texts(kind, terms)];
+    const from = after === undefined ? undefined : this.#entry(kind, after).number;
+    const entries = isBackwards ? index.oldestFirst(texts, from) : index.newestFirst(texts, from);
+    for (const { object } of entries) yield object;
+  }
+
+  /** As `listed`, with each object as it was when the search index last saw it (https://docs.stripe.com/search). */
+  *searched(kind: Kind, terms: readonly Term[], after?: string): Generator<{ object: StripeObject; seen: Fields }> {
+    const seenAt = performance.now() - this.#store.searchLagMs;
+    const below = after === undefined ? seenAt : this.#entry(kind, after).number;
+    for (const { object, changes } of this.#store.index.newestFirst(this.#texts(kind, terms), below)) {
+      const unseen = changes.filter(({ at }) => at > seenAt).reverse();
+      yield { object, seen: Object.assign({}, object, ...unseen.map(({ previous }) => previous)) };
+    }
+  }
+
+  #add(kind: Kind, id: string, fields: Fields, origin: Entry["origin"]): Entry {
+    const store = this.#store;
+    const created = Math.floor(Date.now() / 1000);
+    const object = { id, object: kind, created, livemode: false, metadata: {}, ...DEFAULTS[kind], ...fields };
+    const usedAt = performance.now();
+    store.lastNumber = Math.max(usedAt, store.lastNumber + 1e-6);
+    const times = { number: store.lastNumber, usedAt, changes: [] };
+    const entry = { object, account: this.#account, origin, isWritten: false, ...times };
+    store.byId.set(id, entry);
+    return entry;
+  }
+
+  /** The account of an object from seed data is not known. */
+  #entry(kind: Kind, id: string): Entry {
+    const entry = this.#store.byId.get(id);
+    const isForeign = entry?.origin === "made" && entry.account !== this.#account;
+    if (entry?.object.object !== kind || isForeign) throw notFound(kind, id);
+    entry.usedAt = performance.now();
+    return entry;
+  }
+
+  #written(entry: Entry): StripeObject {
+    const { object } = entry;
+    const fields = INDEXED.flatMap((name): Term[] => (object[name] ? [[name, object[name]]] : []));
+    const metadata = Object.entries(Object(object["metadata"])).map(
+      ([name, value]): Term => [`metadata.${name}`, value],
+    );
+    this.#store.index.add(entry, this.#texts(object.object, [...fields, ...metadata]));
+    entry.isWritten = true;
+    return object;
+  }
+
+  #texts(kind: Kind, terms: readonly Term[]): readonly string[] {
+    const all = `${this.#account} ${kind}`;
+    const indexed = terms.filter(([field]) => INDEXED.includes(field) || field.startsWith("metadata."));
+    return [all, ...indexed.map(([field, value]) => `${all} ${field}=${String(value).toLowerCase()}`)];
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * The routes of the preset, each with the parameters that it accepts. A parameter is listed only if the preset models it,
+ * or if it changes neither the money nor the state of an object, as `return_url` or `radar_options`.
+ */
+import type { Handler } from "../preset.ts";
+import type { Decline } from "./cards.ts";
+import { captureCharge, createCharge, createRefund } from "./charges.ts";
+import { cancelIntent, captureIntent, confirmIntent, createIntent, updateIntent } from "./intents.ts";
+import { type Fields, fieldsFrom, type Kind, type Made } from "./kinds.ts";
+import { listOfKind } from "./lists.ts";
+import type { StripeObjects } from "./objects.ts";
+import { booleanOf, type Params } from "./params.ts";
+import { searchOfKind } from "./search.ts";
+import { createTransfer, reverseTransfer } from "./transfers.ts";
+
+export interface StripeRoute {
+  readonly kind: Kind;
+  /** Beside `expand`. */
+  readonly accepted: ReadonlySet<string>;
+  readonly effectOf: (params: Params) => Pick<Handler, "noun" | "isGuarded">;
+  readonly run: (objects: StripeObjects, params: Params, id: string, injected?: Decline) => Made;
+}
+
+const NOTES = "description metadata";
+const RECEIPT = "receipt_email statement_descriptor statement_descriptor_suffix";
+const CONNECT = "application_fee_amount transfer_data transfer_group";
+const METHOD = `payment_method payment_method_data payment_method_options payment_method_types source capture_method
+  allowed_payment_method_types excluded_payment_method_types setup_future_usage shipping amount_details payment_details hooks`;
+const CONFIRM = `${METHOD} receipt_email confirmation_token error_on_requires_action mandate mandate_data off_session
+  radar_options return_url use_stripe_sdk client_secret`;
+const INTENT = `${NOTES} ${RECEIPT} ${CONNECT} ${METHOD} amount currency customer customer_account
+  payment_method_configuration`;
+const NEW_INTENT = `${INTENT} ${CONFIRM} confirm automatic_payment_methods confirmation_method on_behalf_of`;
+const CAPTURE = `${RECEIPT} ${CONNECT} amount_to_capture final_capture metadata amount_details payment_details hooks`;
+const CHARGE = `${NOTES} ${RECEIPT} ${CONNECT} amount currency capture customer source payment_method on_behalf_of
+  radar_options shipping`;
+const REFUND = `amount charge payment_intent currency customer metadata reason instructions_email refund_application_fee
+  reverse_transfer`;
+const CUSTOMER = `${NOTES} address balance business_name cash_balance default_source email individual_name invoice_prefix
+  invoice_settings name next_invoice_sequence payment_method phone preferred_locales shipping source tax tax_exempt
+  tax_id_data validate`;
+const TRANSFER = `${NOTES} amount currency destination source_transaction source_type transfer_group`;
+
+const SAFE = () => ({ noun: null });
+const makes = (noun: string) => () => ({ noun });
+const once = (noun: string) => () => ({ noun, isGuarded: true });
+/** Without an amount it takes all that is left. */
+const takesBack = (noun: string) => (params: Params) => ({ noun, isGuarded: params["amount"] === undefined });
+const intentOrCharge = ({ confirm }: Params) => ({ noun: booleanOf(confirm) ? "charge" : "payment intent" });
+const capture = (params: Params) => ({ noun: "capture", isGuarded: booleanOf(params["final_capture"]) !== false });
+
+type Row = readonly [route: string, names: string, effectOf: StripeRoute["effectOf"], run: StripeRoute["run"]];
+
+/** `*` is the path of the kind. */
+const ROWS: Partial<Record<Kind, readonly Row[]>> = {
+  payment_intent: [
+    ["POST *", NEW_INTENT, intentOrCharge, createIntent],
+    ["POST */{id}", INTENT, SAFE, updateIntent],
+    ["POST */{id}/confirm", CONFIRM, once("charge"), confirmIntent],
+    ["POST */{id}/capture", CAPTURE, capture, captureIntent],
+    ["POST */{id}/cancel", "cancellation_reason", once("cancellation"), cancelIntent],
+    ...reads("payment_intent", "customer"),
+    search("payment_intent"),
+  ],
+  charge: [
+    ["POST *", CHARGE, makes("charge"), createCharge],
+    ["POST */{id}/capture", `${RECEIPT} ${CONNECT} amount`, once("capture"), captureCharge],
+    update("charge", `${NOTES} customer fraud_details receipt_email shipping transfer_group`),
+    ...reads("charge", "customer payment_intent transfer_group"),
+    search("charge"),
+  ],
+  refund: [
+    ["POST *", REFUND, takesBack("refund"), createRefund],
+    update("refund", "metadata"),
+    ...reads("refund", "charge payment_intent"),
+  ],
+  customer: [
+    ["POST *", CUSTOMER, makes("customer"), createCustomer],
+    ["POST */{id}", CUSTOMER, SAFE, updateCustomer],
+    ...reads("customer", "email"),
+    search("customer"),
+  ],
+  transfer: [
+    ["POST *", TRANSFER, makes("transfer"), createTransfer],
+    ["POST */{id}/reversals", `${NOTES} amount refund_application_fee`, takesBack("reversal"), reverseTransfer],
+    update("transfer", NOTES),
+    ...reads("transfer", "destination transfer_group"),
+  ],
+  balance_transaction: reads("balance_transaction", ""),
+};
+
+/** By routes such as `POST /v1/charges/{id}/capture`. */
+export const ROUTES: ReadonlyMap<string, StripeRoute> = new Map(
+  Object.entries(ROWS).flatMap(([kind, rows]) =>
+    rows.map(([route, names, effectOf, run]): [string, StripeRoute] => [
+      route.replace("*", `/v1/${kind}s`),
+      { kind: kind as Kind, accepted: new Set(names.split(/\s+/)), effectOf, run },
+    ]),
+  ),
+);
+
+function reads(kind: Kind, filters: string): readonly Row[] {
+  const names = `${filters} created limit starting_after ending_before`;
+  return [
+    ["GET */{id}", "client_secret", SAFE, (objects, _, id) => ({ object: objects.get(kind, id) })],
+    ["GET *", names, SAFE, (objects, params) => ({ object: listOfKind(objects, kind, params) })],
+  ];
+}
+
+function search(kind: Kind): Row {
+  return [
+    "GET */search",
+    "query limit page",
+    SAFE,
+    (objects, params) => ({ object: searchOfKind(objects, kind, params) }),
+  ];
+}
+
+/** An update sets the same values each time, so it is safe to repeat. */
+function update(kind: Kind, names: string): Row {
+  const run: StripeRoute["run"] = (objects, params, id) => {
+    const object = objects.get(kind, id);
+    return { object: objects.change(object, fieldsFrom(kind, params, object)) };
+  };
+  return ["POST */{id}", names, SAFE, run];
+}
+
+function createCustomer(objects: StripeObjects, params: Params): Made {
+  return { object: objects.create("customer", customerFields(params, {})) };
+}
+
+function updateCustomer(objects: StripeObjects, params: Params, id: string): Made {
+  const customer = objects.get("customer", id);
+  return { object: objects.change(customer, customerFields(params, customer)) };
+}
+
+function customerFields(params: Params, before: Fields): Fields {
+  return { ...fieldsFrom("customer", params, before), ...("source" in params && { default_source: params["source"] }) };
+}

@@ -1,0 +1,31 @@
+/** Finds what a call asks for and the preset cannot do. To ignore it would give a result that Stripe does not give. */
+import { canExpand } from "./expand.ts";
+import { listOf, type Params, valueAt } from "./params.ts";
+import type { StripeRoute } from "./routes.ts";
+import { unknownFieldsIn } from "./search.ts";
+
+/** Values that are not modelled, by their paths. */
+const VALUES: Readonly<Record<string, RegExp>> = {
+  // A debit from a bank account stays `processing` for days.
+  payment_method: /^pm_(usBankAccount|sepaDebit|bacsDebit|acssDebit|auBecsDebit)/i,
+  "payment_method_data.type": /^(?!card$)/,
+  // These are the test numbers with a special outcome.
+  "payment_method_data.card.number": /^4[01]00 ?0/,
+  "source.number": /^4[01]00 ?0/,
+};
+
+/** As a form names them, such as `payment_method_data[type]`, and likewise `expand[sources]` and `query[disputed]`. */
+export function unmodelledIn({ kind, accepted }: StripeRoute, params: Params): readonly string[] {
+  const hasValue = ([path, pattern]: readonly [string, RegExp]): boolean => {
+    const value = valueAt(params, path);
+    return value !== undefined && pattern.test(String(value));
+  };
+  return [
+    ...Object.keys(params).filter((name) => name !== "expand" && !accepted.has(name)),
+    ...Object.entries(VALUES)
+      .filter(hasValue)
+      .map(([path]) => path.replaceAll(/\.(\w+)/g, "[$1]")),
+    ...listOf(params["expand"]).flatMap((path) => (path === "" || canExpand(path) ? [] : `expand[${path}]`)),
+    ...unknownFieldsIn(kind, params["query"]).map((field) => `query[${field}]`),
+  ];
+}
