@@ -57,6 +57,7 @@ export class Repeats {
     const { size, knowsFailures } = this.#options;
     // `explore` has spent its whole budget on the first try.
     if (result === "pass" || history.ending !== "done" || size.interleavings?.isWhole) return false;
+    if (history.scenarios.some(({ scenario }) => scenario.skipKind === "bail")) return false;
     return knowsFailures === true || scenarios.every((scenario) => scenario.result !== "fail");
   }
 
