@@ -60,8 +60,8 @@ export class FailureWatch implements ScenarioWatch {
     this.#progress = progress;
   }
 
-  get bail(): AbortSignal {
-    return this.#bail.signal;
+  get bail(): AbortSignal | undefined {
+    return this.#choices.bail ? this.#bail.signal : undefined;
   }
 
   readonly onEvent = (event: Event): void => {

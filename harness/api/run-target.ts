@@ -171,7 +171,7 @@ async function runOnce(
     const found = withKnown(reportOf(judgement), known);
     const called = part.source === null ? withRepeatCalls(found, (id) => runCall(choices, size.seed, id)) : found;
     const { report, result } = concluded(called, failOnLimits);
-    if (watch.bail.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
+    if (watch.bail?.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
     const notes = [...report.notes, ...(bail && result === "fail" && work.hasNext ? [DELIVERIES_LEFT_OUT] : [])];
     return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);
   };

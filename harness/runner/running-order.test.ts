@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { serving, stageAt } from "../dev/testing/stage.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import { readHistory } from "../recording/read-history.ts";
-import { runAll } from "./running-order.ts";
+import { runAll, type ScenarioWatch } from "./running-order.ts";
 
 const QUICK = { seed: 1, rounds: 1, samples: 1, concurrency: 2, takesTurns: true };
 
@@ -15,7 +15,11 @@ function scenario(id: string, facts: Partial<Scenario> = {}): Scenario {
 }
 
 /** For each scenario of a quick run: why it was not run, or null. The run is interrupted when `lastId` begins. */
-async function skipsOf(scenarios: readonly Scenario[], lastId?: string): Promise<Record<string, string | null>> {
+async function skipsOf(
+  scenarios: readonly Scenario[],
+  lastId?: string,
+  watch?: ScenarioWatch,
+): Promise<Record<string, string | null>> {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-running-order-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const path = join(directory, "history.ndjson");
@@ -23,13 +27,20 @@ async function skipsOf(scenarios: readonly Scenario[], lastId?: string): Promise
     await using server = await serving((_, respond) => respond({}));
     await using stage = await stageAt(server.url, null, path);
     const stop = new AbortController();
-    const playing = runAll([{ ...stage, signal: stop.signal }], scenarios, QUICK, {
-      step: () => undefined,
-      scenario: (_, total, title) => {
-        expect(total).toBe(scenarios.length);
-        if (title === lastId) stop.abort();
+    const playing = runAll(
+      [{ ...stage, signal: stop.signal }],
+      scenarios,
+      QUICK,
+      {
+        step: () => undefined,
+        scenario: (_, total, title) => {
+          expect(total).toBe(scenarios.length);
+          if (title === lastId) stop.abort();
+        },
       },
-    });
+      undefined,
+      watch,
+    );
     await (lastId === undefined ? playing : expect(playing).rejects.toThrow("aborted"));
   }
   const history = await readHistory(path);
@@ -65,4 +76,14 @@ test("scenarios that an interrupted run did not reach stay in its total", async 
 test("scenarios with a higher yield run first", async () => {
   const skips = await skipsOf([scenario("plain"), scenario("rich", { yield: 2 }), scenario("poor", { yield: 1 })]);
   expect(Object.keys(skips)).toEqual(["rich", "poor", "plain"]);
+});
+
+test("with --bail, a scenario of high yield ends the run before a background scenario begins", async () => {
+  const bail = new AbortController();
+  const watch = { bail: bail.signal, after: async () => bail.abort() };
+  const scenarios = [scenario("background", { isBackground: true }), scenario("rich", { yield: 50 })];
+  expect(await skipsOf(scenarios, undefined, watch)).toEqual({
+    rich: null,
+    background: expect.stringContaining("--bail"),
+  });
 });

@@ -21,7 +21,8 @@ export type Stages = readonly [Stage, ...Stage[]];
 
 /** Follows the scenarios of a run, and may end them. */
 export interface ScenarioWatch {
-  readonly bail: AbortSignal;
+  /** Left out if no failure ends the run. */
+  readonly bail?: AbortSignal | undefined;
   /** Called when a scenario has ended. The next one in its lane waits for it. */
   after(stage: Stage): Promise<void>;
 }
@@ -32,6 +33,9 @@ interface Setting {
   readonly budget: Budget;
   readonly progress: Progress;
 }
+
+/** With `--bail`, these scenarios run before the background scenarios, which would make them several times slower. */
+const OPENING_YIELD = 10;
 
 const ENDED_EARLY = "left out, because the run ended early";
 
@@ -85,15 +89,21 @@ async function runWaiting(
   const queue = new FaultyQueue(scenarios, hasBudget ? (one) => urgencyOf(one, isCore(one)) : rankOf, (turn) =>
     hasNetworkFault(planFor(turn)),
   );
-  const background = scenarios.filter((scenario) => scenario.isBackground && !scenario.faulty);
-  const others = scenarios.filter((scenario) => !scenario.isBackground && !scenario.faulty);
+  const faultFree = scenarios.filter((scenario) => !scenario.faulty);
+  const opening = watch?.bail ? faultFree.filter((scenario) => (scenario.yield ?? 0) >= OPENING_YIELD) : [];
+  const background = faultFree.filter((scenario) => scenario.isBackground && !opening.includes(scenario));
+  const others = faultFree.filter((scenario) => !scenario.isBackground && !opening.includes(scenario));
   // Scenarios that share replicas would together exceed a limit.
   const isLimited = size.inFlightMax !== undefined;
   const faultFreeLanes = isLimited
     ? [byHarm([...others, ...background])]
     : [...background.map((one) => [one]), byHarm(others)];
-  const undisturbed = (signal: AbortSignal): readonly Promise<void>[] =>
-    faultFreeLanes.map((lane) => runEach(lane.map((scenario) => ({ stage: { ...calm, signal }, scenario }))));
+  const undisturbed = (signal: AbortSignal): readonly Promise<void>[] => {
+    const runLane = (lane: readonly Scenario[]) =>
+      runEach(lane.map((scenario) => ({ stage: { ...calm, signal }, scenario })));
+    const opened = runLane(opening);
+    return faultFreeLanes.map((lane) => opened.then(() => runLane(lane)));
+  };
   const disturbed = (signal: AbortSignal): readonly Promise<void>[] =>
     faulty.map((stage) => runEach(queue.turnsOf({ ...stage, signal }, progress)));
   const stop = [calm.signal, budget.signal];
