@@ -9,12 +9,14 @@ import type { RunningTarget } from "../environment/running-target.ts";
 import type { RunFacts } from "../model/run/event.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import { secretsOf } from "../model/target/secrets.ts";
+import type { Target } from "../model/target/target.ts";
 import { Journal } from "../recording/journal.ts";
 import { makeLogs } from "../recording/report-directory.ts";
 import { calibrate } from "../runner/calibration/calibrate.ts";
 import { checkPlainRequest } from "../runner/calibration/readiness.ts";
 import type { Progress } from "../runner/progress.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
+import { type CheckUndisturbed, withSecondTry } from "../runner/second-try/second-try.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { STORES } from "../stores/list.ts";
@@ -54,7 +56,19 @@ export interface ReadyTarget extends AsyncDisposable {
   readonly watch: WatchSettings | null;
 }
 
-export async function readyTarget(given: OperationMix, options: LoadOptions): Promise<ReadyTarget> {
+export function readyTarget(given: OperationMix, options: LoadOptions): Promise<ReadyTarget> {
+  const { faults, watches, timeoutMs } = options.plan;
+  const used = { showsChanges: watches, usesLinks: faults === "all" || faults.some(usesToxiproxy) };
+  const trial = { ...options, used, timeoutMs: Math.max(PLAIN_TIMEOUT_MS, timeoutMs) };
+  return withSecondTry(withOnlyMix(given.target, given), trial, (check) => startTarget(given, options, check));
+}
+
+function withOnlyMix(target: Target, mix: OperationMix): Target {
+  const operations = Object.fromEntries(Object.entries(target.file.operations).filter(([one]) => isInMix(mix, one)));
+  return { ...target, file: { ...target.file, operations } };
+}
+
+async function startTarget(given: OperationMix, options: LoadOptions, check: CheckUndisturbed): Promise<ReadyTarget> {
   const { plan, backends, directory, signal, progress } = options;
   const logs = join(directory, "logs");
   await makeLogs(logs);
@@ -100,7 +114,7 @@ export async function readyTarget(given: OperationMix, options: LoadOptions): Pr
       timeoutMs: Math.max(PLAIN_TIMEOUT_MS, plan.timeoutMs),
     });
     progress.step("checking that the target works");
-    const checked = await checkedTarget(given, stage, options);
+    const checked = await checkedTarget(given, stage, options, check);
     signal.removeEventListener("abort", abort);
     const origin = performance.timeOrigin + began;
     return { ...checked, faults, replicas: running.urls.length, origin, [Symbol.asyncDispose]: end };
@@ -123,14 +137,15 @@ async function checkedTarget(
   given: OperationMix,
   opened: Stage,
   { plan, version, command, backends }: LoadOptions,
+  check: CheckUndisturbed,
 ): Promise<Pick<ReadyTarget, "measured" | "stage" | "facts" | "watch">> {
   const {
     caller,
     target: { file },
   } = given;
-  const operations = Object.fromEntries(Object.entries(file.operations).filter(([one]) => isInMix(given, one)));
-  const alone = { ...opened, target: { ...opened.target, file: { ...opened.target.file, operations } } };
+  const alone = { ...opened, target: withOnlyMix(opened.target, given) };
   await using found = await calibrate([alone], plan.watches ? { isShared: plan.shard.count > 1, backends } : undefined);
+  await check(found.stages[0]);
   const calibration = (await alone.state.tables?.handOver()) ?? null;
   const { contract } = found.stages[0].target;
   const notes = [...found.notes];

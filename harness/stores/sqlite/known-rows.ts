@@ -2,14 +2,19 @@
  * The rows of one table by their unique keys. `insert or replace` deletes the rows that share a key with the new one, and
  * fires no trigger for them.
  */
+import { RecentMap } from "../../core/recent-map.ts";
 import type { RowChange, Values } from "../../probes/tables/change-log.ts";
 import type { StoredTable } from "./table-shapes.ts";
 
+/** An endless log remembers at least this many keys of the rows that changed last. */
+const LATEST_KEYS = 20_000;
+
 export class KnownRows {
   readonly #table: StoredTable;
-  readonly #rows = new Map<string, Values>();
+  readonly #rows: RecentMap<string, Values>;
 
-  constructor(table: StoredTable) {
+  constructor(table: StoredTable, isEndless: boolean) {
+    this.#rows = new RecentMap(isEndless ? LATEST_KEYS : Infinity);
     this.#table = table;
   }
 
@@ -41,7 +46,9 @@ export class KnownRows {
 
   /** Returns whether the row was known. */
   #forget(row: Values): boolean {
-    return this.#keysOf(row).filter((key) => this.#rows.delete(key)).length > 0;
+    const known = this.#keysOf(row).filter((key) => this.#rows.get(key) !== undefined);
+    for (const key of known) this.#rows.delete(key);
+    return known.length > 0;
   }
 
   /** A null never conflicts. */

@@ -75,7 +75,7 @@ class TriggerLog implements ChangeLog {
     this.#isEndless = isEndless;
     this.#file = file;
     this.#tables = tables;
-    this.#known = tables.map((table) => new KnownRows(table));
+    this.#known = tables.map((table) => new KnownRows(table, isEndless));
   }
 
   tables() {
