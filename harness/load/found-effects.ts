@@ -21,7 +21,7 @@ export type FoundEffects = Extract<TargetFile["effects"], { sql: string }>;
 
 /** Null: the file names its own, or no table gets a row with the marker. */
 export async function foundEffects(
-  { operations: [{ name }], caller }: OperationMix,
+  { operations: [{ name }, other], caller }: OperationMix,
   stage: Stage,
 ): Promise<FoundEffects | null> {
   const { effects, totals, tables } = stage.target.file;
@@ -30,6 +30,9 @@ export async function foundEffects(
   // With several databases, the effects of other keys may be elsewhere, and would look lost.
   if ((effects ?? totals) !== undefined || tables?.watch === false || main === undefined || databases.length > 1)
     return null;
+  // One table does not show the effects of a mix, and a setup may have written its row.
+  const { setup, pending } = stage.target.file.operations[name] ?? {};
+  if ((other ?? setup ?? pending) !== undefined) return null;
   const built = new AttemptBuilder(stage, "find-effects").build({ operation: "plain", endpoint: name, caller });
   const { reference, key, request } = built.attempt;
   const answer = await sendAttempt(stage, built);

@@ -96,7 +96,7 @@ function runningLoad(
     measured,
     stage,
     windows,
-    requests: new Requests(measured, stage),
+    requests: new Requests(measured, stage, plan.shard),
     meter: new Meter(measured.operations.length > 1),
   };
   return {
@@ -130,6 +130,7 @@ function startJudge(
     names: running.names,
     processorUrl: facts.books.downstream ? (running.processor?.url ?? null) : null,
     secrets,
+    setups: { rules: stage.setupRows.rules, directory },
   };
   const settings = {
     sources,

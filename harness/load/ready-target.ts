@@ -129,6 +129,8 @@ async function narrowedStage(parts: Parameters<typeof openStage>[0]): Promise<St
   const { records: _, ...file } = parts.target.file;
   const withQueries = (queries: Queries): Stage =>
     openStage({ ...parts, target: { ...parts.target, file: { ...file, ...queries } } });
+  // A value of a setup may stand in place of the marker.
+  if (Object.values(file.operations).some(({ setup }) => setup !== undefined)) return withQueries(file);
   const stage = withQueries(narrowed(file, startsWithAny([parts.runId])));
   return (await stage.groundTruth.read()).failure === null ? stage : withQueries(file);
 }

@@ -18,7 +18,7 @@ function withForm(operation: unknown): unknown {
 /** Both a form and a body. */
 export function formRules(operation: Json): readonly Mistake[] {
   const { form, body } = mapIn(operation, ["request"]);
-  if (form === undefined || body === undefined || form === body) return [];
+  if (form === undefined || body === undefined || JSON.stringify(form) === JSON.stringify(body)) return [];
   return [{ path: ["request", "form"], isName: true, problem: "found `body` too, expected only one of the two" }];
 }
 

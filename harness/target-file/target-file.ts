@@ -7,7 +7,8 @@ import { dirname, resolve } from "node:path";
 import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
-import { keepSecret } from "../model/target/secrets.ts";
+import { secretsOfRow, withRow } from "../model/target/rows.ts";
+import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { PARTS, type Part, partOf } from "./deliveries.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
@@ -20,6 +21,8 @@ import { withForms } from "./forms.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
 import { withPendingStatuses } from "./pending-rules.ts";
 import { unknownInBodies } from "./placeholder-rules.ts";
+import { rowsOf } from "./rows/read-rows.ts";
+import { slotsOfPart } from "./rows/slots.ts";
 import { schemaMistakes } from "./schema-mistakes.ts";
 import { withTemplates } from "./start-templates.ts";
 import { targetFileSchema } from "./target-file-schema.ts";
@@ -74,10 +77,14 @@ function check(
   if (templated.mistakes.length > 0) return { mistakes: templated.mistakes };
   const filled = withEnvironment(withDottedKeys(withLongContract(templated.value)), process.env);
   const { secrets, mistakes: missing } = filled;
-  const value = withForms(filled.value);
   keepSecret(secrets);
   // A placeholder is no URL, and the schema would say so too.
   if (missing.length > 0) return { mistakes: missing };
+  const unfilled = withForms(filled.value);
+  const { rows, mistakes: ofData } = rowsOf(unfilled, directory);
+  if (ofData.length > 0) return { mistakes: withoutRepetitions(ofData) };
+  if (rows !== null) keepSecret(secretsOfRow(rows, 0).filter(isLongEnough));
+  const value = rows === null ? unfilled : withRow(unfilled, rows, 0);
   const parsed = targetFileSchema.safeParse(value);
   const mistakes = [
     ...(parsed.success ? [] : schemaMistakes(parsed.error.issues, targetForm(), value)),
@@ -96,6 +103,13 @@ function check(
     written,
     directory,
     contract,
+    ...(rows && {
+      rows: {
+        ...rows,
+        slots: slotsOfPart(rows.slots, file),
+        callers: Object.keys(file.callers).length > 1 ? rows.callers : null,
+      },
+    }),
     ...(hasMore && { alsoHas: "deliveries" as const }),
     ...(warnings.length > 0 && { warnings }),
   };

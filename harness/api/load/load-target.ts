@@ -52,6 +52,7 @@ export async function loadTarget(
   const settings = {
     ...Object.fromEntries(Object.entries(flagsOf(choices)).map(([flag, values]) => [flag, values.join(" ")])),
     "start of the --baseline": baseline?.before.startedAt,
+    "hash of the data file": target.rows?.digest,
     "--faults": choices.faults === true,
     "--no-watch": plan.watches ? undefined : true,
     "--start-at": plan.startAt === null ? undefined : new Date(plan.startAt).toISOString(),
@@ -96,7 +97,7 @@ function startedForLoad(target: DescribedTarget): DescribedTarget {
 }
 
 function checkTarget(
-  { target: { file }, operations }: OperationMix,
+  { target: { file, rows }, operations }: OperationMix,
   { shape, shard, thresholds, changeLimits }: LoadPlan,
 ): void {
   const names = operations.map(({ name }) => name);
@@ -108,6 +109,10 @@ function checkTarget(
       "usage",
       `${file.name}: found --connections and ${found} in ${name}. A closed loop sends only single HTTP requests: use --rate or --stages, or leave --connections out to search for the highest rate`,
     );
+  }
+  if (rows !== undefined && rows.count < shard.count) {
+    const found = `${rows.count} in \`data\` for ${shard.count} shards`;
+    throw new Failure("usage", `${file.name}: found too few rows, ${found}, expected at least one for each`);
   }
   if (shard.count > 1 && file.start !== undefined) {
     throw new Failure(

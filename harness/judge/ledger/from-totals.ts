@@ -6,21 +6,28 @@ import { requestWithoutNames } from "../../model/target/operation.ts";
 import { faultReach } from "../evidence/fault-reach.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
 import { isRejected } from "../evidence/responses.ts";
+import { isSameTotal, variedTotal } from "./varied-totals.ts";
 
 export function fromTotals(history: History, use: ReferenceUse): readonly Tally[] {
   if (!history.totals.known) return [];
   const columns = history.totals.value.get(use.reference)?.columns ?? {};
   const { attempts } = use;
+  const { endpoint = "", payload } = attempts[0]?.attempt ?? {};
+  const row = payload?.kind === "original" ? payload.row : undefined;
   // Where even a plain request has no total, it may have come too late to be read.
   return Object.entries(plainTotalsOf(history, use) ?? {})
-    .filter(([, expected]) => !isNothing(expected))
-    .map(([site, expected]) => {
+    .map(([site, expected]) => ({
+      site,
+      ...(row ? variedTotal(history, endpoint, site, row) : { expected, isKnown: true }),
+    }))
+    .filter(({ expected }) => !isNothing(expected))
+    .map(({ site, expected, isKnown }) => {
       const found = columns[site] ?? "";
-      const count = isSame(found, expected) ? 1 : isNothing(found) ? 0 : use.requests + 1;
+      const count = isSameTotal(found, expected) ? 1 : isNothing(found) ? 0 : use.requests + 1;
       // Without a retry or a fault, another total shows that the query is wrong.
       const isProof =
         count === 1 ||
-        attempts.length > 1 ||
+        (attempts.length > 1 && (isKnown || count === 0)) ||
         (count === 0 &&
           attempts.some((one) => isRejected(history, one) || faultReach(history).lastTouching(one) !== null));
       const amounts = { what: site, expected, found: found || "none" };
@@ -37,18 +44,12 @@ function plainTotalsOf(history: History, { operations, attempts }: ReferenceUse)
   const isPlain = valid.every(
     ({ attempt }) =>
       attempt.payload.kind === "spelling" ||
-      (attempt.payload.kind === "original" && (hasSetup || requestWithoutNames(attempt) === totals?.request)),
+      (attempt.payload.kind === "original" &&
+        (hasSetup || attempt.payload.row !== undefined || requestWithoutNames(attempt) === totals?.request)),
   );
   return totals !== undefined && isPlain ? totals.columns : null;
 }
 
 function isNothing(value: string): boolean {
   return value === "" || Number(value) === 0;
-}
-
-/** Databases write one number in several ways, and may add floating-point numbers in another order. */
-function isSame(one: string, other: string): boolean {
-  if (one === other) return true;
-  const [first, second] = [Number(one), Number(other)];
-  return one !== "" && other !== "" && Math.abs(first - second) <= Math.abs(first) * 1e-9;
 }

@@ -5,9 +5,12 @@
 import { accountAt } from "../../environment/dependencies/running-processor.ts";
 import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
 import { GroundTruthProbe } from "../../probes/ground-truth.ts";
+import type { FinishedSetup } from "../../runner/sending/operation-setups.ts";
+import { type RowRules, SetupRows } from "../../runner/sending/setup-rows.ts";
 import { sqlAt } from "../../stores/list.ts";
 import { runPrefix, windowOf, windowPrefix } from "../traffic/markers.ts";
-import { narrowed, type Queries, startsWithAny } from "./narrowed-query.ts";
+import { narrowed, orNamedBy, type Queries, startsWithAny } from "./narrowed-query.ts";
+import { namingValues, setupsOfWindow } from "./window-setups.ts";
 
 /** Only plain data: it goes to another thread. */
 export interface EffectSources {
@@ -20,6 +23,8 @@ export interface EffectSources {
   /** Null: the operation does not call the processor. */
   readonly processorUrl: string | null;
   readonly secrets: readonly string[];
+  /** How the queries show the operations that have a setup, and the folder of the reports with their windows. */
+  readonly setups: { readonly rules: RowRules; readonly directory: string };
 }
 
 /** So many windows are read at once, if the database selects them. */
@@ -28,6 +33,8 @@ const WINDOWS_AT_ONCE = 4;
 export class EffectReader {
   readonly #sources: EffectSources;
   #canSelect = false;
+  /** Those of the first window, which has the first plain operation. They outlive its file. */
+  #firstSetups: readonly FinishedSetup[] = [];
 
   constructor(sources: EffectSources) {
     this.#sources = sources;
@@ -49,8 +56,9 @@ export class EffectReader {
 
   /** Null: the ground truth cannot be read, or the target file names no query for it. */
   async shows(marker: string): Promise<boolean | null> {
-    const condition = startsWithAny([marker]);
-    const { effects, totals } = await this.#read(condition, (one) => one === marker, false);
+    const all = [...this.#firstSetups, ...(await this.#setupsOf([windowOf(this.#sources.runId, marker)]))];
+    const setups = all.filter(({ reference }) => reference === marker).slice(0, 1);
+    const { effects, totals } = await this.#read(startsWithAny([marker]), setups, (one) => one === marker, false);
     const rows = effects ?? totals;
     return rows === undefined ? null : rows.length > 0;
   }
@@ -60,7 +68,9 @@ export class EffectReader {
     const { runId } = this.#sources;
     const prefixes = windows.map((window) => windowPrefix(runId, window));
     const wanted = new Set(windows);
-    const whole = await this.#read(startsWithAny(prefixes), (marker) => wanted.has(windowOf(runId, marker)));
+    const setups = await this.#setupsOf(windows);
+    if (wanted.has(1)) this.#firstSetups = setups.filter(({ reference }) => windowOf(runId, reference) === 1);
+    const whole = await this.#read(startsWithAny(prefixes), setups, (marker) => wanted.has(windowOf(runId, marker)));
     const split = <Row>(rows: readonly Row[], markerOf: (row: Row) => string | null) => {
       const parts = new Map(windows.map((window): [number, Row[]] => [window, []]));
       for (const row of rows) parts.get(windowOf(runId, markerOf(row) ?? ""))?.push(row);
@@ -83,30 +93,50 @@ export class EffectReader {
 
   /** The markers of these windows that have several effects. A text says why they cannot be read. */
   async duplicatesIn(isWanted: (window: number) => boolean): Promise<readonly string[] | string> {
-    const { runId, file } = this.#sources;
+    const { runId, file, setups } = this.#sources;
     if (file.effects === undefined) return [];
     const prefix = runPrefix(runId);
+    // The setups of these windows are no longer known, so every marker may have the rows of one.
+    const most =
+      1 +
+      Math.max(
+        0,
+        ...[...setups.rules.values()].map(({ effects }) => (effects.step === null ? effects.before.length : 0)),
+      );
     const { effects, failure } = await this.#read(
-      `${startsWithAny([prefix])} group by operation having count(*) > 1`,
+      `${startsWithAny([prefix])} group by operation having count(*) > ${most}`,
+      [],
       (marker) => isWanted(windowOf(runId, marker)),
       false,
       "operation",
     );
     const markers = effects?.map(({ operation }) => operation).sort() ?? [];
-    return failure ?? [...new Set(this.#canSelect ? markers : markers.filter((one, at) => one === markers[at + 1]))];
+    return failure ?? [...new Set(this.#canSelect ? markers : markers.filter((one, at) => one === markers[at + most]))];
+  }
+
+  async #setupsOf(windows: readonly number[]): Promise<readonly FinishedSetup[]> {
+    const { rules, directory } = this.#sources.setups;
+    const found: (readonly FinishedSetup[])[] = [];
+    if (rules.size > 0) for (const window of windows) found.push(await setupsOfWindow(directory, window));
+    return found.flat();
   }
 
   #read(
     condition: string,
+    finished: readonly FinishedSetup[],
     isWanted: (marker: string) => boolean,
     hasAccount = true,
     columns = "*",
   ): Promise<GroundTruthReading> {
     const { file, runId, urls, directory, names, processorUrl } = this.#sources;
     const prefix = runPrefix(runId);
+    const setupRows = new SetupRows({ finished });
+    setupRows.rules = this.#sources.setups.rules;
+    const selected = orNamedBy(condition, namingValues(finished, setupRows.rules));
     return new GroundTruthProbe({
       ...this.#sources,
-      file: this.#canSelect ? narrowed(file, condition, columns) : file,
+      file: this.#canSelect ? narrowed(file, selected, columns) : file,
+      ofOperations: (source, rows) => setupRows.ofOperations(source, rows),
       urls: urls.map((url) => new URL(url)),
       sqlAt: (url) => sqlAt(url, { directory, names }),
       processor: hasAccount && processorUrl !== null ? { account: () => accountAt(processorUrl) } : null,

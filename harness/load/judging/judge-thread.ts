@@ -1,12 +1,14 @@
 /** Starts the thread that judges a load, and talks to it. */
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../core/fail.ts";
+import { knownTokens, listenForTokens } from "../../model/target/tokens.ts";
 import { type Findings, gapOf } from "./findings.ts";
 import type { JudgeSettings } from "./window-judge.ts";
 
 export type ToJudge =
   | { readonly type: "begin"; readonly firstMarker: string }
   | { readonly type: "closed"; readonly window: number }
+  | { readonly type: "token"; readonly token: string }
   | { readonly type: "finish"; readonly lastMarker: string | null; readonly isHurried: boolean };
 
 export type FromJudge =
@@ -38,6 +40,13 @@ export class JudgeThread implements AsyncDisposable {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
     });
     this.#worker = worker;
+    // The ground truth may repeat a token, and the thread writes it into the histories.
+    const tell = (token: string): void => worker.postMessage({ type: "token", token } satisfies ToJudge);
+    knownTokens().forEach(tell);
+    worker.once(
+      "exit",
+      listenForTokens((news) => "token" in news && tell(news.token)),
+    );
     this.#findings = new Promise((resolve, reject) => {
       worker.on("message", (message: FromJudge) => {
         if (message.type === "finished") resolve(message.findings);

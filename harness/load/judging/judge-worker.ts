@@ -3,6 +3,7 @@ import { getPriority, setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Micros } from "../../model/target/operation.ts";
+import { noteTokenNews } from "../../model/target/tokens.ts";
 import type { FromJudge, ToJudge } from "./judge-thread.ts";
 import { type JudgeSettings, WindowJudge } from "./window-judge.ts";
 
@@ -26,6 +27,7 @@ const end = new Promise<Extract<ToJudge, { type: "finish" }>>((resolve) => {
   parentPort?.on("message", (message: ToJudge) => {
     if (message.type === "closed") closed.push([message.window, judge.now()]);
     else if (message.type === "begin") begin(message.firstMarker);
+    else if (message.type === "token") noteTokenNews(message);
     else {
       wake.abort();
       resolve(message);

@@ -8,6 +8,14 @@ export function startsWithAny(prefixes: readonly string[]): string {
   return `where substr(operation, 1, ${prefixes[0]?.length}) in ('${prefixes.join("', '")}')`;
 }
 
+/** Adds the rows that values of setups name. These come from responses, so an unusual one selects all rows instead. */
+export function orNamedBy(condition: string, values: readonly string[]): string {
+  if (values.length === 0) return condition;
+  return values.every((value) => /^[\w.:/=+@-]+$/.test(value))
+    ? `${condition} or operation in ('${values.join("', '")}')`
+    : "";
+}
+
 /** Other sources than SQL stay as they are. */
 export function narrowed({ effects, totals }: Queries, condition: string, columns = "*"): Queries {
   const inside = (source: Queries["effects"]): Queries["effects"] =>

@@ -116,7 +116,7 @@ export class Clients {
     await first;
     if (!operation.hasSucceeded || draw >= duplicates + retries + mismatches) return;
     const kind = draw < duplicates + retries ? "plain" : "mismatch";
-    if (kind === "mismatch" && operation.mixed.changedField === null) return;
+    if (kind === "mismatch" && !operation.canMismatch) return;
     if (await this.#wait(operation, this.#waits.next() * LATE_MS_MAX)) await operation.send(transport, kind);
   }
 

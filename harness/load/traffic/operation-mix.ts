@@ -89,6 +89,8 @@ function targetWith([main, other]: readonly [Target, ...Target[]], chosen: Reado
   if (other === undefined || Object.keys(delivered).length === 0) return having(main, own);
   if (Object.keys(own).length === 0) return having(other, delivered);
   const deliveries = only(other.file.deliveries, main.file.operations);
-  const both = { ...main, file: { ...main.file, deliveries }, deliveryContract: other.contract };
+  const slots = other.rows?.slots.filter(({ path }) => Object.hasOwn(delivered, path[1] ?? "")) ?? [];
+  const rows = main.rows && { ...main.rows, slots: [...main.rows.slots, ...slots] };
+  const both = { ...main, ...(rows && { rows }), file: { ...main.file, deliveries }, deliveryContract: other.contract };
   return having(both, { ...own, ...delivered });
 }

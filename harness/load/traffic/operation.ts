@@ -71,10 +71,17 @@ export class Operation {
     this.window = windows.enter(this.begunAt);
     this.names = namesOf(this.window.prefix, requests.key, number);
     this.#own = requests.ownOf(turn, this.names);
-    this.#turn = replica ?? turn.count;
+    const row = this.#own?.row ?? null;
+    // A row goes to another replica in each round.
+    this.#turn = replica ?? (row === null ? turn.count : row.position + row.round);
     this.hasSetup = this.#own !== null && operations[turn.mixed.name]?.setup !== undefined;
     if (this.#own !== null && deliveries?.[turn.mixed.name]?.queue !== undefined)
       this.#messages = new PublishedMessages(stage, this.window, requests.nextId);
+  }
+
+  get canMismatch(): boolean {
+    const { changedField } = this.mixed;
+    return changedField !== null && (this.#own?.differsWith(changedField) ?? true);
   }
 
   /** Runs its `setup`, outside of the figures. Resolves to why that failed, or to null. */
@@ -111,12 +118,12 @@ export class Operation {
     meter.inFlight += 1;
     if (own !== null && this.#messages !== null) {
       from = stage.now();
-      const built = own.builder.build(requests.planOf(this.mixed, kind, 0, caller), kind === "patient");
+      const built = own.build(requests.planOf(this.mixed, kind, 0, caller), kind === "patient");
       outcome = await this.#messages.publish(built, this.step === null ? stage.timeoutMs : timeoutMs);
     } else {
       outcome = await transport(this.#turn++, (replica) => {
         if (own !== null) {
-          const built = own.builder.build(requests.planOf(this.mixed, kind, replica, caller), kind === "patient");
+          const built = own.build(requests.planOf(this.mixed, kind, replica, caller), kind === "patient");
           attempt = built.attempt;
           attemptId = attempt.id;
           from = stage.now();

@@ -3,15 +3,18 @@
  * `run` builds them. All that it remembers is here, and goes with the operation, so a soak needs no more memory.
  */
 import { Failure } from "../../core/fail.ts";
-import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import { fieldIn } from "../../core/field.ts";
+import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
+import { changeableFields, plainText, renderBody } from "../../model/target/payload.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import type { Target } from "../../model/target/target.ts";
-import { AttemptBuilder, type BuilderStage } from "../../runner/sending/attempt-builder.ts";
+import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../runner/sending/attempt-builder.ts";
 import { refusesToken } from "../../runner/sending/caller-sessions.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import { runSteps } from "../../runner/sending/setup-steps.ts";
 import type { Stage } from "../../runner/stage.ts";
+import type { TakenRow } from "./row-turns.ts";
 import type { Transport } from "./transport.ts";
 
 export interface OwnParts {
@@ -20,15 +23,17 @@ export interface OwnParts {
   readonly target: Target;
   readonly endpoint: string;
   readonly caller: string;
+  readonly row: TakenRow | null;
   readonly names: OperationNames;
   readonly nextId: () => string;
 }
 
 export class OwnRequests {
-  readonly builder: AttemptBuilder;
   readonly sessions: BuilderStage["sessions"];
   readonly target: Target;
   readonly caller: string;
+  readonly row: TakenRow | null;
+  readonly #builder: AttemptBuilder;
   readonly #parts: OwnParts;
   #values: Values = {};
 
@@ -38,6 +43,7 @@ export class OwnRequests {
     this.#parts = parts;
     this.target = target;
     this.caller = caller;
+    this.row = parts.row;
     this.sessions = {
       get version() {
         return sessions.version;
@@ -48,7 +54,23 @@ export class OwnRequests {
       setups: { prepare: async () => undefined, valuesOf: () => this.#values },
     };
     const own = { runId, secrets, running, target, sessions: this.sessions, keys: { add: () => undefined } };
-    this.builder = new AttemptBuilder(own, LOAD_SCENARIO, parts);
+    this.#builder = new AttemptBuilder(own, LOAD_SCENARIO, parts);
+  }
+
+  build(plan: AttemptPlan, isPersistent: boolean): BuiltAttempt {
+    const payload = plan.payload ?? { kind: "original", ...(this.row && { row: this.row.amounts }) };
+    return this.#builder.build({ ...plan, payload }, isPersistent);
+  }
+
+  /** False: the other value of this field is the row's own, so the request would be a retry. */
+  differsWith(field: string): boolean {
+    const operation = this.target.file.operations[this.#parts.endpoint];
+    if (operation === undefined || !changeableFields(operation).includes(field)) return false;
+    const [plain, changed] = [plainText(operation), renderBody(operation, { kind: "changed", field }, "${operation}")];
+    const [own, other] = [plain, changed].map((body) =>
+      JSON.stringify(fieldIn(body, field))?.toLowerCase().replaceAll('"', ""),
+    );
+    return own !== other && Number(own) !== Number(other) && other !== undefined;
   }
 
   /** Sends each step once, since retries would add to an overload. Throws a `Failure` that says what a step got. */
@@ -57,7 +79,7 @@ export class OwnRequests {
     const { secrets, timeoutMs, signal, running } = stage;
     const place = `operations.${endpoint}.setup`;
     const send = async (_: URL, request: HttpRequest): Promise<Outcome> => {
-      const outcome = await this.send(transport, turn, request);
+      const outcome = await this.#send(transport, turn, request);
       if (outcome.kind !== "responded" || outcome.status !== 429) return outcome;
       throw new Failure("not-ready", `${place}: a step got 429, expected a 2xx`);
     };
@@ -73,7 +95,7 @@ export class OwnRequests {
   }
 
   /** Sends a request that no history records. If the caller's token has expired, it sends it again with a new one. */
-  async send(transport: Transport, turn: number, request: HttpRequest): Promise<Outcome> {
+  async #send(transport: Transport, turn: number, request: HttpRequest): Promise<Outcome> {
     const { sessions } = this.#parts.stage;
     const login = sessions.loginOf(this.caller);
     const hasToken = login?.isIn(request.headers) === true;

@@ -1,6 +1,7 @@
 /** Writes the requests of a load from templates. It remembers nothing about an operation, so a soak needs no more memory. */
 import { type LoadAttempt, RequestTemplate } from "../../bench/request-template.ts";
 import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import type { Shard } from "../../model/run/shard.ts";
 import { signatureOf } from "../../model/target/delivery.ts";
 import { signAsRead } from "../../runner/calibration/signing-secret.ts";
 import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
@@ -8,6 +9,7 @@ import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { MixedOperation, OperationMix } from "./operation-mix.ts";
 import { OwnRequests } from "./own-requests.ts";
+import { RowTurns } from "./row-turns.ts";
 import type { Turn } from "./turns.ts";
 
 /** `patient`: a retry after the load, which goes on until its key resolves. */
@@ -24,14 +26,16 @@ export class Requests {
   readonly #templates = new Map<string, RequestTemplate>();
   /** The operations whose requests differ in more than their names. */
   readonly #withoutTemplate: ReadonlySet<MixedOperation>;
+  readonly #rows: ReadonlyMap<MixedOperation, RowTurns | null>;
   #version = 0;
 
-  constructor(mix: OperationMix, stage: Stage) {
+  constructor(mix: OperationMix, stage: Stage, shard: Shard) {
     const { operations, deliveries } = mix.target.file;
     this.builder = new AttemptBuilder(stage, LOAD_SCENARIO);
     this.key = this.builder.namesOf("key").uuid;
     this.#mix = mix;
     this.#stage = stage;
+    this.#rows = new Map(mix.operations.map((mixed) => [mixed, RowTurns.of(mix, mixed.name, shard)]));
     this.#withoutTemplate = new Set(
       mix.operations.filter(
         ({ name }) => (operations[name]?.setup ?? operations[name]?.pending ?? deliveries?.[name]?.queue) !== undefined,
@@ -42,10 +46,19 @@ export class Requests {
   readonly nextId = (): string => this.builder.nextId();
 
   /** Null: `write` serves this operation. */
-  ownOf({ mixed }: Turn, names: OperationNames): OwnRequests | null {
-    if (!this.#withoutTemplate.has(mixed)) return null;
-    const { target, caller } = this.#mix;
-    return new OwnRequests({ stage: this.#stage, target, caller, endpoint: mixed.name, names, nextId: this.nextId });
+  ownOf({ mixed, count }: Turn, names: OperationNames): OwnRequests | null {
+    const row = this.#rows.get(mixed)?.take(count) ?? null;
+    if (row === null && !this.#withoutTemplate.has(mixed)) return null;
+    const { target, caller } = row ?? this.#mix;
+    return new OwnRequests({
+      stage: this.#stage,
+      target,
+      caller,
+      row,
+      endpoint: mixed.name,
+      names,
+      nextId: this.nextId,
+    });
   }
 
   write(mixed: MixedOperation, kind: RequestKind, replica: number, names: OperationNames): LoadAttempt {

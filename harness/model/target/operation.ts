@@ -17,7 +17,7 @@ export type Headers = Readonly<Record<string, string>>;
  */
 export type Payload =
   /** `isFanOut`: one event that several endpoints get under one id, and that each of them must handle. */
-  | { readonly kind: "original"; readonly isFanOut?: true }
+  | { readonly kind: "original"; readonly isFanOut?: true; readonly row?: RowAmounts }
   /** The same request, written in another way. */
   | ({ readonly kind: "spelling" } & Spelling)
   /** One field of `outcome` has another value. `field` is a JSON pointer. */
@@ -31,6 +31,14 @@ export type Payload =
   | { readonly kind: "invalid"; readonly eventOf?: string; readonly item?: "last" }
   /** One of two requests that the target file lists as different. */
   | { readonly kind: "pair"; readonly index: number; readonly side: "first" | "second" };
+
+/** Only in a load, for an operation that has the values of a row of `data`. */
+export interface RowAmounts {
+  /** The numbers that it takes from its row, also for its setup. */
+  readonly amounts: readonly number[];
+  /** The same for the first row, which the plain requests had. */
+  readonly first: readonly number[];
+}
 
 /** Another way to write the same request. */
 export interface Spelling {

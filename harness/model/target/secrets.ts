@@ -18,6 +18,9 @@ export const SECRET_CHARACTERS_MIN = 4;
 const SECRET_DIGITS_MIN = 8;
 const SECRET_HEADER = /auth|token|secret|cookie|key|password|session|signature|credential/i;
 const SECRET_FIELD = /(token|secret|password|assertion|key)$/i;
+/** Stricter than for a login, since the key of a product is no secret. */
+const SECRET_COLUMN =
+  /token(?!s)|secret|passw(or)?d|(api|access|private)[\W_]?key|jwt|bearer|cookie(?!s)|credential|^auth(orization)?$/i;
 /** Headers that any client sends, with values that are no secrets. */
 const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
 const JSON_WORDS = new Set(["true", "false", "null"]);
@@ -53,6 +56,11 @@ export function isCredential({ operations }: TargetFile, name: string): boolean 
     .some(
       ([header, value]) => SECRET_HEADER.test(header) && !PUBLIC_HEADER.test(header) && namesIn(value).includes(name),
     );
+}
+
+/** Does a header, or else a field or a column, with this name hold a credential? */
+export function isSecretName(name: string, isHeader: boolean): boolean {
+  return isHeader ? SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name) : SECRET_COLUMN.test(name);
 }
 
 function secretFields(document: unknown): readonly string[] {
@@ -142,7 +150,7 @@ function partsOf(name: string, value: string): readonly string[] {
   return [value, word, ...cookies, basic, basic.slice(basic.indexOf(":") + 1)];
 }
 
-function isLongEnough(text: string): boolean {
+export function isLongEnough(text: string): boolean {
   const isNumber = /^\d+$/.test(text);
   return text.length >= (isNumber ? SECRET_DIGITS_MIN : SECRET_CHARACTERS_MIN) && !JSON_WORDS.has(text);
 }

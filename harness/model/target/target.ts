@@ -8,6 +8,7 @@ import { z } from "zod";
 import { caller } from "./caller.ts";
 import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
+import { data, type Rows } from "./rows.ts";
 import { field, text } from "./schema-text.ts";
 import { SIZE_NAMES } from "./size.ts";
 import { delivery } from "./target-delivery.ts";
@@ -90,6 +91,11 @@ export const targetSchema = z
       .describe(
         "Webhooks and messages that the target receives, beside `operations` or instead of them. Each message must take effect once",
       ),
+    data: data
+      .optional()
+      .describe(
+        "A CSV or JSON Lines file whose columns fill `${row.name}` in requests. `load` takes its rows in turn, and all other commands take the first",
+      ),
     contract: contractOverridesSchema
       .default({ extends: "strict" })
       .describe("What the target promises about its keys: a published profile, and the promises that differ from it"),
@@ -150,6 +156,8 @@ export interface Target {
   readonly contract: Contract;
   /** Only in a load that mixes deliveries with operations: the contract of those in `file.deliveries`. */
   readonly deliveryContract?: Contract;
+  /** The rows of `data`. `file` has the values of the first. */
+  readonly rows?: Rows;
 }
 
 export function contractOf({ file, contract, deliveryContract }: Target, endpoint: string): Contract {

@@ -22,6 +22,10 @@ export function listenForTokens(listener: (news: TokenNews) => void): () => void
   return () => listeners.delete(listener);
 }
 
+export function knownTokens(): readonly string[] {
+  return [...tokens];
+}
+
 export function noteTokenNews(news: TokenNews): void {
   if ("token" in news) addToken(news.token);
   else if (news.isOver) {

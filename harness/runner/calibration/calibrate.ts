@@ -74,7 +74,7 @@ export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): 
   await Promise.all(given.map(({ sessions }) => sessions.open()));
   const { contract, notes } = await keyFormOf(given[0]);
   const stages = changed(given, ({ target }) => ({ target: { ...target, contract } }));
-  if (run !== undefined) teachSetups(stages, await learnSetups(stages[0]));
+  teachSetups(stages, await learnSetups(stages[0]));
   const plain = await checkPlainRequests(stages[0]);
   const found = { ...plain, notes: [...notes, ...plain.notes] };
   for (const stage of stages) endBackground(stage);

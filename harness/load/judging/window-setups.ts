@@ -1,0 +1,29 @@
+/** The setups that a window has recorded. `effects` and `totals` may name an operation by a value of its setup. */
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Event } from "../../model/run/event.ts";
+import type { FinishedSetup } from "../../runner/sending/operation-setups.ts";
+import { ROW_SOURCES, type RowRules } from "../../runner/sending/setup-rows.ts";
+import { historyOfWindow } from "../traffic/windows.ts";
+
+/** Empty if the window was removed. `directory`: of the reports. */
+export async function setupsOfWindow(directory: string, window: number): Promise<readonly FinishedSetup[]> {
+  const text = await readFile(join(directory, historyOfWindow(window)), "utf8").catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === "ENOENT") return "";
+      throw error;
+    },
+  );
+  return [...text.matchAll(/(?<=^|\n)\{"type":"setup"[^\n]*\n/g)].map(([line]) => {
+    const { reference, endpoint, values } = (JSON.parse(line) as Extract<Event, { type: "setup" }>).setup;
+    return { reference, endpoint, caller: "", values: values ?? {} };
+  });
+}
+
+/** The values that stand in the column `operation` in place of markers. */
+export function namingValues(setups: readonly FinishedSetup[], rules: RowRules): readonly string[] {
+  const values = setups.flatMap(({ endpoint, values: own }) =>
+    ROW_SOURCES.flatMap((source) => own[rules.get(endpoint)?.[source].step ?? ""] ?? []),
+  );
+  return [...new Set(values.map(String))];
+}

@@ -1,0 +1,89 @@
+/**
+ * `data` in a target file: rows whose values fill `${row.name}` in requests. The file of a target always has the first row
+ * filled in, and a load takes all rows in turn.
+ */
+import { z } from "zod";
+import { escapedFor } from "./payload-format.ts";
+
+const file = z.string().min(1);
+
+export const data = z
+  .union([
+    file,
+    z.strictObject({
+      file: file.describe("A CSV or JSON Lines file, relative to the target file"),
+      text: z.array(z.string()).optional().describe("Columns that are text even if they have only digits"),
+      decimal: z.enum([".", ","]).optional().describe("The decimal mark, if numbers such as 1,234 leave it open"),
+    }),
+  ])
+  .meta({ title: "the path of a CSV or JSON Lines file, or a map with `file`" });
+
+export interface Column {
+  /** For each row: what stands in a path, a header, a form, or another text. */
+  readonly texts: readonly string[];
+  /** For each row: what stands for a whole value of JSON. */
+  readonly values: readonly unknown[];
+  readonly isSecret: boolean;
+}
+
+/** A text of the target file with `${row.name}` in it. */
+export interface Slot {
+  readonly path: readonly PropertyKey[];
+  readonly text: string;
+  /** `value`: in JSON. `field`: in a form. `body`: the whole body as text. */
+  readonly place: "path" | "header" | "value" | "field" | "body";
+}
+
+export interface Rows {
+  readonly count: number;
+  /** By the name as the target file writes it. */
+  readonly columns: ReadonlyMap<string, Column>;
+  readonly slots: readonly Slot[];
+  /** For each row, the caller that sends it. Null: the first caller sends all. */
+  readonly callers: readonly string[] | null;
+  /** Shards must have the same rows. */
+  readonly digest: string;
+}
+
+const ROW_NAME = /(?<!\$)\$\{row\.([^{}]+)\}/g;
+const ONLY_ROW_NAME = /^\$\{row\.([^{}]+)\}$/;
+const FORM = /^[\w%.[\]-]+=/;
+
+export function columnNamesIn(text: string): readonly string[] {
+  return [...text.matchAll(ROW_NAME)].map(([, name = ""]) => name);
+}
+
+/** The column that is the whole text, if there is one. */
+export function onlyColumnIn(text: string): string | undefined {
+  return ONLY_ROW_NAME.exec(text)?.[1];
+}
+
+/** A copy with the values of this row, from 0, in these slots. It shares all other parts with `file`. */
+export function withRow<File>(file: File, { columns, slots }: Pick<Rows, "columns" | "slots">, row: number): File {
+  return slots.reduce((whole, slot) => withValueAt(whole, slot.path, filled(slot, columns, row)) as File, file);
+}
+
+export function secretsOfRow({ columns }: Pick<Rows, "columns">, row: number): readonly string[] {
+  return [...columns.values()].flatMap(({ isSecret, texts }) => (isSecret ? (texts[row] ?? []) : []));
+}
+
+function filled({ text, place }: Slot, columns: Rows["columns"], row: number): unknown {
+  const whole = place === "value" ? columns.get(onlyColumnIn(text) ?? "")?.values[row] : undefined;
+  if (whole !== undefined && typeof whole !== "string") return whole;
+  return text.replace(ROW_NAME, (_, name: string) =>
+    // The names of a request are filled in later, and a cell must not be taken for one.
+    escapedAt(place, text, columns.get(name)?.texts[row] ?? "").replaceAll("${", () => "$${"),
+  );
+}
+
+function escapedAt(place: Slot["place"], text: string, value: string): string {
+  if (place === "path" || (place === "body" && FORM.test(text))) return encodeURIComponent(value);
+  if (place === "header") return value.replace(/[^ -~]+/g, encodeURIComponent);
+  return place === "body" ? escapedFor(text, value) : value;
+}
+
+function withValueAt(whole: unknown, [step, ...rest]: readonly PropertyKey[], value: unknown): unknown {
+  if (step === undefined) return value;
+  const inner = withValueAt((whole as Record<PropertyKey, unknown>)[step], rest, value);
+  return Array.isArray(whole) ? whole.with(Number(step), inner) : { ...(whole as object), [step]: inner };
+}

@@ -1,0 +1,33 @@
+/** Numbers as spreadsheets write them: `1234.5`, `1.234,50`, `1 234,50 €`, `($1,234.50)`. */
+
+export type DecimalMark = "." | ",";
+
+/** A double holds so many digits. A longer number is an id. */
+const DIGITS_MAX = 15;
+const AMOUNT = /^(\()?([-−]?)\p{Sc}?\s?([-−]?)([\d.,'’\s]*\d)\s?\p{Sc}?(-?)\)?$/u;
+const FORMS: Readonly<Record<DecimalMark, RegExp>> = {
+  ".": /^(\d*|[1-9]\d{0,2}(?:[,'’\s]\d{3})+|[1-9]\d?(?:,\d\d)+,\d{3})(?:\.(\d+))?$/,
+  ",": /^(\d*|[1-9]\d{0,2}(?:[.'’\s]\d{3})+)(?:,(\d+))?$/,
+};
+
+/** The number as JSON writes it, with all decimals of the cell. Null: with this mark the cell is no number. */
+export function numberIn(cell: string, mark: DecimalMark): string | null {
+  // Without its sign, the exponent may be a part of an id such as 12e4.
+  if (/^-?\d(?:[.,]\d+)?e[+-]\d\d?$/i.test(cell))
+    return cell.includes(mark === "." ? "," : ".") ? null : String(Number(cell.replace(",", ".")));
+  const [, bracket, before, within, digits = "", after] = AMOUNT.exec(cell) ?? [];
+  const [, whole, decimals] = digits === "" ? [] : (FORMS[mark].exec(digits) ?? []);
+  if (whole === undefined || (bracket !== undefined) !== cell.endsWith(")")) return null;
+  const sign = bracket || before || within || after ? "-" : "";
+  return `${sign}${whole.replace(/\D/g, "") || "0"}${decimals === undefined ? "" : `.${decimals}`}`;
+}
+
+/** As a number it would lose a zero or a digit, like a postcode or an account. */
+export function isId(cell: string): boolean {
+  return /^0\d+$/.test(cell) || (/^\d+$/.test(cell) && cell.length > DIGITS_MAX);
+}
+
+/** A spreadsheet writes `4.11111E+15` for a number with 12 digits or more, and the other digits are lost. */
+export function isShortened(cell: string): boolean {
+  return /^\d[.,]\d+E\+(1[1-9]|[2-9]\d)$/.test(cell);
+}

@@ -1,0 +1,119 @@
+/** Reads CSV as spreadsheets save it. No message shows a cell, because it may be a token. */
+import { CsvError, parse } from "csv-parse/sync";
+import { columnIdOf, type DataTable, type WantedColumns } from "./data-table.ts";
+import { DataMistake } from "./data-text.ts";
+
+const DELIMITERS = [",", ";", "\t", "|"];
+/** For a file with one column, whose cells may have a decimal comma. No text has this character. */
+const NO_DELIMITER = "\0";
+/** A title and notes may stand above the names of the columns. */
+const HEADER_LINES_MAX = 30;
+
+/** The label of a last row that adds up the others. */
+const SUM = /^((grand )?totals?|sum|summe|gesamt(summe|ergebnis)?|ergebnis|totale|totaal):?$/i;
+
+interface Header {
+  /** From 0. */
+  readonly index: number;
+  readonly delimiter: string;
+  readonly ids: readonly string[];
+}
+
+export function csvTable(text: string, wanted: WantedColumns): DataTable {
+  const header = headerOf(text.split("\n", HEADER_LINES_MAX), wanted);
+  const { delimiter, ids } = header;
+  const places = [...new Set([...wanted.needed, ...wanted.optional].map(columnIdOf))]
+    .filter((id) => ids.includes(id))
+    .map((id) => ({ id, place: ids.indexOf(id), cells: [] as string[] }));
+  const twice = places.find(({ id, place }) => ids.lastIndexOf(id) !== place);
+  if (twice !== undefined) throw new DataMistake(header.index + 1, `found two columns ${twice.id}, expected one`);
+  const lines: number[] = [];
+  const body = text.replace(new RegExp(`^(?:[^\\n]*(?:\\n|$)){${header.index + 1}}`), "");
+  const lastOfBody = lineCountOf(body);
+  let line = header.index + 2;
+  const onRow = (row: readonly string[], lastLine: number): void => {
+    const own = line;
+    line = header.index + lastLine + 2;
+    const isHeaderAgain = places.every(({ id, place }) => columnIdOf(row[place] ?? "") === id);
+    const isComment = row[0]?.startsWith("#") === true && row.length === 1 && ids.length > 1;
+    const isSum = SUM.test(row.find((cell) => cell !== "") ?? "") && lastLine >= lastOfBody;
+    if (isHeaderAgain || isComment || isSum || row.every((cell) => cell === "")) return;
+    const isShort = places.some(({ place }) => place >= row.length);
+    if (isShort || row.slice(ids.length).some((cell) => cell !== "")) {
+      const advice = isShort ? "" : `: put a value with ${nameOf(delimiter)} in quotes`;
+      throw new DataMistake(own, `found ${row.length} cells, expected ${ids.length}, one for each column${advice}`);
+    }
+    lines.push(own);
+    for (const { place, cells } of places) cells.push(row[place] ?? "");
+  };
+  try {
+    eachRow(body, delimiter, onRow);
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+    throw new DataMistake(line, 'found a quote that does not end its cell, expected "" for a quote within quotes');
+  }
+  return { lines, cells: new Map(places.map(({ id, cells }) => [id, cells])), delimiter };
+}
+
+/** Without the empty rows at its end. */
+function lineCountOf(body: string): number {
+  return body.split("\n").findLastIndex((line) => /[^\s,;|"]/.test(line)) + 1;
+}
+
+/** The first line that has all needed columns. */
+function headerOf(lines: readonly string[], { needed, optional }: WantedColumns): Header {
+  const named = /^"?sep=(.)"?[,;\t]*\s*$/i.exec(lines[0] ?? "")?.[1];
+  const names = needed.length > 0 ? needed : optional;
+  const lackingIn = ({ ids }: Header): readonly string[] => names.filter((name) => !ids.includes(columnIdOf(name)));
+  const headers = lines.map((line, index): Header => {
+    const readings = (named === undefined ? [NO_DELIMITER, ...DELIMITERS] : [named]).map((delimiter) => ({
+      index,
+      delimiter,
+      ids: cellsIn(line, delimiter).map(columnIdOf),
+    }));
+    return readings.reduce((best, one) =>
+      (lackingIn(best).length - lackingIn(one).length || one.ids.length - best.ids.length) > 0 ? one : best,
+    );
+  });
+  const header = headers.reduce((best, one) => (lackingIn(one).length < lackingIn(best).length ? one : best));
+  const lacking = lackingIn(header);
+  if (lacking.length === 0) return header;
+  // A line without any of the names may be a row with a token.
+  const has = lacking.length < names.length ? `, which has ${header.ids.filter(Boolean).join(", ")}` : "";
+  const expected = `each \${row.name} of the target file in the line with the names of the columns${has}`;
+  throw new DataMistake(header.index + 1, `found no column ${lacking.join(", ")}, expected ${expected}`);
+}
+
+function cellsIn(line: string, delimiter: string): readonly string[] {
+  let cells: readonly string[] = [];
+  try {
+    eachRow(line, delimiter, (row) => {
+      cells = row;
+    });
+  } catch {
+    // With this delimiter the line is no header.
+  }
+  return cells;
+}
+
+function eachRow(text: string, delimiter: string, onRow: (row: readonly string[], lastLine: number) => void): void {
+  parse(text, {
+    delimiter,
+    record_delimiter: "\n",
+    trim: true,
+    // As in 5" nails.
+    relax_quotes: true,
+    relax_column_count: true,
+    on_record: (row: string[], { lines }) => {
+      onRow(
+        row.map((cell) => cell.trim()),
+        lines,
+      );
+      return null;
+    },
+  });
+}
+
+function nameOf(delimiter: string): string {
+  return delimiter === "\t" ? "a tab" : `"${delimiter}"`;
+}
