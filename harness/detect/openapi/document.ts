@@ -23,6 +23,8 @@ export interface ApiDocument {
 const BYTES_MAX = 64 * 1024 * 1024;
 /** Memory for the text, its parsed values, and the set that the search for references builds. */
 const HEAP_PER_BYTE = 20;
+/** The same for an object or a list, which matters in a document with millions of small ones. */
+const HEAP_PER_BRACKET = 250;
 const FILES = "x-idemproof-files";
 const REMOTE = /^([a-z][a-z0-9+.-]*:|\/\/|\\\\)/i;
 
@@ -81,13 +83,9 @@ async function valueIn(path: string): Promise<unknown> {
   if (facts === null) throw new Error("found no such file");
   if (!facts.isFile()) throw new Error("found a folder or a device");
   if (facts.size > BYTES_MAX) throw new Error(`found more than ${BYTES_MAX} bytes`);
-  if (facts.size * HEAP_PER_BYTE > getHeapStatistics().heap_size_limit) {
-    const megabytes = Math.ceil((facts.size * HEAP_PER_BYTE) / 2 ** 20);
-    throw new Error(
-      `found ${facts.size} bytes, which need more memory: set NODE_OPTIONS=--max-old-space-size=${megabytes}`,
-    );
-  }
+  checkHeap(facts.size, facts.size * HEAP_PER_BYTE);
   const bytes = await readFile(path);
+  checkHeap(facts.size, countOf(bytes, "{[") * HEAP_PER_BRACKET);
   // PowerShell saves a download as UTF-16.
   const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
   const text = new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
@@ -96,6 +94,20 @@ async function valueIn(path: string): Promise<unknown> {
   } catch (error) {
     throw new Error(messageOf(error).replace(/:?\n.*/s, ""), { cause: error });
   }
+}
+
+function checkHeap(bytes: number, neededBytes: number): void {
+  if (neededBytes <= getHeapStatistics().heap_size_limit) return;
+  const megabytes = Math.ceil(neededBytes / 2 ** 20);
+  throw new Error(`found ${bytes} bytes, which need more memory: set NODE_OPTIONS=--max-old-space-size=${megabytes}`);
+}
+
+function countOf(bytes: Buffer, characters: string): number {
+  let count = 0;
+  for (const byte of Buffer.from(characters)) {
+    for (let at = bytes.indexOf(byte); at >= 0; at = bytes.indexOf(byte, at + 1)) count += 1;
+  }
+  return count;
 }
 
 const EMPTY: Written = {};

@@ -11,6 +11,7 @@ import {
 import { createServer as createTlsServer } from "node:https";
 import type { TlsOptions } from "node:tls";
 import { messageOf } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
 
 /** A call has some hundred bytes. A client may also upload a document. */
 export const BODY_BYTES_MAX = 16 * 1024 * 1024;
@@ -61,10 +62,19 @@ async function incomingOf(request: IncomingMessage, response: ServerResponse): P
   const left = new AbortController();
   response.once("close", () => response.writableEnded || left.abort());
   const body = await wholeBody(request);
-  if (body === null) throw new Error(`the body has more than ${BODY_BYTES_MAX} bytes`);
+  if (body === null) throw tooLong();
   const { method = "GET", url = "/", headers } = request;
   const [path = "/"] = url.split("?", 1);
   return { method, path, query: url.slice(path.length), headers, body, left: left.signal };
+}
+
+let hasWarned = false;
+
+function tooLong(): Error {
+  const found = `more than ${BODY_BYTES_MAX} bytes`;
+  if (!hasWarned) warn(`a call to a stand-in had ${found}. Such calls get a 400 and are not judged: send less`);
+  hasWarned = true;
+  return new Error(`the body has ${found}`);
 }
 
 /** Null: the body is too long. */

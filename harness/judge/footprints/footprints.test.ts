@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
-import type { Event } from "../../model/run/event.ts";
+import type { Event, RunFacts } from "../../model/run/event.ts";
 import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../model/run/writes.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
+import { summaryOf } from "./summary.ts";
 
 const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
 const HARM = ["at-most-one-effect", "totals-count-once", "acknowledged-effect-exists", "no-effect-without-acceptance"];
@@ -168,4 +169,14 @@ test("a second execution after the retention is no duplicate", () => {
 
 test("a stream that was lost judges nothing", () => {
   expect(judged(retried(), [ORDERS], [], { written: null, samples: [] })).toEqual({ ...CLEAN, tables: [] });
+});
+
+test("a stream that was lost before its first sample is a blind spot, unlike a database without a stream", () => {
+  const blindSpotsWith = (sentence: string) => {
+    const rules = { count: [], ignore: [], queried: [], records: [] };
+    const reading = { written: null, samples: [], quiet: true, omitted: [sentence], rules };
+    return summaryOf({ endpoints: {} } as RunFacts, new Map(), [reading], rules).blindSpots;
+  };
+  expect(blindSpotsWith("the change stream was lost, so no table was judged: too many rows")).toHaveLength(1);
+  expect(blindSpotsWith("PostgreSQL gave no change stream")).toEqual([]);
 });

@@ -2,7 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import type { Question, WatchedTables } from "../../model/run/footprint.ts";
-import { choicesFor, isListed, type TableReading, type TableRules } from "../../model/run/writes.ts";
+import { choicesFor, isListed, LOST_STREAM, type TableReading, type TableRules } from "../../model/run/writes.ts";
 import type { Footprint, Part } from "./roles.ts";
 
 const JUDGED = ["effect", "unclear", "query"];
@@ -29,7 +29,10 @@ export function summaryOf(
       (name) => `tables.count: ${name} was not checked, because fault-free operations do not all write the same to it`,
     );
   const noEffect = (some: typeof unseen) => (some.length === 0 ? [] : [noEffectOf(some.map(({ name }) => name))]);
-  const isLost = hasStream && readings.some(({ written }) => written === null);
+  // A stream that is lost early leaves no samples.
+  const isLost = readings.some(
+    ({ written, omitted }) => written === null && (hasStream || omitted.some((one) => one.startsWith(LOST_STREAM))),
+  );
   return {
     // A run that can only ask has watched nothing that could fail it.
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],

@@ -172,3 +172,6 @@ export function isRepeatedByRetries(site: Site, samples: readonly Sample[]): boo
   const once = timesIn("once").sort((one, other) => one - other);
   return retried.length > 0 && Math.min(...retried) > (once[once.length >> 1] ?? 0);
 }
+
+/** Begins a sentence in `omitted` of a reading. Histories have it, so it must not change. */
+export const LOST_STREAM = "the change stream was lost";

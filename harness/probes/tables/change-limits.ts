@@ -1,20 +1,24 @@
 /** The changes of a database stay in memory until the run ends. A log checks these limits before it reads more. */
 import { getHeapStatistics } from "node:v8";
 
+const HEAP_BYTES = getHeapStatistics().heap_size_limit;
 /** A default run of the reference service makes a tenth of this. */
-export const CHANGES_MAX = 500_000;
+const ROWS_MAX = 500_000;
+/** A small row needs more than 1 KiB while it is judged, and several environments share the heap. */
+const HEAP_BYTES_PER_ROW = 4_096;
+
+export const CHANGES_MAX = Math.min(ROWS_MAX, Math.floor(HEAP_BYTES / HEAP_BYTES_PER_ROW));
 /** A text can take two bytes for each character, and is held twice while it is decoded. */
-export const CHANGED_BYTES_MAX = Math.floor(getHeapStatistics().heap_size_limit / 8);
+export const CHANGED_BYTES_MAX = Math.floor(HEAP_BYTES / 8);
 
 /** Throws if so many changed rows, with so many bytes of values, are beyond a limit. */
 export function checkChanges(rows: number, bytes: number): void {
-  if (rows > CHANGES_MAX) {
-    throw new Error(`found more than ${CHANGES_MAX} changed rows. Run fewer scenarios at once, with --only or --shard`);
+  if (rows > ROWS_MAX) {
+    throw new Error(`found more than ${ROWS_MAX} changed rows. Run fewer scenarios at once, with --only or --shard`);
   }
-  if (bytes > CHANGED_BYTES_MAX) {
-    const found = `found more than ${Math.floor(CHANGED_BYTES_MAX / 2 ** 20)} MiB of changed rows, an eighth of the heap`;
-    throw new Error(`${found}. Raise the heap with NODE_OPTIONS=--max-old-space-size=<MiB>`);
-  }
+  if (rows <= CHANGES_MAX && bytes <= CHANGED_BYTES_MAX) return;
+  const limit = rows > CHANGES_MAX ? CHANGES_MAX : `${Math.floor(CHANGED_BYTES_MAX / 2 ** 20)} MiB of`;
+  throw new Error(`found more than ${limit} changed rows. Raise the heap with NODE_OPTIONS=--max-old-space-size=<MiB>`);
 }
 
 /** Roughly. A value that is neither text nor bytes counts as nothing. */

@@ -4,6 +4,7 @@ import { messageOf } from "../../core/fail.ts";
 import {
   baseNameOf,
   isRepeatedByRetries,
+  LOST_STREAM,
   type Span,
   type TableReading,
   type TableRules,
@@ -136,8 +137,7 @@ export class TableWatch {
       await probe.collect();
       return lessons && probe.reading(lessons, { isPublic: (text) => clean(text) === text, spanOf });
     });
-    const failure =
-      this.#failure === null ? [] : [`the change stream was lost, so no table was judged: ${this.#failure}`];
+    const failure = this.#failure === null ? [] : [`${LOST_STREAM}, so no table was judged: ${this.#failure}`];
     const sentences = [...omitted(), ...failure].map(clean);
     return { written: null, samples: [], ...found, quiet: this.#isQuiet, omitted: sentences, rules };
   }

@@ -166,7 +166,8 @@ test("a user without the right to replicate is told why there is no log", async 
 
 test.each([
   ["select n, null from generate_series(0, 500000) n", "found more than 500000 changed rows"],
-  ["select n, repeat('x', 1e6::int) from generate_series(1, 100) n", "MiB of changed rows, an eighth of the heap"],
+  ["select n, repeat('x', 1e6::int) from generate_series(1, 100) n", "MiB of changed rows. Raise the heap"],
+  ["select n, null from generate_series(1, 200000) n", "changed rows. Raise the heap"],
 ])("one transaction beyond a limit is refused before it is read: %s", async (rows, words) => {
   await run("create table if not exists bulk (n int, content text)");
   const body = `const { PostgresSession } = await import(${moduleAt("stores/postgres/session")});
