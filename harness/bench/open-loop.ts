@@ -2,12 +2,12 @@
  * Starts every request at its time, whether or not earlier ones have their responses. This way a target that stalls is
  * charged for every request that it delays. If the generator itself is late, it starts the overdue requests at once.
  */
-import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Micros } from "../model/target/operation.ts";
 
 export interface LoopClock {
   now(): Micros;
-  /** Returns at most a millisecond late. */
+  /** Returns at most one tick of the clock late. */
   sleepMs(ms: number): Promise<void>;
   /** Keeps the event loop turning until this time, and for at least one turn, so that responses are read. */
   turnUntil(time: Micros): Promise<void>;
@@ -68,14 +68,5 @@ export function loopClock(now: () => Micros): LoopClock {
         };
         setImmediate(turn);
       }),
-  };
-}
-
-/** Starts requests up to a timer's tick late, and leaves the processor to the target while it waits. */
-export function timerClock(now: () => Micros): LoopClock {
-  return {
-    now,
-    sleepMs: async (ms) => void (await sleep(ms)),
-    turnUntil: async (time) => void (await (now() >= time ? nextTurn() : sleep(1))),
   };
 }

@@ -46,6 +46,19 @@ function textAt(at: number, bytes: number): string {
   return chunkText.slice(at - input, at - input + bytes);
 }
 
+/** Responses repeat their header names. V8 finds a property faster by a text that it has used as a name before. */
+const lowerCases = new Map<string, string>();
+const NAMES_MAX = 256;
+
+function lowerCaseOf(name: string): string {
+  let lower = lowerCases.get(name);
+  if (lower === undefined) {
+    lower = name.toLowerCase();
+    if (lowerCases.size < NAMES_MAX) lowerCases.set(name, lower);
+  }
+  return lower;
+}
+
 export class ResponseParser implements Disposable {
   readonly #parser = llhttp.llhttp_alloc(RESPONSE);
   #isForHead = false;
@@ -155,7 +168,7 @@ export class ResponseParser implements Disposable {
   }
 
   #addHeader(): void {
-    const name = this.#name.toLowerCase();
+    const name = lowerCaseOf(this.#name);
     const value = BLANK_AT_END.test(this.#value) ? this.#value.trimEnd() : this.#value;
     const before = Object.hasOwn(this.#headers, name) ? this.#headers[name] : undefined;
     if (before === undefined) this.#headers[name] = value;

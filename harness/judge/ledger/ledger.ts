@@ -52,7 +52,16 @@ export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
       tallies: references === undefined || references.size === 1 ? own : shared(history, own, references, counted),
     } as const;
     const isAcknowledged = acknowledged.has(use.reference);
-    return { ...account, use, witnesses, isAcknowledged, rejections, allowed, refusal, harms: harmsOf(account) };
+    // With a spread, V8 gives each entry a shape of its own, and all that reads them gets slow.
+    return Object.assign(account, {
+      use,
+      witnesses,
+      isAcknowledged,
+      rejections,
+      allowed,
+      refusal,
+      harms: harmsOf(account),
+    });
   });
 });
 

@@ -1,17 +1,19 @@
 /** One step of an open loop: it starts each operation at its time, however many are still in flight. */
+
 import { setTimeout as sleep } from "node:timers/promises";
-import { openLoop, timerClock } from "../../bench/open-loop.ts";
+import { openLoop } from "../../bench/open-loop.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadStep } from "../../report/load-report.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { RunningLoad } from "./running-load.ts";
+import { StartClock, tickMsOf } from "./start-clock.ts";
 
 /** Each request in flight is a connection, and a process has a limited number of files and ports. */
 const IN_FLIGHT_MAX = 15_000;
 /** An operation that is later than this is left out, so that an overloaded generator ends on time. */
 const LATE_MICROS_MAX = 1_000_000;
-/** Timers are only this exact. A longer delay counts as latency. */
-const TICK_MICROS = 2_000;
+/** Timers are only this exact. A start that is later than its tick and this counts as latency. */
+const TIMER_MICROS = 1_000;
 /** At a very low rate, the loop still looks this often whether it must end. */
 const SLEEP_MS_MAX = 200;
 
@@ -27,7 +29,7 @@ export interface OpenStep {
 
 /** Resolves at the end of the step. Its last operations may still be in flight. */
 export async function runOpenStep(load: RunningLoad, planned: OpenStep): Promise<StepTally> {
-  const { stage, meter, clients, transport, signal } = load;
+  const { stage, meter, clients, transport, signal, plan } = load;
   const step = meter.begin(planned.kind, planned.from, planned.durationMs);
   const isOver = (): boolean => signal.aborted || (planned.isOver?.() ?? false);
   let isPause = false;
@@ -43,13 +45,15 @@ export async function runOpenStep(load: RunningLoad, planned: OpenStep): Promise
       yield time;
     }
   }
-  await openLoop(times(), timerClock(stage.now), (_, late) => {
+  const perSecond = Math.max(...planned.rates) / plan.shard.count;
+  const clock = new StartClock(stage.now, () => tickMsOf(meter.inFlight, perSecond, plan.lateMicrosMax));
+  await openLoop(times(), clock, (_, late) => {
     if (isOver()) return false;
     if (isPause) return true;
     const now = stage.now();
     step.countLateness(late);
     if (late > LATE_MICROS_MAX || meter.inFlight >= IN_FLIGHT_MAX) meter.countNotStarted(step, now - late);
-    else clients.start(step, transport, late > TICK_MICROS ? now - late : now);
+    else clients.start(step, transport, late > clock.tickMs * 1000 + TIMER_MICROS ? now - late : now);
     return true;
   });
   step.until = Math.max(step.from, Math.min(step.until, stage.now()));

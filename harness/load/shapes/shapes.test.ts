@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { highestRate } from "./rate-search.ts";
 import { stepsOf } from "./stages.ts";
+import { tickMsOf } from "./start-clock.ts";
 
 describe("the search", () => {
   test("ends at most 5 % below the capacity, also if any one trial fails by chance", () =>
@@ -46,4 +47,15 @@ test("the first stage is flat, a later one ramps, and one without time jumps", (
     [4, 200, 300],
     [6, 50, 50],
   ]);
+});
+
+test.each([
+  ["a fast service", 5, 1_000, 100_000, 1],
+  ["a latency of 50 ms", 50, 1_000, 100_000, 5],
+  ["a long queue", 2_000, 1_000, 100_000, 10],
+  ["a strict limit for late starts", 2_000, 1_000, 5_000, 1],
+  ["a low rate", 100, 50, 100_000, 1],
+  ["a pause", 0, 0, 100_000, 1],
+])("the tick of an open loop fits %s", (_, inFlight, rate, lateMicrosMax, tickMs) => {
+  expect(tickMsOf(inFlight, rate, lateMicrosMax)).toBe(tickMs);
 });

@@ -2,7 +2,7 @@
 
 import { isToldToWait } from "../../model/run/retry-policy.ts";
 import { isShed } from "../../model/run/shed-load.ts";
-import { meaningOf } from "../../model/target/meaning.ts";
+import { readMeaning } from "../../model/target/meaning.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { contractOf, type Target } from "../../model/target/target.ts";
 
@@ -23,7 +23,7 @@ export function resultOf(target: Target, name: string, outcome: Outcome, isAlone
   const contract = contractOf(target, name);
   if (outcome.kind === "responded") {
     const rules = target.file.operations[name];
-    if (rules !== undefined && meaningOf(contract, rules, outcome).success) return "success";
+    if (rules !== undefined && readMeaning(contract, rules, outcome).success) return "success";
     const isPromised = contract.inFlight.answers !== "undocumented" || !isShed(outcome);
     if (isToldToWait(contract, outcome) && isPromised && !isAlone) return "conflict";
   } else if (outcome.reason === "aborted") return "aborted";

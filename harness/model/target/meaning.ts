@@ -51,12 +51,13 @@ const known = new WeakMap<Responded, Known>();
 export function meaningOf(contract: Contract, rules: ResponseRules, response: Responded): Meaning {
   const before = known.get(response);
   if (before?.contract === contract && before.rules === rules) return before.meaning;
-  const meaning = read(contract, rules, response);
+  const meaning = readMeaning(contract, rules, response);
   known.set(response, { contract, rules, meaning });
   return meaning;
 }
 
-function read(contract: Contract, rules: ResponseRules, response: Responded): Meaning {
+/** For a response that is read only once, as under load. Remembering it would cost more than reading it. */
+export function readMeaning(contract: Contract, rules: ResponseRules, response: Responded): Meaning {
   const { status } = response;
   const conflict = matchesPromise(contract, contract.inFlight.answers, response);
   const mismatch = matchesPromise(contract, contract.mismatch, response);

@@ -224,8 +224,9 @@ export function redactedOutcome(
 ): Outcome {
   if (outcome.kind !== "responded") return outcome;
   const text = redacted(withHashesAt(outcome.body.text, pointers), secrets);
+  // A load checks every response. One search in all its values costs less than one in each.
+  const values = Object.values(outcome.headers).join("\n");
+  if (text === outcome.body.text && redacted(values, secrets) === values) return outcome;
   const headers = Object.entries(outcome.headers).map(([name, value]) => [name, redacted(value, secrets)] as const);
-  const isClean = text === outcome.body.text && headers.every(([name, value]) => value === outcome.headers[name]);
-  if (isClean) return outcome;
   return { ...outcome, headers: Object.fromEntries(headers), body: { ...outcome.body, text } };
 }

@@ -1,0 +1,41 @@
+/**
+ * The clock of an open loop. It leaves the processor to the target while it waits. Waking up costs about as much as a
+ * request, and interrupts a target on the same machine. So while many requests are in flight, it starts several in one tick.
+ */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { LoopClock } from "../../bench/open-loop.ts";
+import type { Micros } from "../../model/target/operation.ts";
+
+/** A tick starts at most this share of the requests in flight. So it lasts at most this share of their latency. */
+const SHARE_MAX = 0.1;
+const TICK_MS_MAX = 10;
+
+/** `perSecond`: the rate of this shard. `lateMicrosMax`: the limit for late starts, which a tick must not use up. */
+export function tickMsOf(inFlight: number, perSecond: number, lateMicrosMax: Micros): number {
+  const ms = Math.floor(
+    Math.min((inFlight * SHARE_MAX * 1000) / perSecond, TICK_MS_MAX, (lateMicrosMax * SHARE_MAX) / 1000),
+  );
+  // A tick that starts fewer than two saves nothing.
+  return ms * perSecond >= 2_000 ? ms : 1;
+}
+
+export class StartClock implements LoopClock {
+  readonly now: () => Micros;
+  /** Of the latest wait. A start can be this late on purpose. */
+  tickMs = 1;
+  readonly #nextTickMs: () => number;
+
+  constructor(now: () => Micros, nextTickMs: () => number) {
+    this.now = now;
+    this.#nextTickMs = nextTickMs;
+  }
+
+  sleepMs(ms: number): Promise<void> {
+    this.tickMs = this.#nextTickMs();
+    return new Promise((resolve) => setTimeout(resolve, Math.max(ms, this.tickMs)));
+  }
+
+  turnUntil(time: Micros): Promise<void> {
+    return this.now() >= time ? nextTurn() : this.sleepMs(1);
+  }
+}
