@@ -1,9 +1,8 @@
 /** Speaks SMTP for a stand-in. It accepts any sender and any password, and delivers nothing. */
 import type { Server } from "node:net";
-import { buffer } from "node:stream/consumers";
 import PostalMime from "postal-mime";
 import { SMTPServer } from "smtp-server";
-import { type Api, BODY_BYTES_MAX, type Reaction } from "../processor/processor-server.ts";
+import { type Api, BODY_BYTES_MAX, type Reaction, tooLong, wholeBody } from "../processor/processor-server.ts";
 
 /** RFC 5321 section 4.2.3. The library closes the connection after a 421. */
 const CODES = { closing: 421, tryLater: 451, refused: 550, tooLarge: 552 } as const;
@@ -18,10 +17,9 @@ export function smtpServer(api: Api, tls?: { readonly key: string; readonly cert
     size: BODY_BYTES_MAX,
     onAuth: ({ username }, _, done) => done(null, { user: username }),
     onData: (stream, { envelope }, done) => {
-      buffer(stream)
+      wholeBody(stream)
         .then((message) => {
-          if (stream.sizeExceeded)
-            throw Object.assign(new Error("The message is too large"), { responseCode: CODES.tooLarge });
+          if (message === null) throw Object.assign(tooLong(), { responseCode: CODES.tooLarge });
           return readable(
             message,
             envelope.rcptTo.map(({ address }) => address),

@@ -70,18 +70,18 @@ async function incomingOf(request: IncomingMessage, response: ServerResponse): P
 
 let hasWarned = false;
 
-function tooLong(): Error {
+export function tooLong(): Error {
   const found = `more than ${BODY_BYTES_MAX} bytes`;
-  if (!hasWarned) warn(`a call to a stand-in had ${found}. Such calls get a 400 and are not judged: send less`);
+  if (!hasWarned) warn(`a call to a stand-in had ${found}. Such calls are refused and not judged: send less`);
   hasWarned = true;
   return new Error(`the body has ${found}`);
 }
 
 /** Null: the body is too long. */
-export async function wholeBody(message: IncomingMessage): Promise<Buffer | null> {
+export async function wholeBody(message: AsyncIterable<Buffer>): Promise<Buffer | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of message as AsyncIterable<Buffer>) {
+  for await (const chunk of message) {
     bytes += chunk.length;
     if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
   }

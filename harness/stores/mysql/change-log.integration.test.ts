@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { changesIn, commitsIn, expectBounds } from "../../dev/testing/change-logs.ts";
+import { inSmallHeap, moduleAt } from "../../dev/testing/small-heap.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { RunningServer } from "../../environment/server.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
@@ -123,4 +124,19 @@ test("shapes have keys, references, and the kinds of columns", async () => {
     primaryKey: ["id"],
     references: { parent: "orders", order_id: "orders" },
   });
+});
+
+test("the stream ends at the limit for changed rows, within one transaction", async () => {
+  await run("create table digits select 0 as n union select 1 union select 2 union select 3 union select 4");
+  await run("create table bulk (n int)");
+  const rows = [..."abcdefgh"].map((alias) => `digits ${alias}`).join(", ");
+  const body = `const { MysqlSession } = await import(${moduleAt("stores/mysql/session")});
+    const url = ${JSON.stringify(server.url)};
+    const log = await tested.openChangeLog(url, { signal: new AbortController().signal });
+    const session = await MysqlSession.open(url);
+    await session.query("insert into bulk select 1 from ${rows}");
+    const found = await log.read().next().then(() => "read", ({ message }) => message);
+    await Promise.all([session, log].map((one) => one[Symbol.asyncDispose]()));
+    return found;`;
+  expect(await inSmallHeap("stores/mysql/change-log", body)).toContain("changed rows. Raise the heap");
 });
