@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { changesIn, commitsIn, expectBounds } from "../../dev/testing/change-logs.ts";
 import { inSmallHeap, moduleAt } from "../../dev/testing/small-heap.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
@@ -19,6 +19,8 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-change-log-"));
   server = await startPostgres(reaper, folder, { secrets: [], signal, showsChanges: true });
 }, 60_000);
+// A server has ten slots, and those of a run's own server stay.
+afterEach(() => run("select pg_drop_replication_slot(slot_name) from pg_replication_slots where not active"));
 afterAll(async () => {
   await reaper[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
