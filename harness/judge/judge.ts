@@ -35,6 +35,7 @@ import { reasonTexts, repeatFor } from "./repeat.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
 import { concludeSearch } from "./search.ts";
+import { unlessUnmodelled } from "./undeclared-calls.ts";
 
 /** One invariant's verdict on one scenario. */
 export interface Finding {
@@ -162,7 +163,7 @@ function judgeScenario(
     );
     if (isOutlived && found.result === "fail")
       return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
-    return { invariant, history, level, ...withoutLimits(history, found) };
+    return { invariant, history, level, ...withoutLimits(history, unlessUnmodelled(history, found)) };
   });
   const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
   if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail"))

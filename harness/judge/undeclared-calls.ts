@@ -1,19 +1,27 @@
 /** An operation whose writing call was refused did not run as it does in production, and a repeat of it has no effect. */
-import type { RunHistory } from "../model/run/history.ts";
-import { routeLine, siteOf, unmodelledText } from "../model/run/outbound.ts";
+import type { History, RunHistory } from "../model/run/history.ts";
+import type { Verdict } from "../model/run/invariant.ts";
+import { type OutboundCall, routeLine, siteOf, unmodelledText } from "../model/run/outbound.ts";
 
 export function undeclaredCallReasons({ scenarios }: RunHistory): readonly string[] {
   const environments = new Set(scenarios.map(({ outbound }) => outbound));
-  const refused = [...environments]
-    .flatMap((outbound) => outbound?.calls ?? [])
-    .filter(
-      ({ result, noun, tie, parameter }) =>
-        result === "undeclared" && (parameter !== undefined || (noun !== "read" && tie !== undefined)),
-    );
-  const reasons = refused.map((call) =>
-    call.parameter !== undefined
-      ? `${unmodelledText(call, call.parameter)}. If the parameter does not matter here, add \`${routeLine(call)}\``
-      : `operations call the undeclared route ${siteOf(call)}, so its effects were not judged: add \`${routeLine(call)}\``,
-  );
-  return [...new Set(reasons)];
+  const calls = [...environments].flatMap((outbound) => outbound?.calls ?? []);
+  return [...new Set(calls.flatMap((call) => reasonOf(call) ?? []))];
+}
+
+/** The real dependency would have served the call. Any violation may follow from its refusal, even that of a read. */
+export function unlessUnmodelled({ outbound }: History, verdict: Verdict): Verdict {
+  const call = verdict.result === "fail" ? outbound?.calls.find(({ parameter }) => parameter !== undefined) : undefined;
+  if (call === undefined) return verdict;
+  const reason = `the stand-in refused the parameter ${call.parameter}, which may have caused what looks like a violation`;
+  return { result: "inconclusive", reason };
+}
+
+function reasonOf(call: OutboundCall): string | null {
+  if (call.result !== "undeclared") return null;
+  const add = `add \`${routeLine(call)}\``;
+  if (call.parameter !== undefined)
+    return `${unmodelledText(call, call.parameter)}. If the parameter does not matter here, ${add}`;
+  if (call.noun === "read" || call.tie === undefined) return null;
+  return `operations call the undeclared route ${siteOf(call)}, so its effects were not judged: ${add}`;
 }

@@ -8,7 +8,7 @@ import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exis
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";
 import { oneDownstreamOperation } from "../invariants/one-downstream-operation.ts";
 import { undecidedReasons } from "../ledger/questions.ts";
-import { undeclaredCallReasons } from "../undeclared-calls.ts";
+import { undeclaredCallReasons, unlessUnmodelled } from "../undeclared-calls.ts";
 import { callFindings } from "./call-findings.ts";
 
 const CHARGE = { dependency: "stripe", route: "POST /v1/charges", noun: "charge" };
@@ -197,6 +197,16 @@ test("a read with a parameter that is not modelled prevents a pass, and is not b
   ]);
   expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining('stripe: { ignoredParameters: ["x"] }')]);
   expect(warnings).toEqual([expect.stringContaining("no fault of the service")]);
+});
+
+test("a violation that may follow from a parameter that is not modelled is inconclusive", () => {
+  const twice = [charge(10), charge(40, { key: "other" })];
+  const resultOf = (calls: OutboundCall[]) => {
+    const { history, verdict } = judged(retried(), calls);
+    return unlessUnmodelled(history, verdict).result;
+  };
+  const refused = charge(35, { noun: "read", result: "undeclared", parameter: "x" });
+  expect([resultOf(twice), resultOf([...twice, refused])]).toEqual(["fail", "inconclusive"]);
 });
 
 const TRANSFER = { ...CHARGE, route: "POST /v1/transfers", noun: "transfer" };

@@ -30,6 +30,6 @@ export function refused(message: string, code?: string, more: Fields = {}): Stri
   return new StripeError(400, message, { code, ...more }, true);
 }
 
-export function notFound(kind: string, id: string): StripeError {
-  return new StripeError(404, `No such ${kind}: '${id}'`, { code: "resource_missing", param: "id" }, true);
+export function notFound(kind: string, id: string, hint = ""): StripeError {
+  return new StripeError(404, `No such ${kind}: '${id}'${hint}`, { code: "resource_missing", param: "id" }, true);
 }

@@ -13,6 +13,9 @@ const INDEXED = [
   ...["transfer", "transfer_group", "destination", "source_transaction"],
 ];
 
+const OF_OTHER_ACCOUNT =
+  ". It belongs to another account. If both API keys are of one account, add `oneAccount: true` to this dependency.";
+
 interface Entry {
   readonly object: StripeObject;
   readonly account: string;
@@ -74,7 +77,9 @@ export class StripeObjects {
     changes.push({ at, previous: Object.fromEntries(Object.keys(fields).map((name) => [name, object[name]])) });
     while ((changes[0]?.at ?? Infinity) <= at - this.#store.searchLagMs) changes.shift();
     Object.assign(object, fields);
-    return this.#written(entry);
+    const hasNewTerms =
+      !entry.isWritten || Object.keys(fields).some((name) => name === "metadata" || INDEXED.includes(name));
+    return hasNewTerms ? this.#written(entry) : object;
   }
 
   has(id: string): boolean {
@@ -129,8 +134,8 @@ export class StripeObjects {
   /** The account of an object from seed data is not known. */
   #entry(kind: Kind, id: string): Entry {
     const entry = this.#store.byId.get(id);
-    const isForeign = entry?.origin === "made" && entry.account !== this.#account;
-    if (entry?.object.object !== kind || isForeign) throw notFound(kind, id);
+    if (entry?.object.object !== kind) throw notFound(kind, id);
+    if (entry.origin === "made" && entry.account !== this.#account) throw notFound(kind, id, OF_OTHER_ACCOUNT);
     entry.usedAt = performance.now();
     return entry;
   }
