@@ -32,6 +32,7 @@ const OF_GROUND_TRUTH: readonly ViolationKind[] = [
   "record-without-effect",
   "effect-without-record",
   "missing-charge",
+  "missing-call",
   "charge-without-effect",
   "refused-despite-effect",
   "refused-after-partial-effect",

@@ -103,8 +103,9 @@ function boundsOf(
   // The samples before the scenarios are in no history.
   for (const [endpoint, count] of elsewhere) may += Math.max(0, count) * unitAt(endpoint);
   const mayRepeat = !facts?.honoursKeys && !facts?.atMostOnce && histories.some(({ faults }) => faults.length > 0);
+  const isRequired = [...sites.values()].every((site) => site.isRequired ?? movesMoney(site));
   return {
     may: markers === undefined || mayRepeat ? Infinity : may,
-    must: movesMoney(route) ? Math.max(0, must - tied(undefined, "declined")) : 0,
+    must: isRequired ? Math.max(0, must - tied(undefined, "declined")) : 0,
   };
 }

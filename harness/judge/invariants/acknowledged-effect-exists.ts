@@ -37,7 +37,7 @@ export const acknowledgedEffectExists = {
 function missing({ use, witnesses, must }: Entry, tally: Tally): Violation {
   const [noun, place] = [nounOf(tally), placeOf(tally)];
   return violation(witnesses, {
-    kind: noun === "charge" ? "missing-charge" : "missing-effect",
+    kind: noun === "charge" ? "missing-charge" : noun === "call" ? "missing-call" : "missing-effect",
     count: { noun, found: tally.most, due: must },
     harm: "lost",
     message:

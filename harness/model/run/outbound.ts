@@ -140,7 +140,7 @@ export function routeLine({ dependency, route, parameter }: Route & Pick<Outboun
 }
 
 export function unmodelledText(call: Route, parameter: string): string {
-  return `the stand-in refused ${siteOf(call)}, because Idemproof does not model its parameter ${parameter}. Errors that follow from this are no fault of the service`;
+  return `Idemproof does not model the parameter ${parameter} of ${siteOf(call)}, so the stand-in refused the call. Errors that follow from this are no fault of the service`;
 }
 
 /** Only the user knows what a call to an API without a preset does. */

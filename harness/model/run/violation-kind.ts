@@ -14,6 +14,7 @@ export const VIOLATION_KINDS = [
   // Calls to the processor and to dependencies.
   "extra-charge",
   "missing-charge",
+  "missing-call",
   "charge-without-effect",
   "extra-call",
   "blind-call",

@@ -85,6 +85,7 @@ function unresolved({ kind }: ReportedViolation, { thing }: Story): string {
 
 function lost({ kind }: ReportedViolation, { thing }: Story): string {
   if (kind === "missing-charge") return `A confirmed ${thing} was never charged`;
+  if (kind === "missing-call") return `A confirmed ${thing} lacks a required call`;
   return `A confirmed ${thing} ${thing === "operation" ? "has no effect" : "does not exist"}`;
 }
 

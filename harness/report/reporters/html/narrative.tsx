@@ -90,6 +90,7 @@ function duplicated(_: ReportedViolation, { effectCount, thing, requests, more }
 
 function lost({ kind }: ReportedViolation, { thing, effectCount }: Story): string {
   if (kind === "missing-charge") return "The provider has no charge for it";
+  if (kind === "missing-call") return "A required call to a dependency never took effect";
   return `The database has ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
 }
 
