@@ -62,7 +62,7 @@ export class LoadWatch implements AsyncDisposable {
     };
     const { calibration } = settings.tables;
     const hasTables = typeof calibration === "object" && calibration !== null && streams.found.logs.length > 0;
-    this.tables = hasTables ? new StreamedTables(calibration, this.parts) : null;
+    this.tables = hasTables ? new StreamedTables(calibration, streams.found.logs.flatMap((log) => log.tables()), this.parts) : null;
     this.calls = settings.calls && new StreamedCalls(settings.calls, this.parts);
     listeners.push(...[this.tables, this.calls].filter((one) => one !== null));
   }

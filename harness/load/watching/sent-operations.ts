@@ -31,6 +31,7 @@ export interface SentOperation {
 export interface AttemptListener {
   /** For the first attempt of an operation, and for each outcome. */
   note(attempt: Attempt, outcome: Outcome | null): void;
+  noteSetup(reference: string, values: Readonly<Record<string, string>>): void;
 }
 
 interface Tail {
@@ -143,6 +144,8 @@ export class SentOperations {
     this.latestAt = Math.max(this.latestAt, event.at);
     if (event.type === "invoked") this.#begin(event.attempt, event.at, tail);
     else if (event.type === "completed") this.#end(event, tail);
+    else if (event.type === "setup")
+      for (const listener of this.#listeners) listener.noteSetup(event.setup.reference, event.setup.values ?? {});
     else if (event.type === "fault") {
       tail.faultAt = event.at;
       if (event.at > (this.#faults.at(-1)?.at ?? -1)) this.#faults = [...this.#faults, event].slice(-FAULT_EVENTS_MAX);

@@ -46,11 +46,12 @@ export class StreamedCalls implements AttemptListener {
   }
 
   note(attempt: Attempt, outcome: Outcome | null): void {
-    const { endpoint, request } = attempt;
     if (outcome === null) this.#owners.noteSent(attempt);
     else this.#owners.names.noteIds(attempt, textWithIds(outcome));
-    if (outcome === null && this.#parts.withSetup.includes(endpoint))
-      this.#owners.names.noteIds(attempt, `${request.path} ${request.body}`);
+  }
+
+  noteSetup(reference: string, values: Readonly<Record<string, string>>): void {
+    this.#owners.names.noteIds({ reference, key: null }, Object.values(values).join(" "));
   }
 
   /** Books the calls that arrived up to this time. */

@@ -4,11 +4,12 @@ import { idOf, type Measure } from "../../judge/footprints/measures.ts";
 import { stepCountOf } from "../../judge/footprints/untied-steps.ts";
 import type { Span, TableReading, TableRules, Write } from "../../model/run/writes.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
-import type { Commit, OwnedChange, RowChange } from "../../probes/tables/change-log.ts";
+import type { Commit, OwnedChange, RowChange, TableShape } from "../../probes/tables/change-log.ts";
 import { kindOfWork } from "../../probes/tables/lateness.ts";
 import { OperationNames } from "../../probes/tables/operation-names.ts";
 import { RowOwners } from "../../probes/tables/row-owners.ts";
 import { type TableCalibration, writtenBy } from "../../probes/tables/table-probe.ts";
+import { noteSetupRows } from "../../probes/tables/watched-database.ts";
 import type { StepKind } from "./conservation.ts";
 import { measuresByPlace, SampledTables } from "./sampled-tables.ts";
 import type { AttemptListener } from "./sent-operations.ts";
@@ -21,28 +22,36 @@ export class StreamedTables implements AttemptListener {
   readonly #parts: WatchParts;
   readonly #names: OperationNames;
   readonly #owners: RowOwners;
+  readonly #shapes: readonly TableShape[];
+  /** The owners of rows whose short id a setup returned. Null: several setups returned it. */
+  readonly #setupRows = new Map<string, string | null>();
   readonly #places: ReadonlyMap<string, readonly Measure[]>;
   /** By window and by marker, in the order of the log. */
   readonly #tied = new Map<number, Map<string, OwnedChange[]>>();
 
-  constructor(calibration: TableCalibration, parts: WatchParts) {
+  constructor(calibration: TableCalibration, shapes: readonly TableShape[], parts: WatchParts) {
+    this.#shapes = shapes;
     this.#parts = parts;
     this.#names = new OperationNames(parts.shard.count > 1 ? null : parts.runId);
     for (const { attempt, response } of calibration.samples) {
       this.note(attempt, null);
       this.note(attempt, response);
+      if (parts.withSetup.includes(attempt.endpoint))
+        this.#names.noteSetup(attempt.reference, `${attempt.request.path} ${attempt.request.body}`);
     }
     this.sampled = new SampledTables(calibration, this.#names, (text) => parts.clean(text) === text);
     this.#places = measuresByPlace(this.sampled.comparisonFor([]).samples);
     // There is no second pass, which would find a row that one operation inserted and all later ones update.
-    this.#owners = new RowOwners(this.#names, new Map(), new Set(), (table) => this.sampled.ownRows.has(table));
+    this.#owners = new RowOwners(this.#names, this.#setupRows, new Set(), (table) => this.sampled.ownRows.has(table));
   }
 
   note(attempt: Attempt, outcome: Outcome | null): void {
-    const { reference, endpoint, request } = attempt;
     this.#names.note(attempt, outcome);
-    if (outcome === null && this.#parts.withSetup.includes(endpoint))
-      this.#names.noteSetup(reference, `${request.path} ${request.body}`);
+  }
+
+  noteSetup(reference: string, values: Readonly<Record<string, string>>): void {
+    for (const value of Object.values(values)) this.#names.noteSetup(reference, value);
+    noteSetupRows(this.#setupRows, this.#shapes, { reference, values });
   }
 
   /** `later`: the commits that follow them. They show what became of a row. */
@@ -94,6 +103,7 @@ export class StreamedTables implements AttemptListener {
     const isOld = (marker: string): boolean => sent.isForgotten(sent.windowOf(marker) ?? Infinity);
     for (const window of this.#tied.keys()) if (sent.isForgotten(window)) this.#tied.delete(window);
     this.#names.forget(isOld);
+    for (const [row, owner] of this.#setupRows) if (owner !== null && isOld(owner)) this.#setupRows.delete(row);
     this.#owners.forget((marker) => sent.windowOf(marker) === null || isOld(marker));
   }
 

@@ -103,6 +103,10 @@ class Place {
     return `${this.#share.site === null ? "calls" : "changes"} to ${this.#share.name}`;
   }
 
+  #counted(count: number): string {
+    return count === 1 ? `1 ${this.#what.replace("s to", " to")}` : `${countText(count)} ${this.#what}`;
+  }
+
   #ofSurplus(): Findings {
     const { settings, tables, parts } = this.#watch;
     const { id, name, site, proves } = this.#share;
@@ -112,7 +116,7 @@ class Place {
       const message = `each request ${site === null ? "calls" : "changes"} ${name}, and so does something else, so ${this.#what} could not be counted`;
       return this.#question(["twice", "lost"], message);
     }
-    const numbers = `${countText(steps)} ${this.#what} name no operation, and the operations explain at most ${countText(steps - surplus)}`;
+    const numbers = `found ${this.#counted(steps)} without the name of an operation, and the operations explain at most ${countText(steps - surplus)}`;
     if (!proves.twice) return this.#question(["twice"], numbers);
     const { retentionMs } = this.#outcome.run.contract;
     if (retentionMs !== "undocumented" && at >= parts.conservation.interruptedAt + retentionMs * 1000) {
@@ -125,11 +129,11 @@ class Place {
     const { index, count: shards } = parts.shard;
     const count = Math.floor((this.#balance.operations + shards - index) / shards);
     if (this.#outcome.isLimited) return { ...NO_FINDINGS, limited: count };
-    const message = `${numbers}. About ${countText(this.#balance.operations)} operations with a retry or a failure made the rest`;
+    const message = `${numbers}. The rest comes from about ${counted(this.#balance.operations, "operation")} with a retry or a failure`;
     const evidence = {
       message,
-      expected: `at most ${steps - surplus} ${this.#what}`,
-      actual: `${steps} ${this.#what}`,
+      expected: `at most ${this.#counted(steps - surplus)}`,
+      actual: this.#counted(steps),
     };
     return count === 0 ? NO_FINDINGS : { ...this.#violation("twice", count, at, evidence), duplicated: count };
   }
@@ -137,12 +141,12 @@ class Place {
   #ofLoss(): Findings {
     const { must, unit, proves } = this.#share;
     const { lacking } = this.#balance;
-    const message = `the acknowledged operations lack ${countText(lacking)} ${this.#what}`;
+    const message = `the acknowledged operations lack ${this.#counted(lacking)}`;
     if (!proves.lost) return this.#question(["lost"], message);
     const evidence = {
       message,
-      expected: `${must} further ${this.#what}`,
-      actual: `${must - lacking} further ${this.#what}`,
+      expected: this.#counted(must),
+      actual: this.#counted(must - lacking),
     };
     return this.#violation("lost", Math.ceil(lacking / unit), this.#watch.parts.sent.latestAt, evidence);
   }

@@ -1,6 +1,6 @@
 /** The commits of one database during a run, each with the operation or the sample that it belongs to. */
 import { baseNameOf } from "../../model/run/writes.ts";
-import { type ChangeLog, type Commit, idIn, type OwnedChange } from "./change-log.ts";
+import { type ChangeLog, type Commit, idIn, type OwnedChange, type TableShape } from "./change-log.ts";
 import type { OperationNames } from "./operation-names.ts";
 import { changesByOperation } from "./row-owners.ts";
 import type { NotedSample, SampleChange } from "./samples.ts";
@@ -39,12 +39,7 @@ export class WatchedDatabase {
     const tables = this.log.tables();
     for (const { reference, values } of setups) {
       this.#setUpAt.set(reference, position);
-      for (const [step, value] of Object.entries(values)) {
-        const table = tables.find(({ name }) => [step, `${step}s`].includes(baseNameOf(name)));
-        if (table === undefined) continue;
-        const row = idIn(table.name, String(value));
-        this.#setupRows.set(row, this.#setupRows.has(row) ? null : reference);
-      }
+      noteSetupRows(this.#setupRows, tables, { reference, values });
     }
   }
 
@@ -79,5 +74,19 @@ export class WatchedDatabase {
     return [...own, ...within]
       .map((one, index) => ({ ...one, isLate: one.commit.position > respondedAt, isUntied: index >= own.length }))
       .sort((one, other) => Number(one.commit.position - other.commit.position));
+  }
+}
+
+/** A step such as `payment` returns the id of a row in `payments`. `owners`: by `idIn`. Null: several setups returned it. */
+export function noteSetupRows(
+  owners: Map<string, string | null>,
+  tables: readonly TableShape[],
+  { reference, values }: FinishedSetup,
+): void {
+  for (const [step, value] of Object.entries(values)) {
+    const table = tables.find(({ name }) => [step, `${step}s`].includes(baseNameOf(name)));
+    if (table === undefined) continue;
+    const row = idIn(table.name, String(value));
+    owners.set(row, owners.has(row) ? null : reference);
   }
 }
