@@ -2,9 +2,11 @@
  * One request on a connection of its own, from opening the connection to the outcome. Single requests and bursts use
  * the same code. Only the moment of their release differs.
  */
+
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { Barrier } from "../model/run/event.ts";
+import { connectTimeoutOf } from "../model/run/shed-load.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { BarrierSocket } from "./barrier-socket.ts";
 import { CONNECT_MS, connectTo, joinPath } from "./connection.ts";
@@ -83,7 +85,7 @@ interface Opening {
 function open(base: URL, connection: Socket, settlement: Settlement): Opening {
   let isDone = false;
   const limit = setTimeout(() => {
-    settlement.settle({ kind: "refused", reason: `no connection within ${CONNECT_MS} ms` });
+    settlement.settle({ kind: "refused", reason: connectTimeoutOf(CONNECT_MS) });
   }, CONNECT_MS);
   connection.once("close", () => clearTimeout(limit));
   const done = new Promise<void>((resolve) => {

@@ -2,6 +2,7 @@
  * Exchanges over HTTP/2 with prior knowledge. The requests of a burst to one replica are streams of one connection, and
  * one segment carries the last bytes of all.
  */
+
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
@@ -10,6 +11,7 @@ import {
   type IncomingHttpHeaders,
 } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
+import { connectTimeoutOf } from "../model/run/shed-load.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { CONNECT_MS, joinPath } from "./connection.ts";
 import { type Exchange, type ExchangeOptions, exchangeOf } from "./exchange.ts";
@@ -34,7 +36,7 @@ export class Http2Connection implements Disposable {
     this.#base = base;
     this.#session = connect(base);
     this.#limit = setTimeout(() => {
-      this.#session.destroy(new Error(`no connection within ${CONNECT_MS} ms`));
+      this.#session.destroy(new Error(connectTimeoutOf(CONNECT_MS)));
     }, CONNECT_MS);
     this.#session.on("connect", () => {
       this.#isConnected = true;

@@ -2,9 +2,11 @@
  * A connection that stays open between requests. It sends one request at a time, writes it once, and reads its response
  * to the end. Any failure before that closes the connection, because late bytes could be taken for the next response.
  */
+
 import type { Socket } from "node:net";
 import { CONNECT_MS } from "../../burst/connection.ts";
 import { lossOf } from "../../burst/lost-response.ts";
+import { connectTimeoutOf } from "../../model/run/shed-load.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import type { PendingRequest } from "./pending-request.ts";
 import { ResponseParser } from "./response-parser.ts";
@@ -46,7 +48,7 @@ export class Connection {
     this.#sockets = sockets;
     this.#socket = sockets.open(base, (bytes, buffer) => this.#read(bytes, buffer));
     const limit = setTimeout(
-      () => this.closeWith({ kind: "refused", reason: `no connection within ${CONNECT_MS} ms` }),
+      () => this.closeWith({ kind: "refused", reason: connectTimeoutOf(CONNECT_MS) }),
       CONNECT_MS,
     );
     this.#socket

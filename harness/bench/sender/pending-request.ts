@@ -1,4 +1,5 @@
 /** One request from its text to its outcome, with its time limit. */
+import { connectTimeoutOf } from "../../model/run/shed-load.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 
 /** The part of a connection that a request needs when its time is over. */
@@ -45,7 +46,7 @@ export class PendingRequest {
     connection?.closeWith(
       isWritten
         ? { kind: "indeterminate", reason: "timeout" }
-        : { kind: "refused", reason: `no connection within ${timeoutMs} ms` },
+        : { kind: "refused", reason: connectTimeoutOf(timeoutMs) },
     );
   }
 }

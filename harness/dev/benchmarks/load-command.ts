@@ -1,7 +1,7 @@
 /**
  * `idemproof load` at the reference, beside tools that record and judge nothing: its open loop against wrk, and its closed
- * loop against plain autocannon. They take turns within one run. Then its memory, for one duration and for ten times that.
- * `npm run bench:load-command`.
+ * loop against plain autocannon. They take turns within one run. Then its memory with tables and Stripe watched, for one
+ * duration and for ten times that. `npm run bench:load-command`. The soak alone: `-- --rounds 0 --memory-seconds 180`.
  */
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -13,15 +13,20 @@ import { median } from "../../core/median.ts";
 import type { LoadReport } from "../../report/load-report.ts";
 import { idemproof } from "../testing/command.ts";
 import { startReference } from "./load-servers.ts";
+import { soakMemory } from "./soak-memory.ts";
 import { checkWrk, wrk } from "./wrk.ts";
 
 const { values } = parseArgs({
   options: {
+    /** 0: do not compare the rates. */
     rounds: { type: "string", default: "5" },
     seconds: { type: "string", default: "10" },
     connections: { type: "string", default: "50" },
     /** 0: do not measure the memory. */
     "memory-seconds": { type: "string", default: "30" },
+    "memory-rate": { type: "string", default: "300" },
+    /** Of the soak: postgres, mysql, or sqlite. */
+    store: { type: "string", default: "postgres" },
   },
 });
 const [rounds = 0, seconds = 0, connections = 0, memorySeconds = 0] = [
@@ -32,16 +37,19 @@ const [rounds = 0, seconds = 0, connections = 0, memorySeconds = 0] = [
 ].map(Number);
 const HEADERS = { authorization: "Bearer alice-token", "content-type": "application/json" };
 const BODY = { amount: 1999, currency: "usd", item: "book" };
-/** Prints the peak memory of the process, with its threads, in KiB. */
-const MEMORY_HOOK =
-  "--import=data:text/javascript,process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))";
 /** wrk finds the limit of the server. An open loop that offers all of it measures a retry storm. */
 const OFFERED_SHARE = 0.92;
-const MEMORY_RATE = 500;
 
-checkWrk();
 const directory = mkdtempSync(join(tmpdir(), "idemproof-load-"));
 try {
+  if (rounds > 0) await compareRates();
+  if (memorySeconds > 0) await compareMemory();
+} finally {
+  rmSync(directory, { recursive: true });
+}
+
+async function compareRates(): Promise<void> {
+  checkWrk();
   await using server = await startReference(directory);
   const target = join(directory, "target.yaml");
   const request = { method: "POST", path: "/orders", body: { ...BODY, reference: "${operation}" } };
@@ -55,27 +63,37 @@ try {
   };
   writeFileSync(target, JSON.stringify(file));
   let wrkRate = await wrkAt(server.url);
-  await compare(
-    "open loop / wrk",
-    async () => {
-      wrkRate = await wrkAt(server.url);
-      return wrkRate;
-    },
-    () => rateOf(target, ["--rate", String(Math.round(wrkRate * OFFERED_SHARE))]),
-  );
-  await compare(
-    "closed loop / autocannon",
-    () => autocannonAt(server.url),
-    () => rateOf(target, ["--connections", String(connections)]),
-  );
-  if (memorySeconds > 0) {
-    const [short, long] = [await peakMemory(target, memorySeconds), await peakMemory(target, 10 * memorySeconds)];
-    print(
-      `memory at ${MEMORY_RATE}/s: ${short} MiB in ${memorySeconds} s, ${long} MiB in ten times that; ratio ${(long / short).toFixed(2)}`,
+  const watching = [
+    ["watching off", ["--no-watch"]],
+    ["watching on", []],
+  ] as const;
+  for (const [name, flags] of watching) {
+    await compare(
+      `open loop / wrk, ${name}`,
+      async () => {
+        wrkRate = await wrkAt(server.url);
+        return wrkRate;
+      },
+      () => rateOf(target, ["--rate", String(Math.round(wrkRate * OFFERED_SHARE)), ...flags]),
     );
   }
-} finally {
-  rmSync(directory, { recursive: true });
+  await compare(
+    "closed loop / autocannon, watching off",
+    () => autocannonAt(server.url),
+    () => rateOf(target, ["--connections", String(connections), "--no-watch"]),
+  );
+}
+
+async function compareMemory(): Promise<void> {
+  const peaks: number[] = [];
+  for (const duration of [memorySeconds, 10 * memorySeconds]) {
+    const soak = { rate: Number(values["memory-rate"]), seconds: duration, store: values.store };
+    const { peakMib, removedWindows, report } = await soakMemory(directory, soak);
+    const result = [report.result, ...report.reasons].join(", ");
+    print(`memory at ${soak.rate}/s for ${duration} s: ${peakMib} MiB, ${removedWindows} windows removed, ${result}`);
+    peaks.push(peakMib);
+  }
+  print(`memory: ratio ${((peaks[1] ?? 0) / (peaks[0] ?? 0)).toFixed(2)}`);
 }
 
 /** The tables grow with each turn, so each of ours is compared with the turns before and after it. */
@@ -118,7 +136,7 @@ async function autocannonAt(url: URL): Promise<number> {
 
 /** New operations only, as the other tools send. */
 async function rateOf(target: string, shape: readonly string[]): Promise<number> {
-  const { report } = await load(target, [
+  const report = await load(target, [
     ...shape,
     "--duration",
     String(seconds),
@@ -128,27 +146,21 @@ async function rateOf(target: string, shape: readonly string[]): Promise<number>
   return report.figures.achievedRate;
 }
 
-async function peakMemory(target: string, duration: number): Promise<number> {
-  const { stderr } = await load(target, ["--rate", String(MEMORY_RATE), "--duration", String(duration)], {
-    NODE_OPTIONS: MEMORY_HOOK,
-  });
-  return Math.round(Math.max(...[...stderr.matchAll(/^peak (\d+)$/gm)].map(([, kib]) => Number(kib))) / 1024);
-}
-
-async function load(
-  target: string,
-  args: readonly string[],
-  env = {},
-): Promise<{ report: LoadReport; stderr: string }> {
-  const { stdout, stderr } = await idemproof(
-    ["load", target, ...args, "--json", "--report-dir", join(directory, "reports")],
-    { env },
-  );
+async function load(target: string, args: readonly string[]): Promise<LoadReport> {
+  const { stdout, stderr } = await idemproof([
+    "load",
+    target,
+    ...args,
+    "--json",
+    "--report-dir",
+    join(directory, "reports"),
+  ]);
   if (stdout === "") throw new Error(stderr);
   const report = JSON.parse(stdout) as LoadReport;
-  if (report.judged.operations < report.total.operations || report.violations.length > 0)
-    throw new Error(report.reasons.join("\n"));
-  return { report, stderr };
+  const { judged, total, violations, reasons } = report;
+  if (judged.operations < total.operations || judged.gaps.length + violations.length > 0)
+    throw new Error(reasons.join("\n"));
+  return report;
 }
 
 function print(line: string): void {

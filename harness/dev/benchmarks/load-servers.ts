@@ -54,7 +54,7 @@ export async function startReference(logs: string): Promise<LoadServer> {
   const reaper = new Reaper();
   try {
     const shared = { secrets: [], signal: new AbortController().signal };
-    const postgres = await startPostgres(reaper, logs, shared);
+    const postgres = await startPostgres(reaper, logs, { ...shared, showsChanges: true });
     const [replica] = await startReplicas(reaper, {
       ...shared,
       start: { ...start, env: REFERENCE_ENV, beside: {}, replicas: 1 },

@@ -25,7 +25,12 @@ type Query = (sql: string, ...values: unknown[]) => Promise<{ rows: Record<strin
 type Reply = readonly [status: number, body?: string];
 
 const { PORT, DATABASE_URL = "", DEPENDENCY, TRUTH, SLOTS = "2", WORK_MS = "100", LEASE_MS = "300" } = process.env;
-const { EFFECT = "credit" as Effect, FENCED, SHEDS, JOB_AMOUNT } = process.env as Record<string, string> & { EFFECT?: Effect };
+const {
+  EFFECT = "credit" as Effect,
+  FENCED,
+  SHEDS,
+  JOB_AMOUNT,
+} = process.env as Record<string, string> & { EFFECT?: Effect };
 const connect = connector();
 const query: Query = (sql, ...values) => connect((run) => run(sql, ...values));
 const freeAt = Array.from({ length: Number(SLOTS) }, () => 0);
@@ -38,10 +43,16 @@ function connector(): <Value>(work: (run: Query) => Promise<Value>) => Promise<V
       const client = await pool.connect();
       const done = work(async (sql, ...values) => {
         let number = 0;
-        const { rows, rowCount } = await client.query(sql.replaceAll("?", () => `$${++number}`), values);
+        const { rows, rowCount } = await client.query(
+          sql.replaceAll("?", () => `$${++number}`),
+          values,
+        );
         return { rows, count: rowCount ?? 0 };
       });
-      done.then(() => client.release(), () => client.release(true));
+      done.then(
+        () => client.release(),
+        () => client.release(true),
+      );
       return done;
     };
   }
@@ -61,7 +72,9 @@ function connector(): <Value>(work: (run: Query) => Promise<Value>) => Promise<V
     work(async (sql, ...values) => {
       const statement = file.prepare(sql);
       const isRead = sql.startsWith("select");
-      return isRead ? { rows: statement.all(values) as never, count: 0 } : { rows: [], count: statement.run(values).changes };
+      return isRead
+        ? { rows: statement.all(values) as never, count: 0 }
+        : { rows: [], count: statement.run(values).changes };
     });
 }
 
@@ -76,7 +89,12 @@ async function order(key: string, path: string, request: string): Promise<Reply>
   const response = JSON.stringify({ id });
   const isUnfenced = FENCED === "no";
   if (EFFECT === "charge") {
-    const body = new URLSearchParams({ amount: String(amount), currency: "usd", source: "tok_visa", description: reference });
+    const body = new URLSearchParams({
+      amount: String(amount),
+      currency: "usd",
+      source: "tok_visa",
+      description: reference,
+    });
     await call("/v1/charges", body, { "idempotency-key": isUnfenced ? token : key, authorization: "Bearer sk_test_x" });
   }
   const hasWon = await connect(async (run) => {
@@ -89,7 +107,8 @@ async function order(key: string, path: string, request: string): Promise<Reply>
   });
   if (hasWon || isUnfenced) {
     if (EFFECT === "credit-apart") await credit(query, amount);
-    if (EFFECT.endsWith("mail")) await call("/send", JSON.stringify({ text: EFFECT === "mail" ? reference : "Thanks" }));
+    if (EFFECT.endsWith("mail"))
+      await call("/send", JSON.stringify({ text: EFFECT === "mail" ? reference : "Thanks" }));
     if (TRUTH !== undefined) appendFileSync(TRUTH, `${key}\n`);
   }
   return hasWon ? [201, response] : replay(key);
@@ -101,7 +120,9 @@ async function claim(key: string, token: string): Promise<boolean> {
     ? "insert ignore into claims values (?, ?, ?, null)"
     : "insert into claims values (?, ?, ?, null) on conflict do nothing";
   const takeOver = "update claims set token = ?, until_ms = ? where id = ? and response is null and until_ms < ?";
-  return (await query(insert, key, token, until)).count > 0 || (await query(takeOver, token, until, key, now)).count > 0;
+  return (
+    (await query(insert, key, token, until)).count > 0 || (await query(takeOver, token, until, key, now)).count > 0
+  );
 }
 
 async function replay(key: string): Promise<Reply> {
@@ -128,7 +149,8 @@ async function call(path: string, body: string | URLSearchParams, headers = {}):
 
 async function route(request: IncomingMessage): Promise<Reply> {
   if (request.method !== "POST") return [200];
-  if (request.url !== "/payments") return order(String(request.headers["idempotency-key"]), request.url ?? "", await text(request));
+  if (request.url !== "/payments")
+    return order(String(request.headers["idempotency-key"]), request.url ?? "", await text(request));
   const id = randomUUID().replaceAll("-", "");
   await query("insert into payments values (?)", id);
   return [201, JSON.stringify({ id })];

@@ -7,7 +7,8 @@ const SERVER = join(import.meta.dirname, "credit-server.js");
 /** `env`: for the server. `others`: further keys of the target file. */
 export function writeCreditTarget(folder: string, env: Record<string, string>, others: object = {}): Promise<string> {
   const { EFFECT = "credit" } = env;
-  const provider = EFFECT === "charge" ? { preset: "stripe" } : { respond: { "POST /send": { status: 202, body: {} } } };
+  const provider =
+    EFFECT === "charge" ? { preset: "stripe" } : { respond: { "POST /send": { status: 202, body: {} } } };
   const calls = !EFFECT.startsWith("credit");
   const request = { method: "POST", path: "/orders", body: { amount: 1999, reference: "${operation}" } };
   return writeTargetFolder(folder, {

@@ -61,6 +61,7 @@ export function callShares(history: History): readonly Share[] {
       unit,
       isMain: false,
       isTied: false,
+      isNamed: all.every((one) => one.isNamed),
       proves,
       ...boundsOf([history], outbound, site, calls),
     };

@@ -45,7 +45,7 @@ export function sharesOf(
       lost: judged.every(({ part, footprint }) => provesLoss(part, footprint, uses)),
     };
     const { name, table, kind, isCounted } = judged[0].part;
-    return { id, name, site: { table, kind }, isCounted, must, may, unit, isMain, isTied, proves };
+    return { id, name, site: { table, kind }, isCounted, must, may, unit, isMain, isTied, isNamed: must === 0, proves };
   });
 }
 

@@ -9,9 +9,8 @@ import type { StageName } from "../../model/run/event.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
-import type { LoadViolation } from "../../report/load-report.ts";
 import { LoadWatch } from "../watching/load-watch.ts";
-import { type LoadOutcome, watchFindings } from "../watching/watch-findings.ts";
+import { type LoadOutcome, withWatchFindings } from "../watching/watch-findings.ts";
 import type { WatchSettings } from "../watching/watch-settings.ts";
 import { EffectReader, type EffectSources } from "./effect-reader.ts";
 import { type Findings, gapOf, lateDuplicates, NO_FINDINGS, together, withoutLosses } from "./findings.ts";
@@ -158,7 +157,9 @@ export class WindowJudge implements AsyncDisposable {
       typeof late === "string"
         ? gapOf(unreadable(late))
         : lateDuplicates(late, atMostOneEffect.statement, this.now() / 1000);
-    const findings = this.#withWatch([ofLate, ...gaps.map(gapOf)].reduce(together, this.findings), gaps.length === 0);
+    const ofWindows = [ofLate, ...gaps.map(gapOf)].reduce(together, this.findings);
+    const outcome = { run: this.#settings.run, quietMs: gaps.length === 0 ? this.#quietMs : null };
+    const findings = this.#watch === null ? ofWindows : withWatchFindings(ofWindows, this.#watch, outcome);
     await this.#retire(this.#beyondBudget());
     if (!findings.violations.some(({ harm }) => harm === "lost")) return findings;
     const conservation = this.#watch?.parts.conservation;
@@ -166,35 +167,6 @@ export class WindowJudge implements AsyncDisposable {
     const markers = [this.#firstMarker, ...(lastMarker === null ? [] : [lastMarker])];
     const shown = await Promise.all(markers.map((marker) => this.#reader.shows(marker)));
     return shown.includes(false) ? withoutLosses(findings, PARTIAL_EFFECTS) : findings;
-  }
-
-  #withWatch(ofWindows: Findings, isComplete: boolean): Findings {
-    const watch = this.#watch;
-    if (watch === null) return ofWindows;
-    const isRestless = (place: string): boolean =>
-      watch.bookedUntil - (watch.workedAt.get(place) ?? 0) < this.#quietMs * 1000;
-    const restless = isComplete ? watch.parts.conservation.places.filter(isRestless) : null;
-    const found = watchFindings(watch, { run: this.#settings.run, restless, isLimited: ofWindows.limited > 0 });
-    // Both have probably counted the same operations.
-    const duplicated = Math.max(ofWindows.duplicated, found.duplicated);
-    const isNew = ({ invariant, count }: LoadViolation): boolean =>
-      ofWindows.violations.every((one) => one.invariant !== invariant || one.count < count);
-    const added = found.violations.filter(isNew);
-    const kept = ofWindows.violations.filter((one) => !added.some(({ invariant }) => invariant === one.invariant));
-    const { changes, readMs } = watch.streams.cost;
-    return {
-      ...together({ ...ofWindows, violations: kept }, { ...found, violations: added }),
-      duplicated,
-      watching: { changes, readMs: Math.round(readMs) },
-    };
-  }
-
-  /** For how long the service has done no work for an operation. `withUntied`: also none that names no operation. */
-  #idleMs(withUntied: boolean): number {
-    const watch = this.#watch;
-    if (watch === null) return Infinity;
-    const places = ["tied", ...(withUntied ? watch.parts.conservation.places : [])];
-    return (watch.bookedUntil - Math.max(...places.map((place) => watch.workedAt.get(place) ?? -Infinity))) / 1000;
   }
 
   /** Resolves to the reasons why the verdicts are not final. A missing effect is waited for also in a hurry. */
@@ -212,7 +184,8 @@ export class WindowJudge implements AsyncDisposable {
       if (result === "changed") changedAt = performance.now();
       const quietMs = this.findings.violations.some(({ harm }) => harm === "lost") ? EFFECT_WITHIN_MS : usualMs;
       this.#quietMs = quietMs && Math.max(quietMs, Math.min(1.5 * lateMs, LATE_QUIET_MS_MAX));
-      const isQuiet = from - changedAt >= quietMs && this.#idleMs(from - began < RESTLESS_MS) >= this.#quietMs;
+      const isQuiet =
+        from - changedAt >= quietMs && (this.#watch?.idleMs(from - began < RESTLESS_MS) ?? Infinity) >= this.#quietMs;
       if (result !== "unreadable" && (quietMs === 0 || isQuiet)) return [];
       if (from - began > QUIET_WITHIN_MS)
         return [`effects were still changing ${QUIET_WITHIN_MS / 1000} s after the load`];

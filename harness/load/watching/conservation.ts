@@ -128,7 +128,7 @@ export class Conservation {
       retries: shards * sum(windows, (one) => one[which].retries),
     })) as [Suspects, Suspects];
     // Where operations need such changes, any of them may be the surplus. Elsewhere, each needs a suspect of its own.
-    const needsSuspects = share.must === 0 && shards === 1;
+    const needsSuspects = share.isNamed && shards === 1;
     const isStray = (second: Second): boolean =>
       stepsIn(second) > second.late &&
       (second.until < (windows[0]?.openedAt ?? 0) ||
@@ -171,12 +171,13 @@ function joined(shares: readonly Share[]): Share {
   if (first === undefined) throw new Error("no window was judged by this place");
   const twice = shares.some(({ proves }) => proves.twice);
   const lost = shares.every(({ proves, must }) => proves.lost || must === 0);
-  const isTied = shares.every((one) => one.isTied);
+  const [isTied, isNamed] = [shares.every((one) => one.isTied), shares.every((one) => one.isNamed)];
   return {
     ...first,
     must: sum(shares, ({ must }) => must),
     may: sum(shares, ({ may }) => may),
     isTied,
+    isNamed,
     proves: { twice, lost },
   };
 }

@@ -42,7 +42,7 @@ export class LoadWatch implements AsyncDisposable {
   readonly tables: StreamedTables | null;
   readonly calls: StreamedCalls | null;
   /** When the service last worked for an operation, by the places of `WatchParts.noteWork`. */
-  readonly workedAt = new Map<string, Micros>();
+  readonly #workedAt = new Map<string, Micros>();
   readonly #context: WatchContext;
   /** When the load began, by `Date.now()`. */
   #startMs = 0;
@@ -56,13 +56,19 @@ export class LoadWatch implements AsyncDisposable {
     this.parts = {
       ...{ runId, shard, withSetup: settings.withSetup, changed: new Set(), conservation: new Conservation() },
       sent: new SentOperations(directory, runId, listeners),
-      noteWork: (place, at) => this.workedAt.set(place, Math.max(at, this.workedAt.get(place) ?? at)),
+      noteWork: (place, at) => this.#workedAt.set(place, Math.max(at, this.#workedAt.get(place) ?? at)),
       spanOf: (fromMs, untilMs) => this.#spanOf(fromMs, untilMs),
       clean: (text) => redacted(text, secrets),
     };
     const { calibration } = settings.tables;
     const hasTables = typeof calibration === "object" && calibration !== null && streams.found.logs.length > 0;
-    this.tables = hasTables ? new StreamedTables(calibration, streams.found.logs.flatMap((log) => log.tables()), this.parts) : null;
+    this.tables = hasTables
+      ? new StreamedTables(
+          calibration,
+          streams.found.logs.flatMap((log) => log.tables()),
+          this.parts,
+        )
+      : null;
     this.calls = settings.calls && new StreamedCalls(settings.calls, this.parts);
     listeners.push(...[this.tables, this.calls].filter((one) => one !== null));
   }
@@ -136,6 +142,18 @@ export class LoadWatch implements AsyncDisposable {
     const interrupted = suspectsAmong(all.filter((one) => one.isInterrupted));
     const openedAt = sent.openedAtOf(window) - CLOCK_MS * 1000;
     conservation.setWindow(window, { openedAt, shares, suspects: suspectsAmong(suspects), interrupted }, suspects);
+  }
+
+  /** For how long the service has done no work for an operation. `withUntied`: also none that names no operation. */
+  idleMs(withUntied: boolean): number {
+    return Math.min(
+      ...["tied", ...(withUntied ? this.parts.conservation.places : [])].map((one) => this.idleMsAt(one)),
+    );
+  }
+
+  /** `place`: as for `WatchParts.noteWork`. */
+  idleMsAt(place: string): number {
+    return (this.bookedUntil - (this.#workedAt.get(place) ?? -Infinity)) / 1000;
   }
 
   isInterrupted(window: number): boolean {

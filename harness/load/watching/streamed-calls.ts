@@ -64,6 +64,12 @@ export class StreamedCalls implements AttemptListener {
     for (const call of due) this.#book(call, atOf(call));
   }
 
+  /** All its writing calls went to routes that no sample is known to call. */
+  isUnjudged(dependency: string): boolean {
+    const isOwn = (site: string): boolean => site.endsWith(siteOf({ dependency, route: "" }));
+    return [...this.unexplained].some(isOwn) && ![...this.#awaited.keys()].some(isOwn);
+  }
+
   outboundOf(window: number): Outbound {
     const operations = this.#parts.sent.operationsOf(window);
     const [first] = operations.values();

@@ -1,5 +1,6 @@
 /** What the watch of a load finds beyond its windows: places that do not add up, and sources that it could not read. */
 import { counted } from "../../core/counted.ts";
+import { grouped } from "../../core/grouped.ts";
 import { acknowledgedEffectExists } from "../../judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
 import { oneDownstreamOperation } from "../../judge/invariants/one-downstream-operation.ts";
@@ -11,29 +12,49 @@ import { choicesFor } from "../../model/run/writes.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import type { LoadViolation } from "../../report/load-report.ts";
 import { countText } from "../../report/reporters/load-words.ts";
-import { type Findings, gapOf, NO_FINDINGS, omission, together } from "../judging/findings.ts";
+import {
+  combinedViolations,
+  type Findings,
+  gapOf,
+  NO_FINDINGS,
+  omission,
+  rankOf,
+  together,
+} from "../judging/findings.ts";
 import type { Balance } from "./conservation.ts";
 import type { LoadWatch } from "./load-watch.ts";
 
 export interface LoadOutcome {
   readonly run: Pick<RunFacts, "contract" | "books" | "undecided">;
-  /** The places that were still changing without a request. Null: some window has no verdict, so nothing adds up. */
-  readonly restless: readonly string[] | null;
-  /** The windows have shown harm that the target file documents. */
-  readonly isLimited: boolean;
+  /** The pause in the service's work that ended the load. Null: some verdict is not final, so nothing adds up. */
+  readonly quietMs: number | null;
 }
 
 const SWITCH_OFF = "To check only `effects` and `totals`, add --no-watch";
 
-export function watchFindings(watch: LoadWatch, outcome: LoadOutcome): Findings {
-  const { conservation } = watch.parts;
-  const places = outcome.restless === null ? [] : conservation.places;
-  const found = places.map((place) => new Place(watch, outcome, place).findings());
-  // One operation may have changed several places.
-  const duplicated = Math.max(0, ...found.map((one) => one.duplicated));
-  const violations = found.flatMap((one) => one.violations).sort((one, other) => other.count - one.count);
-  const firsts = violations.filter((one) => one === violations.find(({ invariant }) => invariant === one.invariant));
-  return { ...[...ofSources(watch), ...found].reduce(together, NO_FINDINGS), duplicated, violations: firsts };
+/** One operation may be found in its window and at several places. So the highest count stands for all. */
+export function withWatchFindings(ofWindows: Findings, watch: LoadWatch, outcome: LoadOutcome): Findings {
+  const places = outcome.quietMs === null ? [] : watch.parts.conservation.places;
+  const found = places.map((id) => new Place(watch, { ...outcome, isLimited: ofWindows.limited > 0 }, id).findings());
+  const parts = [ofWindows, ...ofSources(watch), ...found];
+  const all = parts.reduce(together);
+  const byInvariant = grouped(
+    parts.flatMap(({ violations }) => violations),
+    ({ invariant }) => invariant,
+  );
+  const violations = [...byInvariant.values()].map((same) => {
+    const [worst = same[0]] = same.toSorted((one, other) => rankOf(one) - rankOf(other));
+    return { ...worst, count: Math.max(...same.map(({ count }) => count)) };
+  });
+  const { changes, readMs } = watch.streams.cost;
+  const dependencies = all.watched.dependencies.filter((name) => !watch.calls?.isUnjudged(name));
+  return {
+    ...all,
+    duplicated: Math.max(...parts.map(({ duplicated }) => duplicated)),
+    violations: combinedViolations(violations),
+    watched: { ...all.watched, dependencies },
+    watching: { changes, readMs: Math.round(readMs) },
+  };
 }
 
 function ofSources({ streams, settings, tables, calls, parts: { clean } }: LoadWatch): readonly Findings[] {
@@ -53,17 +74,20 @@ function ofSources({ streams, settings, tables, calls, parts: { clean } }: LoadW
   ];
 }
 
+/** `isLimited`: the windows have shown harm that the target file documents. */
+type PlaceOutcome = LoadOutcome & { readonly isLimited: boolean };
+
 /** A table, a column, or a route. */
 class Place {
   readonly #watch: LoadWatch;
-  readonly #outcome: LoadOutcome;
+  readonly #outcome: PlaceOutcome;
   readonly #balance: Balance;
   readonly #share: Share;
   /** With the changes that are not like those of the samples. */
   readonly #loose: Balance;
   readonly #isVaried: boolean;
 
-  constructor(watch: LoadWatch, outcome: LoadOutcome, id: string) {
+  constructor(watch: LoadWatch, outcome: PlaceOutcome, id: string) {
     const { conservation, shard, sent } = watch.parts;
     const strict = conservation.balanceAt(id, { takesOdd: false, shards: shard.count });
     this.#watch = watch;
@@ -112,7 +136,7 @@ class Place {
     const { id, name, site, proves } = this.#share;
     const { steps, surplus, at, isExplained } = this.#balance;
     const isCrowded = site === null ? settings.calls?.crowded.includes(id) : tables?.sampled.crowded.has(site.table);
-    if (!isExplained || isCrowded || this.#outcome.restless?.includes(id)) {
+    if (!isExplained || isCrowded || this.#watch.idleMsAt(id) < (this.#outcome.quietMs ?? 0)) {
       const message = `each request ${site === null ? "calls" : "changes"} ${name}, and so does something else, so ${this.#what} could not be counted`;
       return this.#question(["twice", "lost"], message);
     }

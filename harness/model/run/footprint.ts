@@ -64,6 +64,8 @@ export interface Share {
   readonly isMain: boolean;
   /** Each change of an operation has its marker. Any other change there is a job's. */
   readonly isTied: boolean;
+  /** Operations without a retry or a fault make none that lacks their name. */
+  readonly isNamed: boolean;
   /** A surplus, or a loss, proves harm. Otherwise it raises a question. */
   readonly proves: Readonly<Record<"twice" | "lost", boolean>>;
 }

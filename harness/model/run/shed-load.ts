@@ -6,8 +6,16 @@ export function isUnderLoad({ id }: { readonly id: string }): boolean {
   return id === BENCH_SCENARIO || id === LOAD_SCENARIO;
 }
 
+/** Histories have only this text for it, so it must stay as it is. */
+const CONNECT_TIMEOUT = "no connection within";
+
+/** The `reason` of a request that was refused because its connection was not accepted in time. */
+export function connectTimeoutOf(ms: number): string {
+  return `${CONNECT_TIMEOUT} ${ms} ms`;
+}
+
 /** 429, 503, or a timeout. */
 export function isShed(outcome: Outcome): boolean {
   if (outcome.kind === "responded") return outcome.status === 429 || outcome.status === 503;
-  return outcome.kind === "indeterminate" ? outcome.reason === "timeout" : outcome.reason.startsWith("no connection");
+  return outcome.kind === "indeterminate" ? outcome.reason === "timeout" : outcome.reason.startsWith(CONNECT_TIMEOUT);
 }
