@@ -32,6 +32,7 @@ test("each Redis of a target evicts and restarts, as a dry run expects", { tags:
   await askBoth("SET kept 1", "SET expiring 1 EX 600");
   await controls.store?.evict?.();
   expect(await sizes()).toEqual([1, 1]);
+  expect(await controls.store?.evict?.()).toEqual({ hasFired: false, impossible: expect.stringContaining("no key") });
   await controls.store?.restart();
   expect(await sizes()).toEqual([0, 0]);
   expect(expectedParts(file).controls.store).toHaveProperty("evict");

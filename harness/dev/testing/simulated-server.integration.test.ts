@@ -157,7 +157,9 @@ test("a correct server is never accused", () => {
       const shipped = judgement.scenarios.filter(
         ({ history, reasons }) => history.scenario.id !== mixed.id || !reasons[0]?.startsWith("no request got a final"),
       );
-      expect(reasonsOf({ ...judgement, scenarios: shipped }).filter((reason) => !known.some((one) => one.test(reason)))).toEqual([]);
+      expect(
+        reasonsOf({ ...judgement, scenarios: shipped }).filter((reason) => !known.some((one) => one.test(reason))),
+      ).toEqual([]);
     }),
     { numRuns: PROPERTY_RUNS, seed: PROPERTY_SEED },
   );

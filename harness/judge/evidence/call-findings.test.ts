@@ -8,6 +8,7 @@ import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exis
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";
 import { oneDownstreamOperation } from "../invariants/one-downstream-operation.ts";
 import { undecidedReasons } from "../ledger/questions.ts";
+import { reconcile } from "../reconciliation.ts";
 import { undeclaredCallReasons, unlessUnmodelled } from "../undeclared-calls.ts";
 import { callFindings } from "./call-findings.ts";
 
@@ -225,4 +226,15 @@ test.each<[Partial<CallSite>, OutboundCall["result"], string, string[]]>([
   const second = charge(11, { dependency: site.dependency, route: site.route, noun: site.noun, key: "other", result });
   const { history, openHarms } = judged(retried(), [charge(10), second], { sites: [{ ...CHARGE, ...usual }, site] });
   expect([acknowledgedEffectExists.check(history).result, openHarms]).toEqual([verdict, harms]);
+});
+
+test.each<[Changes, boolean]>([
+  [{ isUnmarked: true }, false],
+  [{}, true],
+])("a charge %o for the other payload of a key leaves the key unresolved: %s", (changes, isUnresolved) => {
+  const sketch = retried()
+    .contract({ fingerprint: "none" })
+    .attempt({ operation: "other", payload: { kind: "other" } }, 0, 20);
+  const { history } = judged(sketch, [charge(10, { tie: { ...tie, reference: "other" }, ...changes })]);
+  expect(reconcile(history, []).unresolved.length > 0).toBe(isUnresolved);
 });
