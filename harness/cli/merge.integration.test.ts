@@ -195,7 +195,7 @@ test("the shards of a load add up, and the harm in the histories of a killed one
   });
   expect(await merge<LoadReport>(["s"], { cwd: directory })).toMatchObject({ total: whole.report.total });
   expect((await merged("s", "--baseline", "s/1")).report.baseline).toMatchObject({
-    now: { values: { rate: whole.report.figures.achievedRate } },
+    now: { startedAt: whole.report.startedAt },
     warnings: expect.arrayContaining(["the baseline is only one shard"]),
   });
   expect((await command("merge", "s", "s/2")).code).toBe(2);
