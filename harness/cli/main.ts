@@ -3,7 +3,7 @@
  * Starts the command line. Node.js exits with 1 after an uncaught error, which would say that a promise was broken. So
  * this file takes over such errors before it loads any package.
  */
-import { bugText, onUncaught } from "../api/bug.ts";
+import { bugText, onUncaught } from "../core/bug.ts";
 import { escapedLines } from "../core/escaped.ts";
 import { exitCodes } from "./exit.ts";
 

@@ -1,10 +1,10 @@
 /** The process of one call of the API. It does one job, sends progress and the report to the caller, and ends. */
 import { setMaxListeners } from "node:events";
+import { bugText, onUncaught } from "../../core/bug.ts";
 import { Failure } from "../../core/fail.ts";
 import { redirectWarnings } from "../../core/warning.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Progress as EngineProgress } from "../../runner/progress.ts";
-import { bugText, onUncaught } from "../bug.ts";
 import type { Progress } from "../public-types.ts";
 import { withOptionNames } from "./checked-options.ts";
 import { doJob } from "./do-job.ts";

@@ -1,6 +1,6 @@
 /** The message and the exit code of a command that ended without a verdict. */
 
-import { bugText } from "../../api/bug.ts";
+import { bugText } from "../../core/bug.ts";
 import { escapedLines } from "../../core/escaped.ts";
 import { Failure, type FailureCode } from "../../core/fail.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";

@@ -4,6 +4,7 @@
  * already and stays readable.
  */
 
+import { hideInBugs } from "../../core/bug.ts";
 import { parseJson } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import type { Login } from "./caller.ts";
@@ -31,6 +32,8 @@ const fromEnvironment = new Set<string>();
 
 /** Those of every run of this process. */
 const ofRuns = new Set<string>();
+
+hideInBugs((text) => redacted(text, longestFirst([...ofRuns, ...environmentSecrets()])));
 
 export function keepSecret(values: readonly string[]): void {
   for (const value of values) for (const part of [value, ...hostsIn(value)]) fromEnvironment.add(part);
@@ -82,11 +85,6 @@ function secretsOfLogin({ request: { headers, form, body, url = "" } }: Login): 
 /** For messages that are printed outside a run. */
 export function withoutEnvironment(text: string): string {
   return fromEnvironment.size === 0 ? text : redacted(text, environmentSecrets());
-}
-
-/** For an error that can come from anywhere. */
-export function withoutKnownSecrets(text: string): string {
-  return redacted(text, longestFirst([...ofRuns, ...environmentSecrets()]));
 }
 
 export function environmentSecrets(): readonly string[] {
