@@ -114,9 +114,9 @@ function usualOf(
   return traits.has("late") || clean.some((one) => one.commits !== commits) ? null : { unit: null, commits };
 }
 
-/** For requests whose amounts vary: a sum that follows the amount has no unit. */
+/** For requests whose amounts vary: a sum may follow the amount in any way, as a fee does. So it has no unit. */
 export function withAnyAmount(measure: Measure): Measure {
-  return measure.kind === "sum" && measure.traits.has("amount") ? { ...measure, unit: null } : measure;
+  return measure.kind === "sum" ? { ...measure, unit: null } : measure;
 }
 
 function traitsOf(writes: readonly SampleWrite[]): ReadonlySet<Trait> {

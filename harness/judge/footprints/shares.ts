@@ -7,6 +7,7 @@ import type { Share } from "../../model/run/footprint.ts";
 import { writeOf } from "../../model/run/writes.ts";
 import { areTogether, idOf, isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
+import { rowMayLack } from "./row-writes.ts";
 import { slotsOf } from "./windows.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
@@ -23,7 +24,7 @@ export function sharesOf(
     const judged = same.filter(({ part, footprint }) => isJudged(part, footprint));
     if (judged[0] === undefined) return [];
     const unit = Math.max(...same.map(({ part }) => part.commits));
-    let [must, may] = [0, 0];
+    let [must, may, mayLack] = [0, 0, 0];
     for (const use of uses) {
       const [endpoint = ""] = use.endpoints;
       const own = judged.find((one) => one.endpoint === endpoint);
@@ -31,6 +32,7 @@ export function sharesOf(
         const { due, spare } = slotsOf(use, own.part, false);
         // Where only the changes that name an operation count, its window has found a loss already.
         must += own.part.bookings === null ? 0 : due.length;
+        if (own.part.bookings !== null && rowMayLack(use, own.part, own.footprint)) mayLack += due.length;
         may +=
           due.length + (spare.length > 0 && mayHaveReached(use, own.part, own.footprint, traced) ? spare.length : 0);
       } else if (!footprints.has(endpoint) || same.some((one) => one.endpoint === endpoint)) {
@@ -45,7 +47,20 @@ export function sharesOf(
       lost: judged.every(({ part, footprint }) => provesLoss(part, footprint, uses)),
     };
     const { name, table, kind, isCounted } = judged[0].part;
-    return { id, name, site: { table, kind }, isCounted, must, may, unit, isMain, isTied, isNamed: must === 0, proves };
+    return {
+      id,
+      name,
+      site: { table, kind },
+      isCounted,
+      must,
+      may,
+      mayLack,
+      unit,
+      isMain,
+      isTied,
+      isNamed: must === 0,
+      proves,
+    };
   });
 }
 

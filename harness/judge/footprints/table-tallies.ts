@@ -5,6 +5,7 @@ import { possibleExecutions, provedExecutions, settledAmountOf } from "./executi
 import { amountOf, areTogether, isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
+import { rowMayLack } from "./row-writes.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
 export interface Context {
@@ -33,7 +34,8 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const isJudged = part.role === "effect" || part.role === "unclear" || (isKeyRecord && use.allowed > 0);
     if (!isMain && !(isJudged && use.isComparable)) return [];
     const counted = executionsAt(part, use);
-    const range = isMain ? counted : besideMain(counted, part, use, footprint, context);
+    const found = isMain ? counted : besideMain(counted, part, use, footprint, context);
+    const range = rowMayLack(use, part, footprint) ? { ...found, most: Infinity } : found;
     const booking = part.bookings?.get(use);
     const isDoubtful = booking?.isDoubtful || (!isMain && range.most < use.due.length && isUnexplained(part, use));
     return {

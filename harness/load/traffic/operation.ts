@@ -41,7 +41,7 @@ export interface Sent {
 }
 
 /** The time of a commit is known to a millisecond. It must show whether the setup or the operation made it. */
-const AFTER_SETUP_MS = 4;
+const AFTER_SETUP_MS = 3;
 
 export class Operation {
   readonly mixed: MixedOperation;
@@ -97,7 +97,8 @@ export class Operation {
     const setup = { reference: this.names.reference, endpoint: this.mixed.name, from, values };
     this.window.journal.record({ type: "setup", at: now(), scenario: LOAD_SCENARIO, setup });
     if (found instanceof Failure) return found.message;
-    await sleep(AFTER_SETUP_MS);
+    // A timer counts from the start of the event loop's turn, so it can fire early.
+    for (const end = now() + AFTER_SETUP_MS * 1000; now() < end; ) await sleep(AFTER_SETUP_MS);
     this.begunAt = now();
     return null;
   }

@@ -138,10 +138,12 @@ export class Conservation {
       share,
       steps,
       surplus,
-      lacking: Math.max(0, share.must - seen),
+      lacking: Math.max(0, share.must - (share.mayLack ?? 0) - seen),
       unused: share.isTied
         ? 0
-        : Math.floor(Math.max(0, Math.min(share.may - share.must, share.may - steps)) / share.unit),
+        : Math.floor(
+            Math.max(0, Math.min(share.may - share.must + (share.mayLack ?? 0), share.may - steps)) / share.unit,
+          ),
       at,
       operations: Math.min(
         executions,
@@ -176,6 +178,7 @@ function joined(shares: readonly Share[]): Share {
     ...first,
     must: sum(shares, ({ must }) => must),
     may: sum(shares, ({ may }) => may),
+    mayLack: sum(shares, ({ mayLack = 0 }) => mayLack),
     isTied,
     isNamed,
     proves: { twice, lost },

@@ -84,7 +84,8 @@ export class LoadWatch implements AsyncDisposable {
    */
   async advance(time: Micros, isOver: boolean): Promise<boolean> {
     const { sent } = this.parts;
-    this.#startMs = Date.now() - this.#context.now() / 1000;
+    // A pause between the two clocks would make every commit look later, and a setup's write like the operation's.
+    this.#startMs = Math.max(...[1, 2, 3].map(() => Date.now() - this.#context.now() / 1000));
     const wanted = Math.min(this.bookedUntil + STEP_MICROS, isOver ? time : time - LAG_MICROS);
     sent.readUntil(wanted + LAG_MICROS);
     // A generator that has stalled has not written its latest requests.

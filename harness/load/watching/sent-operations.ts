@@ -51,6 +51,8 @@ export class SentOperations {
   latestAt: Micros = 0;
   /** The operations of the target file whose requests have varying values. */
   readonly varied = new Set<string>();
+  /** Some amounts are positive and others negative, so a sum that falls may show an execution as well. */
+  hasBothSigns = false;
   /** The latest ones, in order. */
   #faults: readonly Event[] = [];
   readonly #directory: string;
@@ -164,6 +166,11 @@ export class SentOperations {
     }
     operations.set(reference, { endpoint, from: at, until: Infinity, attempts: 1, open: 1, isInterrupted: false });
     for (const listener of this.#listeners) listener.note(attempt, null);
+    if (payload.kind === "original" && payload.row !== undefined) {
+      const { amounts, first } = payload.row;
+      if (amounts.some((one, index) => one !== first[index])) this.varied.add(endpoint);
+      this.hasBothSigns ||= amounts.some((one, index) => one * (first[index] ?? 0) < 0);
+    }
     if (payload.kind !== "original" || this.varied.has(endpoint)) return;
     const body = request.body.replaceAll(LONG_WORD, "");
     if ((this.#bodies.get(endpoint) ?? body) !== body) this.varied.add(endpoint);

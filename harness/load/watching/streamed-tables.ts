@@ -136,7 +136,8 @@ export class StreamedTables implements AttemptListener {
         const place = idOf(isRemoval ? { table: write.table, kind: "rows" } : write);
         const measures = places.get(place);
         if (measures === undefined || (isRemoval && measures.some(({ isTransient }) => isTransient))) continue;
-        const [kind, steps] = isRemoval ? (["undone", 1] as const) : stepsOf(write, measures, commit);
+        const [found, steps] = isRemoval ? (["undone", 1] as const) : stepsOf(write, measures, commit);
+        const kind = found === "undone" && write.kind === "sum" && this.#parts.sent.hasBothSigns ? "odd" : found;
         conservation.count(place, kind === "usual" && isLate ? "late" : kind, span, steps);
         if (kind === "usual" && steps > 0) this.#parts.noteWork(place, span.until);
       }

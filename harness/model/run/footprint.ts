@@ -58,6 +58,8 @@ export interface Share {
   /** How many they must and may still make, beside those that name them. */
   readonly must: number;
   readonly may: number;
+  /** So many of `must` belong to rows of `data` that may rightly write nothing here. */
+  readonly mayLack?: number;
   /** How many one execution makes. */
   readonly unit: number;
   /** It shows the operation's effect as a whole. */

@@ -1,0 +1,12 @@
+/** The samples had the first row of `data`. In a load, another row may rightly write less. */
+import type { Footprint, Part } from "./roles.ts";
+import type { WrittenUse } from "./written-uses.ts";
+
+/** An amount of zero moves no sum, and any value may decide whether there is a write beside the main one. */
+export function rowMayLack({ attempts }: WrittenUse, part: Part, { main }: Footprint): boolean {
+  const payload = attempts[0]?.attempt.payload;
+  if (payload?.kind !== "original" || payload.row === undefined) return false;
+  if (part !== main && !part.isCounted) return true;
+  const { amounts, first } = payload.row;
+  return (part.kind === "sum" || part !== main) && amounts.some((one, index) => one === 0 && first[index] !== 0);
+}
