@@ -34,6 +34,7 @@ export function comparedLoad(report: LoadReport): ComparedLoad {
       mix: `duplicates=${duplicates},retries=${retries},mismatches=${mismatches}`,
       timeout: `${load.timeoutMs} ms`,
       "list of faults": [...faults].sort().join(", ") || "empty",
+      "watching of tables": (report.watched?.tables.length ?? 0) > 0 ? "on" : "off",
       machine: `${machine.processors} × ${machine.model}`,
     },
     offered: isOffered ? { rate: total.offeredRate, operations: total.operations + total.notStarted } : null,
