@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
+import type { RunHistory } from "../../model/run/history.ts";
 import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../model/run/writes.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
+import { undecidedReasons } from "../ledger/questions.ts";
 import { summaryOf } from "./summary.ts";
 
 const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
@@ -179,4 +181,7 @@ test("a stream that was lost before its first sample is a blind spot, unlike a d
   };
   expect(blindSpotsWith("the change stream was lost, so no table was judged: too many rows")).toHaveLength(1);
   expect(blindSpotsWith("PostgreSQL gave no change stream")).toEqual([]);
+  const watchedTables = { blindSpots: blindSpotsWith("the change stream was lost") };
+  const withoutTheLine = { run: {}, scenarios: [], watchedTables } as unknown as RunHistory;
+  expect(undecidedReasons(withoutTheLine)).toEqual([expect.stringContaining("`tables.watch: false`")]);
 });

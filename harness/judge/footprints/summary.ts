@@ -1,7 +1,7 @@
 /** Says for the report which tables a run judged, which it could not judge, and what the samples alone leave open. */
 import { counted } from "../../core/counted.ts";
 import type { RunFacts } from "../../model/run/event.ts";
-import type { Question, WatchedTables } from "../../model/run/footprint.ts";
+import { type Question, WATCH_LOST, type WatchedTables } from "../../model/run/footprint.ts";
 import { choicesFor, isListed, LOST_STREAM, type TableReading, type TableRules } from "../../model/run/writes.ts";
 import type { Footprint, Part } from "./roles.ts";
 
@@ -37,11 +37,7 @@ export function summaryOf(
     // A run that can only ask has watched nothing that could fail it.
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
     omitted: [...new Set(readings.flatMap(({ omitted }) => omitted)), ...unjudged, ...noEffect(unseen)],
-    blindSpots: [
-      ...unjudged,
-      ...noEffect(unseen.filter(({ isBlind }) => isBlind)),
-      ...(isLost ? ["the tables of an environment could not be watched to the end"] : []),
-    ],
+    blindSpots: [...unjudged, ...noEffect(unseen.filter(({ isBlind }) => isBlind)), ...(isLost ? [WATCH_LOST] : [])],
     footprints: all.map(({ operation, part }) => ({ operation, name: part.name, role: part.role, seen: seenOf(part) })),
     warnings: [...footprints].flatMap(([operation, footprint]) => {
       const isBlind = unseen.some((one) => one.name === operation && one.isBlind);

@@ -133,7 +133,7 @@ test("each distinct response of an operation is compared once, and one violation
 test("only complete JSON responses of successes with an effect are compared", () => {
   const held = [effect("op", { id: "1" })];
   const one = (outcome: ReturnType<typeof answer>) => new HistorySketch().attempt({}, 0, 5, outcome).books(held);
-  expect(check(one(withText('{"id":2}', "digest"))).result).toBe("skip");
+  expect(check(one(withText('{"id":2}', "digest")))).toMatchObject({ result: "skip", excused: true });
   expect(check(one(withText("<id>2</id>"))).result).toBe("skip");
   expect(check(one(withText("2"))).result).toBe("skip");
   expect(check(one(answer(409, { id: 2 }))).result).toBe("skip");

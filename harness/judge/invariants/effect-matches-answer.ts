@@ -64,8 +64,8 @@ export const effectMatchesAnswer = {
 } as const satisfies Invariant;
 
 const NOTHING_SHOWN =
-  "no field of a success response has the name of a column of `effects`; map columns " +
-  "to fields in operations.<name>.answer";
+  "no field of a success response has the name of a column of `effects`, or the responses are too long to keep; map " +
+  "columns to fields in operations.<name>.answer";
 
 function namesAnyColumn({ run }: History): boolean {
   return Object.values(run.endpoints).some(({ answer }) => answer !== null);
@@ -73,7 +73,7 @@ function namesAnyColumn({ run }: History): boolean {
 
 interface Comparison {
   readonly checked: number;
-  /** A response showed no value of the effect, and the target file maps no fields. */
+  /** A response was too long to keep, or it showed no value of the effect and the target file maps no fields. */
   readonly isSilent: boolean;
   readonly violation: Violation | null;
 }
@@ -86,6 +86,7 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
   for (const recorded of attempts) {
     if (!isSuccess(history, recorded) || mayHaveAnotherMarker(recorded)) continue;
     const { text, digest } = recorded.outcome.body;
+    isSilent ||= digest !== undefined;
     if (digest !== undefined || seen.has(text)) continue;
     seen.add(text);
     const document = parseJson(text) ?? text;

@@ -1,7 +1,7 @@
 /** What stays undecided: harm that the ledger would find if a write without proof were an effect. */
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
-import type { Question } from "../../model/run/footprint.ts";
+import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
@@ -74,8 +74,9 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
 /** With `tables.undecided: inconclusive`, a pass needs an effect that was watched, and no open question. */
 export function undecidedReasons(history: RunHistory): readonly string[] {
   const { run, scenarios, watchedTables } = history;
-  if (run?.undecided === undefined || scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
+  if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
   const { warnings = [], blindSpots = [], footprints = [] } = watchedTables ?? {};
+  if (run?.undecided === undefined) return blindSpots.filter((one) => one === WATCH_LOST);
   const hasQuery = run.books.effects || run.books.totals;
   const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
   const isBlind = footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;

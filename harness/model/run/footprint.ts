@@ -71,3 +71,7 @@ export interface Share {
   /** A surplus, or a loss, proves harm. Otherwise it raises a question. */
   readonly proves: Readonly<Record<"twice" | "lost", boolean>>;
 }
+
+/** The one blind spot that no line of the target file can accept: the tables were watched, and the evidence is gone. */
+export const WATCH_LOST =
+  "the tables of an environment could not be watched to the end, so a second effect may be hidden: remove the cause, or set `tables.watch: false`";
