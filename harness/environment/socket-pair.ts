@@ -20,7 +20,8 @@ export function isOpen({ from, to }: SocketPair): boolean {
 }
 
 function passOn(one: Socket, other: Socket, canReset: boolean): () => void {
-  const onError = (): void => void (canReset ? other.resetAndDestroy() : other.destroy());
+  // A reset of a socket that is closing fails, and then Node.js never exits.
+  const onError = (): void => void (canReset && !other.writableEnded ? other.resetAndDestroy() : other.destroy());
   const onClose = (): void => {
     if (!other.writableEnded) other.destroy();
   };
