@@ -33,6 +33,8 @@ const FAILURES_MAX = 3;
 const WATCHED_MICROS = { usual: 15_000_000, unfinished: 120_000_000 };
 /** What names no operation and goes on for longer than this after the load is the work of a job. */
 const RESTLESS_MS = 15_000;
+/** The calls and changes that wait for the watch take memory and disk. */
+const BEHIND_MICROS_MAX = 300_000_000;
 const LATE_QUIET_MS_MAX = 6_000;
 
 const PARTIAL_EFFECTS =
@@ -100,6 +102,10 @@ export class WindowJudge implements AsyncDisposable {
 
   /** Why the load must end, or null. */
   get reasonToStop(): string | null {
+    const isOverdue = ({ verdict, closedAt }: JudgedWindow): boolean =>
+      !verdict && this.now() - closedAt > BEHIND_MICROS_MAX;
+    if (this.#watch !== null && [...this.#windows.values()].some(isOverdue))
+      return `the watch fell ${BEHIND_MICROS_MAX / 1e6} s behind${this.#failure === null ? "" : ` (${this.#failure})`}. Lower the rate, or add --no-watch`;
     if (this.#settings.keepsAll) return null;
     if (bytesOf(this.#evidence) > EVIDENCE_BYTES_MAX)
       return `the histories that did not pass fill ${EVIDENCE_BYTES_MAX / MIB} MiB`;

@@ -163,10 +163,11 @@ class Place {
   }
 
   #ofLoss(): Findings {
-    const { must, unit, proves } = this.#share;
+    const { must, unit, proves, isCounted } = this.#share;
     const { lacking } = this.#balance;
     const message = `the acknowledged operations lack ${this.#counted(lacking)}`;
-    if (!proves.lost) return this.#question(["lost"], message);
+    // A row of a data file may have nothing to write there.
+    if (!proves.lost || (this.#isVaried && !isCounted)) return this.#question(["lost"], message);
     const evidence = {
       message,
       expected: this.#counted(must),
