@@ -84,6 +84,12 @@ describe.concurrent("a load with real traffic", { timeout: 240_000 }, () => {
     expect(violated).toEqual(["at-most-one-effect"]);
   });
 
+  test("finds a total that is twice the amount of its own row", async () => {
+    const target = await shopWith("order", { totals: QUERIES.totals });
+    const { violated } = await loaded(target, "--rate 20 --duration 2 --no-watch");
+    expect(violated).toEqual(["totals-count-once"]);
+  });
+
   test("follows each job to its end", async () => {
     const { report, reports } = await loaded(join(PROJECT, "targets/stores/job-queue"), "--rate 10 --duration 2");
     expect(report).toMatchObject({ result: "pass", total: { operations: 20 } });

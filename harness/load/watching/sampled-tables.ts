@@ -5,7 +5,7 @@ import type { Sample, Write } from "../../model/run/writes.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";
 import type { Commit, OwnedChange, RowChange } from "../../probes/tables/change-log.ts";
 import { kindOfWork, latenessOf } from "../../probes/tables/lateness.ts";
-import type { OperationNames } from "../../probes/tables/operation-names.ts";
+import { idsIn, type OperationNames } from "../../probes/tables/operation-names.ts";
 import { livesIn } from "../../probes/tables/row-lives.ts";
 import { type SeenSample, samplesOf } from "../../probes/tables/samples.ts";
 import { addChangedColumns } from "../../probes/tables/summed-writes.ts";
@@ -59,6 +59,20 @@ export class SampledTables {
   /** Call it with all commits. */
   learn(commits: readonly Commit[]): void {
     addChangedColumns(this.#changedColumns, commits);
+  }
+
+  /** Does each transaction that changed this table have the marker, or the id of what the setup made? */
+  isNamedBySetup(table: string, withSetup: readonly string[]): boolean {
+    return this.#calibration.samples.every((sample) => {
+      const { reference, endpoint, request } = sample.attempt;
+      const ids = [...idsIn(`${request.path} ${request.body}`), ...(request.path.match(/(?<=\/)\d+(?=[/?]|$)/g) ?? [])];
+      // The samples and setups of other shards may have written meanwhile.
+      const own = { ...sample, changes: sample.changes.filter(({ isUntied }) => !isUntied) };
+      return (
+        sample.kind !== "once" ||
+        isNamedIn(table, own, withSetup.includes(endpoint) ? [reference, ...ids] : [reference])
+      );
+    });
   }
 
   /** Does the operation make changes like all of these? Then they are not those of its setup. */

@@ -106,6 +106,9 @@ class Place {
     if (site !== null && streams.failure !== null) return NO_FINDINGS;
     const isMarked = must === 0 && site !== null && tables?.sampled.marked.includes(site.table);
     if (parts.shard.count > 1 && steps > 0 && !isMarked) {
+      // A shard knows only its own setups. These changes name those of other shards, which judge them.
+      if (must === 0 && site !== null && tables?.sampled.isNamedBySetup(site.table, parts.withSetup))
+        return NO_FINDINGS;
       return gapOf(`changes to ${name} name no operation, so shards cannot count them. Run the load in one process`);
     }
     if (surplus > 0) return this.#ofSurplus();
