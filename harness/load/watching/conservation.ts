@@ -154,10 +154,14 @@ export class Conservation {
   }
 }
 
-/** If each retry is as likely as any other to execute again, so many operations make these further executions. */
+/**
+ * About how many operations make these further executions. It is midway between two models: each retry executes again by
+ * chance, or, as in a long queue, all retries of an operation do.
+ */
 function likelyOperations(executions: number, { operations, retries }: Suspects): number {
   if (executions >= retries || retries <= operations) return Math.min(executions, operations);
-  return Math.round(operations * (1 - (1 - executions / retries) ** (retries / operations)));
+  const byChance = operations * (1 - (1 - executions / retries) ** (retries / operations));
+  return Math.max(Math.min(1, executions), Math.round((byChance + executions / Math.ceil(retries / operations)) / 2));
 }
 
 function markSuspect(seconds: ReadonlyMap<number, Second>, { from, until }: Span): void {

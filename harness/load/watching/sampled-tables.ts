@@ -96,6 +96,20 @@ export class SampledTables {
   }
 }
 
+/**
+ * Other shards send their samples at the same time. Where our changes name their sample, one that does not is theirs: it
+ * has a key that this shard does not know.
+ */
+export function withoutOtherShards(calibration: TableCalibration): TableCalibration {
+  const all = calibration.samples.flatMap(({ changes }) => changes);
+  const tied = new Set(all.flatMap(({ change, isUntied }) => (isUntied ? [] : change.table.name)));
+  const samples = calibration.samples.map((sample) => ({
+    ...sample,
+    changes: sample.changes.filter(({ change, isUntied }) => !isUntied || !tied.has(change.table.name)),
+  }));
+  return { ...calibration, samples };
+}
+
 /** By place: the measure of each operation that writes there. */
 export function measuresByPlace(samples: readonly Sample[]): ReadonlyMap<string, readonly Measure[]> {
   const operations = [...grouped(samples, ({ endpoint }) => endpoint).values()].filter(hasEnoughSamples);

@@ -11,7 +11,7 @@ import { RowOwners } from "../../probes/tables/row-owners.ts";
 import { type TableCalibration, writtenBy } from "../../probes/tables/table-probe.ts";
 import { noteSetupRows } from "../../probes/tables/watched-database.ts";
 import type { StepKind } from "./conservation.ts";
-import { measuresByPlace, SampledTables } from "./sampled-tables.ts";
+import { measuresByPlace, SampledTables, withoutOtherShards } from "./sampled-tables.ts";
 import type { AttemptListener } from "./sent-operations.ts";
 import type { WatchParts } from "./watch-parts.ts";
 
@@ -39,7 +39,8 @@ export class StreamedTables implements AttemptListener {
       if (parts.withSetup.includes(attempt.endpoint))
         this.#names.noteSetup(attempt.reference, `${attempt.request.path} ${attempt.request.body}`);
     }
-    this.sampled = new SampledTables(calibration, this.#names, (text) => parts.clean(text) === text);
+    const own = parts.shard.count > 1 ? withoutOtherShards(calibration) : calibration;
+    this.sampled = new SampledTables(own, this.#names, (text) => parts.clean(text) === text);
     this.#places = measuresByPlace(this.sampled.comparisonFor([]).samples);
     // There is no second pass, which would find a row that one operation inserted and all later ones update.
     this.#owners = new RowOwners(this.#names, this.#setupRows, new Set(), (table) => this.sampled.ownRows.has(table));
