@@ -20,8 +20,9 @@ import { warnOfLiveKeys } from "./live-keys.ts";
 import { LockWaits } from "./lock-waits.ts";
 import { checkEnvironment } from "./platform.ts";
 import { Preparation } from "./preparation.ts";
-import { cpuMsOfGroup } from "./process/cpu-time.ts";
-import { Reaper } from "./process/reaper.ts";
+import { SCRATCH_PREFIX, servePauses, socketOf } from "./process/pause-socket.ts";
+import { cpuMsOfGroup } from "./process/process-group.ts";
+import { type KeptProcess, Reaper } from "./process/reaper.ts";
 import { Supervision } from "./process/supervision.ts";
 import type { Replica } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
@@ -76,6 +77,7 @@ export class Environment implements AsyncDisposable {
     await this.target.broker?.[Symbol.asyncDispose]();
     await this.target.counted?.end();
     await this.#reaper?.[Symbol.asyncDispose]();
+    this.target.pauses?.[Symbol.dispose]();
     this.target.dependencies?.[Symbol.dispose]();
     this.target.processor?.[Symbol.dispose]();
     await Promise.all(this.target.storeProxies.map((proxy) => proxy[Symbol.asyncDispose]()));
@@ -123,7 +125,7 @@ async function startTarget(
   const names = {
     ...namesOf(servers),
     ...options.ports,
-    ...(usedNames(start).has("scratch") && { scratch: await reaper.makeDirectory("idemproof-scratch-") }),
+    ...(usedNames(start).has("scratch") && { scratch: await reaper.makeDirectory(SCRATCH_PREFIX) }),
   };
   const linked = await replicaRoutes(servers, start.replicas);
   const { storeProxies, routes } =
@@ -151,7 +153,8 @@ async function startTarget(
   await stack?.startBeforeReplicas(names);
   await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases });
   options.onStep(`starting the replicas of ${file.name}`);
-  const replicas = await startReplicas(reaper, { ...shared, start });
+  const beside = new Set<KeptProcess>();
+  const replicas = await startReplicas(reaper, { ...shared, start }, beside);
   await stack?.startAfterReplicas();
   await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
   for (const proxy of storeProxies) proxy.learnBackground();
@@ -159,6 +162,10 @@ async function startTarget(
   const baseline = options.startsBaseline ? await startBaseline(reaper, start, shared) : [];
   const skewed = stack === null ? skewedClock() : await stack.skewedClock();
   const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed);
+  const running = () =>
+    [...replicas.filter((_, number) => !paused.has(number)), ...baseline].map((one) => one.process).concat(...beside);
+  const scratch = stack === null ? names.scratch : undefined;
+  if (scratch !== undefined) await reaper.removeAtEnd(socketOf(scratch));
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
   const sqlite = sqliteFile === undefined ? undefined : options.sqliteControls?.(filledIn(sqliteFile, names));
   return {
@@ -173,6 +180,7 @@ async function startTarget(
     broker: servers.broker,
     statements: storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused),
     controls: { ...controls, ...(sqlite && { sqlite }) },
+    ...(scratch !== undefined && { pauses: await servePauses(scratch, running) }),
     supervision: new Supervision(replicas, options.signal),
     baselineUrls: baseline.map(({ url }) => url),
     counted:

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { settleAll } from "../core/settle-all.ts";
 import { withConfigFiles } from "./config-files.ts";
 import { failingTogether } from "./failing-together.ts";
-import type { Reaper } from "./process/reaper.ts";
+import type { KeptProcess, Reaper } from "./process/reaper.ts";
 import { keepRunning } from "./process/supervised-process.ts";
 import { type Replica, type ReplicaOptions, startReplica } from "./replica.ts";
 import { targetCommand } from "./target-command.ts";
@@ -12,8 +12,9 @@ import { targetCommand } from "./target-command.ts";
 export async function startReplicas(
   reaper: Reaper,
   options: ReplicaOptions,
+  beside = new Set<KeptProcess>(),
 ): Promise<readonly [Replica, ...Replica[]]> {
-  await startBeside(reaper, options);
+  await startBeside(reaper, options, beside);
   const first = await startReplica(reaper, options, 0);
   const { signal, orFail } = failingTogether(options.signal);
   const others = Array.from({ length: options.start.replicas - 1 }, (_, index) =>
@@ -23,9 +24,9 @@ export async function startReplicas(
 }
 
 /** These processes have no ready path. A replica may need them to become ready. */
-async function startBeside(reaper: Reaper, options: ReplicaOptions): Promise<void> {
+async function startBeside(reaper: Reaper, options: ReplicaOptions, running: Set<KeptProcess>): Promise<void> {
   for (const [name, command] of Object.entries(options.start.beside)) {
     const names = await withConfigFiles(reaper, options.start, options.names);
-    await keepRunning(reaper, targetCommand(options, command, names, join(options.logs, `${name}.log`)));
+    await keepRunning(reaper, targetCommand(options, command, names, join(options.logs, `${name}.log`)), running);
   }
 }

@@ -46,6 +46,8 @@ export interface RunningTarget {
   /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can be injected into a link yet. */
   readonly lateLinks?: LateLinks;
   readonly controls: Controls;
+  /** Pauses the replicas while Idemproof locks a file in their scratch folder. */
+  readonly pauses?: Disposable;
   /** Null: Idemproof did not start the target. */
   readonly supervision: Supervision | null;
   /** The CPU time that the first replica has used. Absent or null: it is not known. */

@@ -4,10 +4,8 @@ import { closeSync, constants, copyFileSync, existsSync, openSync, readSync, rmS
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
 
-/** After this time without a pause between two writes, or for a larger file, it takes the lock. */
-const COPY_MS = 3_000;
+/** A larger file is not copied. */
 const COPY_BYTES_MAX = 2 ** 28;
 const COPY_PAUSE_MS = 2;
 /** The header of a file, up to its count of commits. */
@@ -18,27 +16,19 @@ export function newCopyPath(): string {
   return join(tmpdir(), `idemproof-copy-${randomBytes(8).toString("hex")}`);
 }
 
-/** It blocks the thread. Remove `copy` as soon as the URL is open. */
-export async function urlToRead(path: string, copy: string): Promise<string> {
-  return (await copied(path, copy)) ? `${pathToFileURL(copy).href}?immutable=1` : `${pathToFileURL(path).href}?mode=ro`;
-}
-
-export function urlToWrite(path: string): string {
-  return `${pathToFileURL(path).href}?mode=rw`;
-}
-
-/** Resolves to whether it has made a copy during which no transaction wrote to the file. */
-async function copied(path: string, copy: string): Promise<boolean> {
-  const until = performance.now() + COPY_MS;
+/** Resolves to whether it has made a copy during which no transaction wrote to the file. It tries at least once. */
+export async function copied(path: string, copy: string, timeoutMs: number): Promise<boolean> {
+  const until = performance.now() + timeoutMs;
   const isBeingWritten = (): boolean => existsSync(`${path}-wal`) || headOf(`${path}-journal`).some(Boolean);
   const version = (): string => `${statSync(path, { bigint: true }).mtimeNs} ${headOf(path).toString("hex")}`;
-  while (performance.now() < until && !existsSync(`${path}-wal`) && statSync(path).size <= COPY_BYTES_MAX) {
+  while (!existsSync(`${path}-wal`) && statSync(path).size <= COPY_BYTES_MAX) {
     const before = version();
     if (!isBeingWritten()) {
       rmSync(copy, { force: true });
       copyFileSync(path, copy, constants.COPYFILE_FICLONE);
       if (!isBeingWritten() && version() === before) return true;
     }
+    if (performance.now() >= until) break;
     await sleep(COPY_PAUSE_MS);
   }
   return false;

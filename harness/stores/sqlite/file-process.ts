@@ -2,7 +2,8 @@
 import { rmSync } from "node:fs";
 import type Libsql from "libsql";
 import { messageOf } from "../../core/fail.ts";
-import { urlToRead, urlToWrite } from "./file-copy.ts";
+import { sqlText } from "../written-row.ts";
+import { useFile } from "./file-use.ts";
 
 const BUSY_MS = 10_000;
 
@@ -27,24 +28,26 @@ process.on("message", (job) => {
     .then((result) => process.send?.(result));
 });
 
-async function run({ path, copy, statements, isWrite }: FileJob): Promise<FileResult> {
+async function run(job: FileJob): Promise<FileResult> {
   // Here, so that a platform without the driver's binary gets its message.
   const { default: Database } = await import("libsql");
-  // The driver closes a file only when its statements are collected. `detach` closes it at once.
   const own = database ?? new Database(":memory:");
   database = own;
-  own.exec(`pragma busy_timeout = ${BUSY_MS}; pragma writable_schema = ${isWrite}`);
-  try {
-    own.prepare("attach ? as watched").run([isWrite ? urlToWrite(path) : await urlToRead(path, copy)]);
-  } finally {
-    rmSync(copy, { force: true });
-  }
+  return useFile({ ...job, timeoutMs: BUSY_MS }, (url, busyMs) => runAt(own, url, busyMs, job));
+}
+
+/** The driver closes a file only when its statements are collected. `detach` closes it at once. */
+function runAt(own: Libsql.Database, url: string, busyMs: number, { copy, statements, isWrite }: FileJob): FileResult {
+  own.exec(`pragma busy_timeout = ${busyMs}; pragma writable_schema = ${isWrite}`);
+  own.exec(`attach ${sqlText(url)} as watched`);
+  rmSync(copy, { force: true });
   try {
     if (isWrite) {
-      own.exec(["pragma watched.synchronous = off", "begin immediate", ...statements, "commit"].join(";\n"));
+      own.exec(["pragma watched.synchronous = off", "begin exclusive", ...statements, "commit"].join(";\n"));
       return { rows: [] };
     }
-    own.exec("begin");
+    // Takes the lock first, because a statement that fails while it runs stays open.
+    own.exec("begin; select count(*) from watched.sqlite_schema");
     return { rows: statements.map((sql) => (own.prepare(sql).raw().all() as unknown[][]).map(textsOf)) };
   } finally {
     own.exec(`${own.inTransaction ? "rollback;" : ""} detach watched`);

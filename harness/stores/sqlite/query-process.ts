@@ -9,7 +9,7 @@ import {
   type Row,
   tooManyRows,
 } from "../../probes/reading.ts";
-import { urlToRead, urlToWrite } from "./file-copy.ts";
+import { useFile } from "./file-use.ts";
 
 export interface QueryJob {
   readonly path: string;
@@ -18,7 +18,7 @@ export interface QueryJob {
   readonly queries: readonly string[];
   readonly timeoutMs: number;
   /** Default: the file is opened read-only. */
-  readonly isWrite?: true;
+  readonly isWrite?: boolean;
 }
 
 export type QueryResult =
@@ -29,20 +29,28 @@ process.once("message", (job) => {
   void run(job as QueryJob).then((result) => process.send?.(result, () => process.exit(0)));
 });
 
-async function run({ path, copy, queries, timeoutMs, isWrite }: QueryJob): Promise<QueryResult> {
+async function run({ path, copy, queries, timeoutMs, isWrite = false }: QueryJob): Promise<QueryResult> {
   const readings: Reading[] = [];
   try {
     // Here, so that a platform without the driver's binary gets its message.
     const { default: Database } = await import("libsql");
     // The driver ignores its option `readonly`.
-    const database = new Database(isWrite ? urlToWrite(path) : await urlToRead(path, copy));
-    rmSync(copy, { force: true });
-    database.exec(`pragma busy_timeout = ${timeoutMs}; begin ${isWrite ? "immediate" : ""}`);
-    for (const sql of queries) {
-      if (isWrite) database.prepare(sql).run();
-      else readings.push(read(database, sql));
-    }
-    database.exec(isWrite ? "commit" : "rollback");
+    await useFile({ path, copy, timeoutMs, isWrite }, (url, busyMs) => {
+      const database = new Database(url);
+      rmSync(copy, { force: true });
+      try {
+        database.exec(`pragma busy_timeout = ${busyMs}`);
+        // Both take their lock at once.
+        database.exec(isWrite ? "pragma synchronous = off; begin exclusive" : "begin; pragma schema_version");
+        for (const sql of queries) {
+          if (isWrite) database.prepare(sql).run();
+          else readings.push(read(database, sql));
+        }
+        if (isWrite) database.exec("commit");
+      } finally {
+        if (database.inTransaction) database.exec("rollback");
+      }
+    });
     return { readings };
   } catch (error) {
     return { index: Math.min(readings.length, queries.length - 1), error: messageOf(error) };

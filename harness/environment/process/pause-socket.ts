@@ -1,0 +1,59 @@
+/**
+ * Pauses the replicas for as long as a connection to a socket beside their scratch folder is open. So any thread or
+ * process of Idemproof can pause them, and they continue even if that process is killed.
+ */
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { connect, createServer, type Socket } from "node:net";
+import { basename, dirname } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isGroupStopped } from "./process-group.ts";
+import type { KeptProcess } from "./reaper.ts";
+
+export const SCRATCH_PREFIX = "idemproof-scratch-";
+/** The limit of macOS for the path of a socket. */
+const PATH_BYTES_MAX = 103;
+/** A thread that waits for the disk stops only afterwards. */
+const STOP_MS = 1_000;
+
+/** `running`: the processes that no fault has paused. Closing the result removes the socket. */
+export async function servePauses(scratch: string, running: () => readonly KeptProcess[]): Promise<Disposable> {
+  let turn = Promise.resolve();
+  const server = createServer((client) => {
+    const closed = new Promise((resolve) => client.once("close", resolve));
+    client.on("error", () => undefined).resume();
+    // A signal fails only if the reaper has ended, and the run reports that.
+    turn = turn.then(() => pauseFor(client, closed, running)).catch(() => void client.destroy());
+  }).unref();
+  const path = socketOf(scratch);
+  if (Buffer.byteLength(path) <= PATH_BYTES_MAX) await once(server.listen(path), "listening");
+  return { [Symbol.dispose]: () => void server.close() };
+}
+
+export function socketOf(scratch: string): string {
+  return `${scratch}.pause`;
+}
+
+async function pauseFor(client: Socket, closed: Promise<unknown>, running: () => readonly KeptProcess[]) {
+  const paused = running().filter(({ exit }) => exit === null);
+  await Promise.all(paused.map((one) => one.signal("SIGSTOP")));
+  const until = performance.now() + STOP_MS;
+  while (!paused.every(({ pid }) => isGroupStopped(pid)) && performance.now() < until) await sleep(1);
+  client.write("paused");
+  await closed;
+  // A fault may have paused one of them meanwhile.
+  await Promise.all(running().flatMap((one) => (paused.includes(one) ? one.signal("SIGCONT") : [])));
+}
+
+/** Pauses the replicas in whose scratch folder the file is, until the result is disposed. Null: there are none. */
+export async function pauseUsersOf(path: string): Promise<Disposable | null> {
+  const folder = dirname(path);
+  if (folder === path) return null;
+  if (!basename(folder).startsWith(SCRATCH_PREFIX) || !existsSync(socketOf(folder))) return pauseUsersOf(folder);
+  const socket = connect(socketOf(folder));
+  await new Promise((resolve, reject) => {
+    socket.once("data", resolve).on("error", reject);
+    socket.once("close", () => reject(new Error("the replicas could not be paused")));
+  });
+  return { [Symbol.dispose]: () => void socket.destroy() };
+}

@@ -1,0 +1,41 @@
+/** What Linux says about a process and its children. */
+import { readdirSync, readFileSync } from "node:fs";
+
+/** Linux reports times in hundredths of a second, whatever its own tick is. */
+const TICK_MS = 10;
+
+/** Unlike a response time, it is the same on a busy machine. Null: this system has no `/proc`. */
+export function cpuMsOfGroup(group: number): number | null {
+  if (process.platform !== "linux") return null;
+  // Its own time in user and kernel mode, and that of its children that have ended. See proc_pid_stat(5).
+  const times = membersOf(group).flatMap((pid) => statOf(pid).slice(11, 15));
+  return TICK_MS * times.reduce((sum, ticks) => sum + Number(ticks), 0);
+}
+
+/** Threads run on for a moment after SIGSTOP. True also if this system has no `/proc`. */
+export function isGroupStopped(group: number): boolean {
+  const threads = membersOf(group).flatMap((pid) => idsIn(`/proc/${pid}/task`).map((id) => `${pid}/task/${id}`));
+  return threads.every((thread) => !/[RSD]/.test(statOf(thread)[0] ?? ""));
+}
+
+function membersOf(group: number): readonly string[] {
+  return idsIn("/proc").filter((pid) => Number(statOf(pid)[2]) === group);
+}
+
+function idsIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder).filter((name) => /^\d+$/.test(name));
+  } catch {
+    return [];
+  }
+}
+
+/** The fields after the name, which may contain anything. Empty for a process that has ended meanwhile. */
+function statOf(pid: string): readonly string[] {
+  try {
+    const text = readFileSync(`/proc/${pid}/stat`, "latin1");
+    return text.slice(text.lastIndexOf(")") + 2).split(" ");
+  } catch {
+    return [];
+  }
+}
