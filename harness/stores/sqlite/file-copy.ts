@@ -10,6 +10,8 @@ const COPY_BYTES_MAX = 2 ** 28;
 const COPY_PAUSE_MS = 2;
 /** The header of a file, up to its count of commits. */
 const HEADER_BYTES = 28;
+/** These first bytes of a journal are zeros until its transaction writes to the file. */
+const MAGIC_BYTES = 8;
 
 /** Where a copy may be for a moment. The process that chooses it removes it, because the reader may be killed. */
 export function newCopyPath(): string {
@@ -19,7 +21,7 @@ export function newCopyPath(): string {
 /** Resolves to whether it has made a copy during which no transaction wrote to the file. It tries at least once. */
 export async function copied(path: string, copy: string, timeoutMs: number): Promise<boolean> {
   const until = performance.now() + timeoutMs;
-  const isBeingWritten = (): boolean => existsSync(`${path}-wal`) || headOf(`${path}-journal`).some(Boolean);
+  const isBeingWritten = (): boolean => existsSync(`${path}-wal`) || headOf(`${path}-journal`, MAGIC_BYTES).some(Boolean);
   const version = (): string => `${statSync(path, { bigint: true }).mtimeNs} ${headOf(path).toString("hex")}`;
   while (!existsSync(`${path}-wal`) && statSync(path).size <= COPY_BYTES_MAX) {
     const before = version();
@@ -34,9 +36,9 @@ export async function copied(path: string, copy: string, timeoutMs: number): Pro
   return false;
 }
 
-/** Zeros for a file that is missing. A journal also begins with zeros until its transaction writes to the file. */
-function headOf(path: string): Buffer {
-  const head = Buffer.alloc(HEADER_BYTES);
+/** Zeros for a file that is missing. */
+function headOf(path: string, bytes = HEADER_BYTES): Buffer {
+  const head = Buffer.alloc(bytes);
   try {
     const file = openSync(path, "r");
     readSync(file, head);

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { messageOf } from "../../core/fail.ts";
 import { pauseUsersOf } from "../../environment/process/pause-socket.ts";
+import { sqlText } from "../written-row.ts";
 import { copied } from "./file-copy.ts";
 
 /** After this time without a gap between two writes, the replicas are paused for the copy. */
@@ -33,8 +34,9 @@ export async function useFile<T>(use: FileUse, work: (url: string, busyMs: numbe
       // With WAL, a reader locks out no writer.
       using pause = isWrite || !existsSync(`${path}-wal`) ? await pauseUsersOf(path) : null;
       if (pause === null) return work(url, timeoutMs);
-      isCopied = !isWrite && (await copied(path, copy, 0));
       try {
+        await checkUnlocked(url);
+        isCopied = !isWrite && (await copied(path, copy, 0));
         if (!isCopied) return work(url, 0);
       } catch (error) {
         // A paused replica may hold the lock itself.
@@ -44,5 +46,16 @@ export async function useFile<T>(use: FileUse, work: (url: string, busyMs: numbe
     return work(`${pathToFileURL(copy).href}?immutable=1`, 0);
   } finally {
     rmSync(copy, { force: true });
+  }
+}
+
+/** Without a journal file, only its lock shows that a replica was paused in the middle of a commit. */
+async function checkUnlocked(url: string): Promise<void> {
+  const { default: Database } = await import("libsql");
+  const database = new Database(":memory:");
+  try {
+    database.exec(`pragma busy_timeout = 0; attach ${sqlText(url)} as file; detach file`);
+  } finally {
+    database.close();
   }
 }

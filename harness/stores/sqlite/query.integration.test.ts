@@ -67,6 +67,15 @@ test("a long query of a file without WAL does not lock out a writer that never w
   expect([errors, reading?.rows]).toEqual([[], [{ "max(i)": 1_000_000 }]]);
 });
 
+test("a commit that keeps its lock for ever does not stop a query of a file without WAL", async () => {
+  const [service, other] = [1, 2].map(() => new Database(join(scratch, "stuck.db"), { timeout: 0 }));
+  service?.exec("create table t (n); insert into t values (0)");
+  other?.exec("begin; select * from t");
+  expect(() => service?.exec("begin; insert into t values (1); commit")).toThrow("database is locked");
+  const [reading] = await read(["select n from t"], "sqlite://stuck.db", 20_000);
+  expect([reading?.rows, service?.inTransaction, other?.inTransaction]).toEqual([[{ n: 0 }], true, true]);
+});
+
 test("lists the columns of a file beside the target file", async () => {
   const [reading] = await read([sqlAt("sqlite://app.db").syntax.columns], "sqlite://app.db");
   expect(reading?.rows[0]).toEqual({ owner: '"orders"', name: '"id"', type: "integer" });
