@@ -21,7 +21,8 @@ export function newCopyPath(): string {
 /** Resolves to whether it has made a copy during which no transaction wrote to the file. It tries at least once. */
 export async function copied(path: string, copy: string, timeoutMs: number): Promise<boolean> {
   const until = performance.now() + timeoutMs;
-  const isBeingWritten = (): boolean => existsSync(`${path}-wal`) || headOf(`${path}-journal`, MAGIC_BYTES).some(Boolean);
+  const isBeingWritten = (): boolean =>
+    existsSync(`${path}-wal`) || headOf(`${path}-journal`, MAGIC_BYTES).some(Boolean);
   const version = (): string => `${statSync(path, { bigint: true }).mtimeNs} ${headOf(path).toString("hex")}`;
   while (!existsSync(`${path}-wal`) && statSync(path).size <= COPY_BYTES_MAX) {
     const before = version();

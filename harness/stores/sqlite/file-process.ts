@@ -33,7 +33,7 @@ async function run(job: FileJob): Promise<FileResult> {
   const { default: Database } = await import("libsql");
   const own = database ?? new Database(":memory:");
   database = own;
-  return useFile({ ...job, timeoutMs: BUSY_MS }, (url, busyMs) => runAt(own, url, busyMs, job));
+  return useFile({ ...job, Database, timeoutMs: BUSY_MS }, (url, busyMs) => runAt(own, url, busyMs, job));
 }
 
 /** The driver closes a file only when its statements are collected. `detach` closes it at once. */

@@ -16,6 +16,10 @@ const COPY_MS = 1_000;
 const RETRY_MS = 10;
 
 export interface FileUse {
+  /** The driver, which only a process of its own may load. */
+  readonly Database: new (
+    path: string,
+  ) => { exec(sql: string): unknown; close(): unknown };
   readonly path: string;
   /** Where a copy may be for a moment. */
   readonly copy: string;
@@ -35,7 +39,7 @@ export async function useFile<T>(use: FileUse, work: (url: string, busyMs: numbe
       using pause = isWrite || !existsSync(`${path}-wal`) ? await pauseUsersOf(path) : null;
       if (pause === null) return work(url, timeoutMs);
       try {
-        await checkUnlocked(url);
+        checkUnlocked(use, url);
         isCopied = !isWrite && (await copied(path, copy, 0));
         if (!isCopied) return work(url, 0);
       } catch (error) {
@@ -50,8 +54,7 @@ export async function useFile<T>(use: FileUse, work: (url: string, busyMs: numbe
 }
 
 /** Without a journal file, only its lock shows that a replica was paused in the middle of a commit. */
-async function checkUnlocked(url: string): Promise<void> {
-  const { default: Database } = await import("libsql");
+function checkUnlocked({ Database }: FileUse, url: string): void {
   const database = new Database(":memory:");
   try {
     database.exec(`pragma busy_timeout = 0; attach ${sqlText(url)} as file; detach file`);

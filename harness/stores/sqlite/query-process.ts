@@ -35,7 +35,7 @@ async function run({ path, copy, queries, timeoutMs, isWrite = false }: QueryJob
     // Here, so that a platform without the driver's binary gets its message.
     const { default: Database } = await import("libsql");
     // The driver ignores its option `readonly`.
-    await useFile({ path, copy, timeoutMs, isWrite }, (url, busyMs) => {
+    await useFile({ Database, path, copy, timeoutMs, isWrite }, (url, busyMs) => {
       const database = new Database(url);
       rmSync(copy, { force: true });
       try {
