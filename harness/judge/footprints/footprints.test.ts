@@ -123,6 +123,19 @@ test("half a footprint fails, and raises a question if the missing write comes f
   });
 });
 
+test("a lost state fails, and a lost time in a transaction of its own raises a question", () => {
+  const state = { column: "sent", kind: "state", transactions: [1] } as const;
+  const footprint = (...traits: Trait[]) => [
+    learned("orders", ["marker", "in-response", "with-key"]),
+    learned("carts", ["marker", "in-response", ...traits], state),
+  ];
+  expect(judged(crashed(), footprint(), [rows("orders")]).failed).toEqual(["totals-count-once"]);
+  expect(judged(crashed(), footprint("stamp"), [rows("orders")])).toMatchObject({
+    failed: [],
+    warnings: ["tables.count: [carts.sent]"],
+  });
+});
+
 test("a failed or reversed order is no second order, and neither are its lines", () => {
   const footprint = [ORDERS, learned("lines", ["link"])];
   const failed = rows("orders", 2, { states: { usual: 1, failed: 1 } });

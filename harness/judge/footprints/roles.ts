@@ -152,6 +152,8 @@ function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean
 function isEffect(measure: Facts, main: Measure | undefined): boolean {
   const { traits, kind, isPerAttempt } = measure;
   if (traits.has("late") || measure.isOptional) return false;
+  // A service may note a time in a transaction of its own, and accept that a crash loses it.
+  if (traits.has("stamp") && main !== undefined && !areTogether(measure, main)) return false;
   if (isResult(measure)) return !(isPerAttempt && traits.has("key") && main !== undefined && !main.isPerAttempt);
   if (!traits.has("amount")) return false;
   return (

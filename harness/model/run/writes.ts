@@ -45,6 +45,8 @@ export type Trait =
   | "link"
   /** They hold a number that is not an id, time, or size. */
   | "quantity"
+  /** The column was set to the time of the write. */
+  | "stamp"
   /** They were committed after the response. */
   | "late";
 

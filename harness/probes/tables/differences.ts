@@ -20,6 +20,11 @@ export function differencesOf(change: RowChange, atMs: number): readonly Differe
   return found;
 }
 
+/** Is this value the time at which it was written? */
+export function isNow(text: string | null, atMs: number): boolean {
+  return text !== null && Math.abs((timeOf(text, atMs) ?? Infinity) - atMs) < EXTENSION_MS_MIN;
+}
+
 function compared({ kind, before, after }: RowChange, atMs: number): readonly Difference[] {
   if (after === null || (kind === "update" && before === null)) return [];
   const found: Difference[] = [];

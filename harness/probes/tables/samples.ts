@@ -3,6 +3,7 @@ import { requestShape } from "../../model/run/footprint.ts";
 import { type Sample, type SampleWrite, type Trait, writeOf } from "../../model/run/writes.ts";
 import { numberOf } from "./cell-values.ts";
 import type { OwnedChange } from "./change-log.ts";
+import { differencesOf, isNow } from "./differences.ts";
 import type { OperationNames } from "./operation-names.ts";
 import type { SummedWrite } from "./summed-writes.ts";
 import { type SentSample, traitsOf } from "./traits.ts";
@@ -45,6 +46,7 @@ export function samplesOf(
       const found: Readonly<Partial<Record<Trait, boolean>>> = {
         late: own.some(({ isLate }) => isLate),
         untied: own.every(({ isUntied }) => isUntied),
+        stamp: one.write.kind === "state" && own.every((change) => isStamped(change, one.write.column)),
         amount: other !== undefined && isInProportion(one, other, varied?.factor ?? Number.NaN),
       };
       return {
@@ -58,6 +60,10 @@ export function samplesOf(
     });
     return { endpoint, kind: sample.kind, request: requestShape(sample.attempt), writes };
   });
+}
+
+function isStamped({ change, commit: { atMs } }: OwnedChange, column: string | undefined): boolean {
+  return differencesOf(change, atMs).some((one) => one.column === column && one.step === null && isNow(one.to, atMs));
 }
 
 function isInProportion(plain: SummedWrite, varied: SummedWrite, factor: number): boolean {
