@@ -9,8 +9,8 @@ export interface SizeOptions {
   readonly concurrency?: number;
 }
 
-export const ROUNDS = { usual: 25, quick: 5 };
-const SAMPLES = { usual: 5, quick: 2 };
+export const ROUNDS = { usual: 20, quick: 5 };
+const SAMPLES = { usual: 3, quick: 2 };
 export const CONCURRENCY = 50;
 /** More sockets at once would be a load test, and would exceed the limit of open files on many systems. */
 export const CONCURRENCY_MAX = 500;

@@ -1,6 +1,6 @@
 /**
  * Starts what the target file of a run names, and ends it all when disposed. A run has one fault-free
- * environment, and up to three faulty ones.
+ * environment, and up to four faulty ones.
  */
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -40,6 +40,7 @@ import type { Names, TargetStart } from "./target-command.ts";
 interface OpenOptions extends EnvironmentOptions {
   /** Shared by the environments of one run. */
   readonly preparation?: Preparation;
+  readonly onFirstReplica?: () => void;
   readonly sqliteControls?: (path: string) => SqliteControls;
 }
 

@@ -30,6 +30,8 @@ export interface EnvironmentsOptions {
  * More environments wait for leases at the same time. But each must be started, which a short run has less time for.
  */
 const FAULTY_ENVIRONMENTS_MAX = { usual: 3, quick: 2 };
+/** A service whose first replica is ready within this time gets one more. For others, and on a busy machine, it costs more than it saves. */
+const CHEAP_START_MS = 3_000;
 
 /** One for each environment, by the name of its stage. */
 export class Environments implements AsyncDisposable {
@@ -59,6 +61,10 @@ export async function openEnvironments(
   // Toxiproxy may still be on its way when the run is over.
   const over = new AbortController();
   const { signal, orFail } = failingTogether(interrupted);
+  let onFirstReplica = (): void => undefined;
+  const firstReplica = new Promise<void>((resolve) => {
+    onFirstReplica = resolve;
+  });
   const shared = {
     ...backends,
     template: new ClusterTemplate(),
@@ -69,14 +75,13 @@ export async function openEnvironments(
     signal,
     over: over.signal,
     onStep: progress.step,
+    onFirstReplica,
     showsChanges: target.file.tables?.watch !== false,
   };
   const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios, isPlain);
   const opening: Promise<readonly [StageName, Environment]>[] = [];
-  for (const stage of stageNames(target, scenarios, size)) {
-    // What is to run once before the replicas may not run twice at once.
-    if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
-    if (signal.aborted) break;
+  const open = (stage: StageName): void => {
+    if (signal.aborted) return;
     const environment = Environment.open(target, {
       ...shared,
       stores: STORES,
@@ -87,6 +92,21 @@ export async function openEnvironments(
       usesStoreProxy: stage === "calm" ? needsProxy : usesStoreProxy,
     });
     opening.push(orFail(environment).then((opened) => [stage, opened]));
+  };
+  const began = performance.now();
+  const most = faultyEnvironmentsMax(target, size);
+  const names = stageNames(target, scenarios, most);
+  for (const stage of names) {
+    // What is to run once before the replicas may not run twice at once.
+    if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
+    open(stage);
+  }
+  const spare = mayGetOneMore(target, most, backends)
+    ? stageNames(target, scenarios, most + 1)[names.length]
+    : undefined;
+  if (spare !== undefined && opening.length > 0) {
+    await Promise.race([firstReplica, ...opening]).catch(() => undefined);
+    if (performance.now() - began < CHEAP_START_MS) open(spare);
   }
   const settled = await Promise.allSettled(opening);
   const environments = new Environments(
@@ -112,14 +132,20 @@ function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: 
   return FAULTY_ENVIRONMENTS_MAX[takesTurns ? "quick" : "usual"];
 }
 
-function stageNames(target: Target, scenarios: readonly Scenario[], size: RunSize): readonly StageName[] {
+/** Most waits for a lease need two replicas. A server of the user's has a limited number of connections. */
+function mayGetOneMore({ file: { start } }: Target, most: number, backends?: Partial<Backends>): boolean {
+  const isOwn = Object.values(backends ?? {}).every(({ kind }) => kind !== "url");
+  return most > 1 && isOwn && start !== undefined && start.replicas > 1 && start.prepare === undefined;
+}
+
+function stageNames(target: Target, scenarios: readonly Scenario[], faultyMax: number): readonly StageName[] {
   // Two environments would take each other's messages.
   if (usesGivenBroker(target.file)) return ["faulty-1"];
   const faulty = scenarios.filter((scenario) => scenario.faulty);
   // One environment runs all scenarios with links.
   const useful = Math.min(faulty.length, faulty.filter(({ usesLinks }) => !usesLinks).length + 1);
   // A target that Idemproof does not start exists once, and only the links of its clients can get faults.
-  const length = Math.min(useful, target.file.start === undefined ? 1 : faultyEnvironmentsMax(target, size));
+  const length = Math.min(useful, target.file.start === undefined ? 1 : faultyMax);
   const names = Array.from({ length }, (_, index) => `faulty-${index + 1}` as const);
   return length === 0 || faulty.length < scenarios.length ? ["calm", ...names] : names;
 }

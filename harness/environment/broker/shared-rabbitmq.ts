@@ -7,7 +7,7 @@ import type { Reaper } from "../process/reaper.ts";
 import type { RunningServer, ServerOptions } from "../server.ts";
 import { type RunningRabbitmq, startRabbitmq } from "./rabbitmq.ts";
 
-const STAGES: readonly StageName[] = ["calm", "faulty-1", "faulty-2", "faulty-3"];
+const STAGES: readonly StageName[] = ["calm", "faulty-1", "faulty-2", "faulty-3", "faulty-4"];
 
 export class SharedRabbitmq {
   #started: Promise<RunningRabbitmq> | null = null;

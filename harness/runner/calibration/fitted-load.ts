@@ -42,7 +42,7 @@ export function fittedLoad(speed: Speed, name: SizeName, usual: RunSize, fixed: 
   return { timeoutMs, size: { rounds, samples, concurrency, inFlightMax: concurrency, share: chosen.share } };
 }
 
-/** Up to four environments share the machine, and a process that has just started needs the time of many requests. */
+/** Several environments share the machine, and a process that has just started needs the time of many requests. */
 function timeoutOf({ latencyMs, costMs }: Speed, concurrency: number): number {
   const ms = 10 * latencyMs + (4 * concurrency + 50) * costMs;
   return Math.min(Math.max(TIMEOUT_MS, Math.ceil(ms / 1000) * 1000), TIMEOUT_MS_MAX);
