@@ -155,7 +155,7 @@ async function startTarget(
   await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases });
   options.onStep(`starting the replicas of ${file.name}`);
   const beside = new Set<KeptProcess>();
-  const replicas = await startReplicas(reaper, { ...shared, start }, beside);
+  const replicas = await startReplicas(reaper, { ...shared, start }, beside, options.onFirstReplica);
   await stack?.startAfterReplicas();
   await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
   for (const proxy of storeProxies) proxy.learnBackground();

@@ -13,9 +13,11 @@ export async function startReplicas(
   reaper: Reaper,
   options: ReplicaOptions,
   beside = new Set<KeptProcess>(),
+  onFirstReplica?: () => void,
 ): Promise<readonly [Replica, ...Replica[]]> {
   await startBeside(reaper, options, beside);
   const first = await startReplica(reaper, options, 0);
+  onFirstReplica?.();
   const { signal, orFail } = failingTogether(options.signal);
   const others = Array.from({ length: options.start.replicas - 1 }, (_, index) =>
     orFail(startReplica(reaper, { ...options, signal }, index + 1)),
