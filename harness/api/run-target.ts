@@ -50,7 +50,7 @@ interface Work {
   readonly scenarios: readonly Scenario[];
   readonly size: RunSize;
   /** With `--shard`: one for each part. */
-  readonly divisions: ReadonlyMap<TargetPart, Division>;
+  readonly divisions: ReadonlyMap<TargetPart["target"], Division>;
 }
 
 interface BegunWork extends Work {
@@ -87,7 +87,7 @@ async function beginRunShard(
   choices: RunChoices,
 ) {
   const { quick, rounds, concurrency, timeoutMs, budgetMs, failOnLimits } = choices;
-  const divided = parts.map((part) => ({ folder: part.folder ?? "", division: divisions.get(part) }));
+  const divided = parts.map((part) => ({ folder: part.folder ?? "", division: divisions.get(part.target) }));
   const settings = {
     "--quick": quick,
     "--only": listSetting(choices.only),
@@ -122,7 +122,7 @@ export async function outlinesOf(
 
 /** Says which scenarios this shard runs. Without `--shard`, it runs all. */
 function ownIn(part: TargetPart, { divisions }: Work, { shard }: RunChoices): (scenario: Scenario) => boolean {
-  const tasks = shard && divisions.get(part)?.[shard.index - 1];
+  const tasks = shard && divisions.get(part.target)?.[shard.index - 1];
   return ({ id }) => tasks?.some(({ scenario }) => scenario === id) ?? true;
 }
 
@@ -133,7 +133,7 @@ async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
   const size = sizeOf(choices, choices.only === undefined);
   const { shard } = choices;
   const divisions =
-    shard && parts.map((part) => [part, divideScenarios(part.target, scenarios, size, shard.count)] as const);
+    shard && parts.map((part) => [part.target, divideScenarios(part.target, scenarios, size, shard.count)] as const);
   return { scenarios, size, divisions: new Map(divisions) };
 }
 
