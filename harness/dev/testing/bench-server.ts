@@ -40,6 +40,8 @@ export class BenchServer implements AsyncDisposable {
   #requests = 0;
   #conflicts = 0;
   #firstUses = 0;
+  /** A 400 is final, so no duplicate of its request may take effect. */
+  readonly #refused = new Set<string>();
   #queue: Promise<unknown> = Promise.resolve();
   #stalled: Promise<unknown> = Promise.resolve();
 
@@ -109,9 +111,11 @@ export class BenchServer implements AsyncDisposable {
       await sleep(this.#slowMs);
     }
     if (known !== undefined) return send(response, 201, known.answer ?? "", { "idempotency-replayed": "true" });
+    if (this.#refused.has(key)) return send(response, 400, "{}");
     this.#firstUses += 1;
     const { refuses } = this.#options;
     if (refuses !== undefined && this.#firstUses % refuses.every === 0) {
+      if (refuses.status === undefined) this.#refused.add(key);
       await sleep(refuses.afterMs);
       return send(response, refuses.status ?? 400, "{}");
     }
