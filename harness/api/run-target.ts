@@ -28,6 +28,7 @@ import { asShard, finishIdle } from "./shards/idle-shard.ts";
 import { filesOf, hashOf, listSetting, type ShardPlan } from "./shards/shard-plan.ts";
 import type { TargetPart, TargetParts } from "./target-parts.ts";
 
+const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the last reading";
 const DELIVERIES_LEFT_OUT = "the deliveries were not tested, because --bail ended the run at its first failure";
 
 export interface RunChoices extends EngineChoices, ShardChoices {
@@ -172,7 +173,11 @@ async function runOnce(
     const called = part.source === null ? withRepeatCalls(found, (id) => runCall(choices, size.seed, id)) : found;
     const { report, result } = concluded(called, failOnLimits);
     if (watch.bail?.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
-    const notes = [...report.notes, ...(bail && result === "fail" && work.hasNext ? [DELIVERIES_LEFT_OUT] : [])];
+    const ofBail = [
+      ...(watch.bail?.aborted ? [] : [CERTAIN_AT_THE_END]),
+      ...(work.hasNext ? [DELIVERIES_LEFT_OUT] : []),
+    ];
+    const notes = [...report.notes, ...(bail && result === "fail" ? ofBail : [])];
     return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);
   };
   let finished: FinishedRun | null | undefined;

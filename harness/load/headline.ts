@@ -46,9 +46,9 @@ function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }:
   const [worst] = violations;
   if (worst === undefined) {
     if (judged.operations === 0) return "No operation could be checked.";
-    if (judged.gaps.length > 0) return `Found no duplicate in ${all}, but the check is incomplete.`;
     const open = weakEvidence.filter(isQuestion).map(({ name }) => name);
-    if (open.length > 0) return `Proved no duplicate in ${all}, but a question about ${open.join(", ")} is open.`;
+    if (open.length > 0) return `Duplicates in ${all} are undecided: a question about ${open.join(", ")} is open.`;
+    if (judged.gaps.length > 0) return `The check of ${all} is incomplete, so a duplicate may be hidden.`;
     if (!judged.hasGroundTruth) return `No duplicate in the responses of ${all}.`;
     const places = watched === undefined ? [] : placesOf(watched, true);
     return `No duplicate in ${all}${places.length === 0 ? "" : `, in ${new Intl.ListFormat("en").format(places)}`}.`;
