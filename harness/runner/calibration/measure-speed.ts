@@ -11,7 +11,7 @@ import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
 import { firstCallerOf } from "./plain-request.ts";
-import { FAST_MS, FRESH_SHARE, SLOW_MS, workMsOf } from "./sizing.ts";
+import { FRESH_SHARE, isClearlyFast, SLOW_MS } from "./sizing.ts";
 
 const SINGLES = 3;
 /** The first wave may have to fill a connection pool. */
@@ -56,11 +56,6 @@ export async function warmUpReplicas(stage: Stage): Promise<void> {
   const [endpoint = ""] = Object.keys(stage.target.file.operations);
   const sampler = new Sampler(stage, `warm-up-${stage.name}`, endpoint);
   for (const replica of stage.running.urls.keys()) await sampler.time(1, replica);
-}
-
-/** No other measurement could change its size. */
-function isClearlyFast(speed: Speed): boolean {
-  return workMsOf(speed, 2) <= FAST_MS;
 }
 
 async function speedOf(

@@ -41,6 +41,11 @@ export function sizingOf(speed: Speed, { declared, last }: Earlier = {}): Sizing
   return stays ? { ...facts, name: last, by: "earlier-run" } : { ...facts, name, by: "measurement" };
 }
 
+/** No other measurement could change its size. */
+export function isClearlyFast(speed: Speed): boolean {
+  return workMsOf(speed, NOISE) <= FAST_MS;
+}
+
 /** The place in `SIZE_NAMES`, if every time were `factor` times as long. */
 function rankOf(speed: Speed, factor: number): number {
   const workMs = workMsOf(speed, factor);
@@ -48,7 +53,7 @@ function rankOf(speed: Speed, factor: number): number {
 }
 
 /** Response times count only if they are long, as when requests queue for one worker, or if the CPU time is unknown. */
-export function workMsOf({ latencyMs, costMs, setupMs, slowdown, cpuMs }: Speed, factor = 1): number {
+function workMsOf({ latencyMs, costMs, setupMs, slowdown, cpuMs }: Speed, factor = 1): number {
   const elapsedMs = (factor * Math.max(costMs, setupMs * FRESH_SHARE, latencyMs * WAITING_SHARE)) / slowdown;
   if (cpuMs === undefined) return elapsedMs;
   return Math.max(factor * cpuMs, elapsedMs > SLOW_MS ? elapsedMs : 0);
