@@ -7,7 +7,13 @@ export function warn(text: string): void {
   listener(text);
 }
 
-/** Applies to the whole process. */
-export function redirectWarnings(to: (text: string) => void): void {
+/** Applies to the whole process, until the result is disposed of. */
+export function redirectWarnings(to: (text: string) => void): Disposable {
+  const earlier = listener;
   listener = to;
+  return {
+    [Symbol.dispose]: () => {
+      listener = earlier;
+    },
+  };
 }

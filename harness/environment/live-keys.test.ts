@@ -17,7 +17,7 @@ test("a warning names each place that gives the target a live key, once, and nev
   onTestFinished(() => void vi.unstubAllEnvs());
   const file = fileWithDependencies({}, { OWN: "rk_live_madeup", REPLACED: "sk_test_a", PUBLIC: "pk_live_madeup" });
   const warnings: string[] = [];
-  redirectWarnings((text) => warnings.push(text));
+  using _redirect = redirectWarnings((text) => warnings.push(text));
   for (const _ of ["fault-free", "faulty"]) await warnOfLiveKeys({ file, directory } as Target);
   const places = "start.env.OWN, the variable INHERITED of this shell, IN_FILE in .env.";
   expect(warnings).toEqual([expect.stringContaining(`a live Stripe key from ${places}`)]);

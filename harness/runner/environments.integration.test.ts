@@ -24,11 +24,11 @@ beforeEach(async () => {
   vi.stubEnv("XDG_CACHE_HOME", join(folder, "cache"));
   warnings = [];
   stop = new AbortController();
-  redirectWarnings((text) => warnings.push(text));
+  const redirect = redirectWarnings((text) => warnings.push(text));
+  return () => redirect[Symbol.dispose]();
 });
 afterEach(async () => {
   vi.unstubAllEnvs();
-  redirectWarnings((text) => console.error(`idemproof: ${text}`));
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -154,7 +154,7 @@ test("the first environment that fails ends the start of the others", async () =
 });
 
 test("an error of the ready path is shown during the wait", async () => {
-  redirectWarnings((text) => stop.abort(new Error(text)));
+  using _redirect = redirectWarnings((text) => stop.abort(new Error(text)));
   await expect(inEach({ command: misbehaving("fails", "start") }, data)).rejects.toThrow(
     "replica 0 is not ready yet: GET /health got 500",
   );

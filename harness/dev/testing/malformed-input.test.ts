@@ -1,7 +1,8 @@
 /** Whatever bytes arrive, our readers give a result or say that they cannot. */
 import fc from "fast-check";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { openExchange } from "../../burst/exchange.ts";
+import { redirectWarnings } from "../../core/warning.ts";
 import { DeliveryWatch } from "../../environment/broker/delivery-watch.ts";
 import { FrameSplitter, methodFrame } from "../../environment/broker/frames.ts";
 import type { DialectClass } from "../../store-proxy/dialect.ts";
@@ -169,11 +170,14 @@ test("a statement of MySQL that fills several packets is one command", () => {
 });
 
 test("the store proxy closes a connection that it cannot read, says so, and serves the next", async () => {
-  using printedErrors = vi.spyOn(console, "error").mockImplementation(() => undefined);
-  await using postgres = await ScriptedPostgres.start(() => []);
+  const warnings: string[] = [];
+  using _redirect = redirectWarnings((text) => warnings.push(text));
+  // A process warns once for each name, and test files share processes.
+  const name = crypto.randomUUID();
+  await using postgres = await ScriptedPostgres.start(() => [], name);
   const client = await postgres.client();
   await new Promise((resolve) => client.on("close", resolve).write("Q\0\0\0\0"));
-  expect(printedErrors).toHaveBeenCalledWith(expect.stringMatching(/to postgres .* was not judged/));
+  expect(warnings).toEqual([expect.stringMatching(`to ${name} .* was not judged`)]);
   expect(postgres.proxy.hasLostSession).toBe(true);
   await postgres.client();
 });

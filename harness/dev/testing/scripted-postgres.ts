@@ -23,14 +23,14 @@ export class ScriptedPostgres implements AsyncDisposable {
     this.#responses = responses;
   }
 
-  static async start(responses: (one: Message) => readonly Buffer[]): Promise<ScriptedPostgres> {
+  static async start(responses: (one: Message) => readonly Buffer[], name = "postgres"): Promise<ScriptedPostgres> {
     const postgres = new ScriptedPostgres(responses);
     postgres.#server.listen(0, "127.0.0.1");
     await once(postgres.#server, "listening");
     const address = postgres.#server.address();
     const port = typeof address === "object" ? (address?.port ?? 0) : 0;
     postgres.#port = await postgres.proxy.addListener({
-      name: "postgres",
+      name,
       dialect: PostgresDialect,
       upstream: { host: "127.0.0.1", port },
     });
