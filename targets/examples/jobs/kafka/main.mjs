@@ -1,0 +1,3 @@
+import { start } from "./service.mjs";
+
+await start(process.argv[2]);
