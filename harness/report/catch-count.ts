@@ -1,5 +1,5 @@
 /** Counts, over several seeds, how often Idemproof caught each broken target and how often the reference passed. */
-import { differenceOf, wrongRepairOf, type ZooResult } from "./kill-matrix.ts";
+import { differenceOf, type NotRun, wrongRepairOf, type ZooResult } from "./kill-matrix.ts";
 
 export interface SeededResult extends ZooResult {
   readonly seed: number;
@@ -8,6 +8,8 @@ export interface SeededResult extends ZooResult {
 export interface CatchCount {
   readonly seeds: readonly number[];
   readonly targets: readonly TargetCount[];
+  /** Left out if every target ran. */
+  readonly notRun?: readonly NotRun[];
   /** Null: the reference did not run. */
   readonly reference: ReferenceCount | null;
 }

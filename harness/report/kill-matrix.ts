@@ -18,7 +18,15 @@ export interface ZooResult {
   readonly reasons: readonly string[];
 }
 
+/** A target whose server or packages this machine lacks. */
+export interface NotRun {
+  readonly id: string;
+  readonly reason: string;
+}
+
 export interface KillMatrix {
+  /** Left out if every target ran. */
+  readonly notRun?: readonly NotRun[];
   readonly targets: readonly {
     readonly id: string;
     /** Every declared invariant was violated, and otherwise only possible ones. */

@@ -4,8 +4,9 @@ import type { EnvironmentChoices } from "../../api/backends.ts";
 import { type SizeOptions, sizeOf } from "../../api/run-size.ts";
 import { shownPath } from "../../api/shown-path.ts";
 import type { ZooTarget } from "../../api/targets.ts";
+import { Failure } from "../../core/fail.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
-import type { ZooResult } from "../../report/kill-matrix.ts";
+import type { NotRun, ZooResult } from "../../report/kill-matrix.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { namedFuzz, namedRun } from "../named-run.ts";
@@ -48,6 +49,18 @@ export async function judged(target: ZooTarget, options: ZooRunOptions): Promise
       ...judgement.scenarios.flatMap(({ result, reasons }) => (result === "inconclusive" ? reasons : [])),
     ],
   };
+}
+
+/** Turns the failure of a run into a reason, if this machine lacks a server or cannot install the target's packages. */
+export function asNotRun(id: string, error: unknown): NotRun {
+  const isLacking =
+    error instanceof Failure && (error.code === "unavailable" || error.message.startsWith("start.install "));
+  if (!isLacking) throw error;
+  return { id, reason: error.message };
+}
+
+export function notRunRow({ id, reason }: NotRun, width: number): string {
+  return `? ${id.padEnd(width)}  not run: ${reason.trim().replaceAll("\n", `\n${" ".repeat(width + 4)}`)}`;
 }
 
 /** With `--quick`, a broken target runs only the scenarios that show its defect. */

@@ -17,9 +17,9 @@ import {
   type TargetCount,
   targetCount,
 } from "../../report/catch-count.ts";
-import { differenceOf, wrongRepairOf } from "../../report/kill-matrix.ts";
+import { differenceOf, type NotRun, wrongRepairOf } from "../../report/kill-matrix.ts";
 import { exitCodes } from "../exit.ts";
-import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
+import { asNotRun, judged, notRunRow, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
 
 interface SeedsOptions extends ZooRunOptions {
   readonly seeds: number;
@@ -32,11 +32,15 @@ export async function countCatches(zoo: readonly ZooTarget[], options: SeedsOpti
   const width = Math.max(...zoo.map(({ id }) => id.length));
   const print = (text: string): void => void (options.json || process.stdout.write(`${text}\n`));
   const targets: TargetCount[] = [];
+  const notRun: NotRun[] = [];
   let reference: ReferenceCount | null = null;
   for (const target of zoo) {
-    const results = await withEach(seeds, target, options);
+    const results = await withEach(seeds, target, options).catch((error: unknown) => asNotRun(target.id, error));
     if (options.signal.aborted) return exitCodes.interrupted;
-    if (target.id === REFERENCE) {
+    if ("reason" in results) {
+      notRun.push(results);
+      print(notRunRow(results, width));
+    } else if (target.id === REFERENCE) {
       reference = referenceCount(results);
       print(referenceRows(reference, width));
     } else {
@@ -45,10 +49,11 @@ export async function countCatches(zoo: readonly ZooTarget[], options: SeedsOpti
       print(targetRows(count, width));
     }
   }
-  const count: CatchCount = { seeds, targets, reference };
+  const count: CatchCount = { seeds, targets, reference, ...(notRun.length > 0 && { notRun }) };
   if (options.json) process.stdout.write(`${JSON.stringify(count, null, 2)}\n`);
   else print(lastLine(count));
-  return isAlwaysRight(count) ? exitCodes.pass : exitCodes.violated;
+  if (!isAlwaysRight(count)) return exitCodes.violated;
+  return notRun.length > 0 ? exitCodes.inconclusive : exitCodes.pass;
 }
 
 /** Consecutive, so that the first one is enough to repeat all. After the largest comes 0. */
@@ -94,10 +99,10 @@ function referenceRows({ passed, runs, violated, undecided }: ReferenceCount, wi
   ].join("\n");
 }
 
-function lastLine({ seeds, targets }: CatchCount): string {
+function lastLine({ seeds, targets, notRun }: CatchCount): string {
   const always = targets.filter(({ caught, runs }) => caught === runs).length;
   const counted = targets.length === 0 ? "" : `${always} of ${targets.length} caught with every seed, `;
-  return `${counted}from --seed ${seeds[0]} to ${seeds.at(-1)}`;
+  return `${counted}${notRun ? `${notRun.length} not run, ` : ""}from --seed ${seeds[0]} to ${seeds.at(-1)}`;
 }
 
 function inWords({ invariant, seeds }: InvariantCount): string {

@@ -29,6 +29,13 @@ describe("the zoo", () => {
     expect(zoo.length).toBeGreaterThanOrEqual(23);
   });
 
+  test("a target whose server is missing is named as not run, and the zoo does not pass", async () => {
+    const args = ["zoo", "--quick", "--seeds", "1", "--target", "cache-decides", "--report-dir", directory];
+    const { code, stdout } = await idemproof(args, { env: { PATH: directory, IDEMPROOF_REDIS_URL: "" } });
+    expect(stdout).toContain("? cache-decides  not run: the target needs Redis");
+    expect(code).toBe(3);
+  });
+
   test("with --seeds, a target runs that often, and only the seeds that missed it keep their reports", async () => {
     const options = ["--quick", "--seed", "7", "--seeds", "2", "--target", "no-fingerprint", "--report-dir", directory];
     const { code, stdout } = await idemproof(["zoo", ...options]);

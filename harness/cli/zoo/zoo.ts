@@ -16,7 +16,7 @@ import { interruption } from "../interruption.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
 import { addSizeOptions, folderPath, several, upTo } from "../options/options.ts";
 import { clientMatrixText, judgedClient, zooClients } from "./zoo-clients.ts";
-import { judged, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
+import { asNotRun, judged, notRunRow, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
 import { countCatches } from "./zoo-seeds.ts";
 
 interface Options extends SizeOptions, EnvironmentChoices {
@@ -111,11 +111,16 @@ async function runOnce(zoo: readonly ZooTarget[], options: ZooRunOptions & Pick<
   const judgedOnce = (target: ZooTarget): Promise<ZooResult> =>
     judged(target, { ...options, directory: join(options.directory, target.id) });
   const reference = await judgedOnce(REFERENCE_TARGET);
-  const targets = await workThrough(zoo, options.quick ? QUICK_RUNS_AT_ONCE : 1, options.signal, judgedOnce);
+  const results = await workThrough(zoo, options.quick ? QUICK_RUNS_AT_ONCE : 1, options.signal, (target) =>
+    judgedOnce(target).catch((error: unknown) => asNotRun(target.id, error)),
+  );
   if (options.signal.aborted) return exitCodes.interrupted;
-  const matrix = killMatrix(targets, reference);
+  const targets = results.filter((result) => "verdict" in result);
+  const notRun = results.filter((result) => "reason" in result);
+  const matrix = { ...killMatrix(targets, reference), ...(notRun.length > 0 && { notRun }) };
   process.stdout.write(options.json ? `${JSON.stringify(matrix, null, 2)}\n` : asText(matrix));
-  return zooVerdict(matrix) ? exitCodes.pass : exitCodes.violated;
+  if (!zooVerdict(matrix)) return exitCodes.violated;
+  return notRun.length > 0 ? exitCodes.inconclusive : exitCodes.pass;
 }
 
 /** Does the work with each item, `atOnce` of them at the same time. After a failure or an interruption, it begins no other. */
@@ -141,8 +146,8 @@ async function workThrough<Item, Result>(
   return results;
 }
 
-function asText({ targets, reference }: KillMatrix): string {
-  const width = Math.max(REFERENCE.length, ...targets.map(({ id }) => id.length));
+function asText({ targets, reference, notRun = [] }: KillMatrix): string {
+  const width = Math.max(REFERENCE.length, ...[...targets, ...notRun].map(({ id }) => id.length));
   const more = `  ${" ".repeat(width)}  `;
   const rows = targets.flatMap(({ id, caught, violated, missed, undeclared, wrongRepair }) => [
     `${caught && wrongRepair === undefined ? "✓" : "✗"} ${id.padEnd(width)}  ${violated.join(", ") || "no violations"}`,
@@ -151,7 +156,8 @@ function asText({ targets, reference }: KillMatrix): string {
     ...(wrongRepair === undefined ? [] : [`${more}${wrongRepair}`]),
   ]);
   const count = targets.filter(({ caught }) => caught).length;
-  return `${[...rows, referenceRow(reference, width), `${count} of ${targets.length} caught`].join("\n")}\n`;
+  const total = `${count} of ${targets.length} caught${notRun.length > 0 ? `, ${notRun.length} not run` : ""}`;
+  return `${[...rows, ...notRun.map((one) => notRunRow(one, width)), referenceRow(reference, width), total].join("\n")}\n`;
 }
 
 function referenceRow({ accused, violated, verdict, reasons }: KillMatrix["reference"], width: number): string {

@@ -69,3 +69,9 @@ test("a broken target is right only if it was caught and got its repair", () => 
   const rows = rowsOf({ targets, reference: { verdict: "pass", violated: [], accused: false, reasons: [] } });
   expect(rows.slice(1).map(({ outcome }) => outcome)).toEqual(["right", "wrong", "wrong"]);
 });
+
+test("a target that did not run is wrong", () => {
+  const reference = { verdict: "pass", violated: [], accused: false, reasons: [] } as const;
+  const rows = rowsOf({ targets: [], reference, notRun: [{ id: "job", reason: "no Python" }] });
+  expect(rows.map(({ outcome }) => outcome)).toEqual(["right", "wrong"]);
+});

@@ -14,10 +14,14 @@ export interface ZooRow {
 
 export function rowsOf(output: ZooOutput): readonly ZooRow[] {
   if ("clients" in output) return output.clients.map((client) => rowOf(client, client.isAsDeclared));
-  const { reference, targets } = output;
+  const { reference, targets, notRun = [] } = output;
   return [
     rowOf({ id: "reference", declared: [], ...reference }, reference.verdict === "pass"),
     ...targets.map((target) => rowOf(target, target.caught && target.wrongRepair === undefined)),
+    // CI installs what the zoo needs.
+    ...notRun.map(
+      ({ id, reason }): ZooRow => ({ id, outcome: "wrong", details: `not run: ${JSON.stringify(reason)}` }),
+    ),
   ];
 }
 
