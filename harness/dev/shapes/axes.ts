@@ -1,5 +1,15 @@
 /** The ways in which generated services differ. With `DEFECT=none`, every combination takes effect exactly once. */
 
+/** Only a service with a worker can have these. */
+export const WORK_DEFECTS = [
+  "enqueue-before-commit",
+  "enqueue-after-commit",
+  "pollers-share-row",
+  "done-before-work",
+  "retry-repeats-steps",
+  "lease-without-fencing",
+] as const;
+
 export const AXES = {
   STORE: ["postgres", "mysql", "sqlite"],
   MECHANISM: ["unique", "lease", "advisory", "column", "none"],
@@ -28,6 +38,7 @@ export const AXES = {
   NAMES: ["english", "german", "loglike", "opaque"],
   NOISE: ["none", "audit", "request-log", "last-seen", "invoice", "sweep", "interest", "stamp"],
   RESPONSE: ["echo", "id", "empty", "envelope"],
+  WORKER: ["none", "replicas", "beside"],
   DEFECT: [
     "none",
     "check-then-act",
@@ -38,6 +49,7 @@ export const AXES = {
     "side-before-claim",
     "respond-before-commit",
     "no-keys",
+    ...WORK_DEFECTS,
   ],
 } as const;
 

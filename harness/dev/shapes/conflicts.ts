@@ -1,5 +1,5 @@
 /** The combinations that make no sense, or that a store cannot run. */
-import type { Axes, Axis } from "./axes.ts";
+import { type Axes, type Axis, WORK_DEFECTS } from "./axes.ts";
 
 type Values = { readonly [Name in Axis]?: readonly Axes[Name][] };
 
@@ -30,6 +30,7 @@ const RULES: readonly { readonly when: Values; readonly unless?: Values; readonl
     when: { DEFECT: ["side-on-replay", "side-after-commit", "side-before-claim"], SIDE: ["none"] },
     reason: "this defect needs a secondary write",
   },
+  { when: { DEFECT: WORK_DEFECTS, WORKER: ["none"] }, reason: "this defect needs a worker" },
   { when: { LINKS: ["foreign-keys"], SHAPE: FLEETING }, reason: "there is no lasting row to refer to" },
   {
     when: { LINKS: ["foreign-keys"], SIDE: ["none", "points", "message"] },

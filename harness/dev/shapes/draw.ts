@@ -1,14 +1,15 @@
 /** Draws services from a seed. A larger count only adds services to those of a smaller one. */
 import { type Random, randomOf } from "../../core/random.ts";
-import { AXES, type Axes, type Axis, axesInWords } from "./axes.ts";
+import { AXES, type Axes, type Axis, axesInWords, WORK_DEFECTS } from "./axes.ts";
 import { conflictOf } from "./conflicts.ts";
 
 /** Each deck is shuffled and dealt to its end, so that a dozen services already have about these shares. */
 const STORES = [...Array(6).fill("postgres"), ...Array(3).fill("mysql"), "sqlite"] as Axes["STORE"][];
-const BROKEN = AXES.DEFECT.filter((defect) => defect !== "none");
+const BROKEN = AXES.DEFECT.filter((defect) => defect !== "none" && !WORK_DEFECTS.some((one) => one === defect));
 const DEFECTS = [...BROKEN, ...Array(Math.round((BROKEN.length * 2) / 3)).fill("none")] as Axes["DEFECT"][];
+const WORKERS = [...Array(4).fill("none"), "replicas", "beside"] as Axes["WORKER"][];
 /** Most conflicts involve the shape. If it came later, the shapes with many conflicts would be rare. */
-const ORDER = [...new Set(["SHAPE", ...Object.keys(AXES)])] as Axis[];
+const ORDER = [...new Set(["SHAPE", ...Object.keys(AXES)])].filter((axis) => axis !== "WORKER") as Axis[];
 
 export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): readonly Axes[] {
   const random = randomOf(seed);
@@ -43,7 +44,24 @@ export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): re
     if (!axes) throw new Error(`no service has ${axesInWords(fixed)}: ${conflictOf(fixed) ?? "these values conflict"}`);
     drawn.push(axes);
   }
-  return drawn;
+  return withWorkers(drawn, randomOf(seed).fork("workers"), fixed);
+}
+
+/**
+ * Gives a third of the services a worker, and moves the defect of most broken ones into its work. This has a random
+ * source of its own, so the other axes do not depend on it.
+ */
+function withWorkers(drawn: readonly Axes[], random: Random, fixed: Partial<Axes>): readonly Axes[] {
+  const workers = dealer(WORKERS, random);
+  const defects = dealer([...WORK_DEFECTS, undefined], random);
+  return drawn.map((axes) => {
+    const choices = [workers(), random.pick(["replicas", "beside"] as const)];
+    const services = choices.map((WORKER) => ({ ...axes, WORKER, ...fixed }));
+    const service = services.find((one) => conflictOf(one) === undefined) as Axes;
+    if (service.WORKER === "none" || service.DEFECT === "none") return service;
+    const moved = { ...service, DEFECT: defects() ?? service.DEFECT, ...fixed };
+    return conflictOf(moved) === undefined ? moved : service;
+  });
 }
 
 function dealer<Card>(deck: readonly Card[], random: Random): () => Card {

@@ -17,6 +17,12 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "side-before-claim": ["count-once"],
   "respond-before-commit": ["confirm-after-commit"],
   "no-keys": ["recognise-retries"],
+  "enqueue-before-commit": ["commit-writes-together", "count-once"],
+  "enqueue-after-commit": ["commit-writes-together"],
+  "pollers-share-row": ["atomic-claim"],
+  "done-before-work": ["finish-failed-work"],
+  "retry-repeats-steps": ["find-earlier-effect", "count-once"],
+  "lease-without-fencing": ["fence-stalled-work"],
 };
 
 const RESULTS = {

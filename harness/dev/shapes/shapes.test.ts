@@ -5,7 +5,7 @@ import { conflictOf } from "./conflicts.ts";
 import { draw } from "./draw.ts";
 import { totalsOf } from "./lines.ts";
 import { mayRetry, mistakesOf } from "./score.ts";
-import { type Note, type Outcome, type Tally, tallyOf } from "./tally.ts";
+import { type BusinessWrite, type Note, type Outcome, type Tally, tallyOf } from "./tally.ts";
 import type { Judgement, Trial } from "./trial.ts";
 
 const PLAIN = Object.fromEntries(Object.entries(AXES).map(([axis, [first]]) => [axis, first])) as Axes;
@@ -31,6 +31,12 @@ describe("drawing", () => {
     expect(AXES.STORE.map((store) => shareOf("STORE", store))).toEqual([60, 30, 10]);
   });
 
+  test("the worker changes no other axis, and leaves a correct service correct", () => {
+    const others = ({ WORKER: _, DEFECT, ...axes }: Axes) => ({ ...axes, isCorrect: DEFECT === "none" });
+    expect(draw(5, 100, { WORKER: "none" }).map(others)).toEqual(hundred.map(others));
+    expect(draw(1, 6, { DEFECT: "done-before-work" }).map(({ WORKER }) => WORKER)).not.toContain("none");
+  });
+
   test("fixed axes win over the dealt store and defect, and impossible ones are refused", () => {
     const fixed = parseAxes("SHAPE=message,MECHANISM=unique");
     for (const axes of draw(1, 3, fixed)) expect(axes).toMatchObject({ ...fixed, STORE: "postgres" });
@@ -41,7 +47,7 @@ describe("drawing", () => {
 });
 
 describe("the tally", () => {
-  const write = (transaction: string, part: "main" | "side", outcome?: Outcome): Note[] => [
+  const write = (transaction: string, part: BusinessWrite["part"], outcome?: Outcome): Note[] => [
     { kind: "committing", transaction, receipt: "", writes: [{ operation: "a", part, id: transaction }] },
     ...(outcome ? [{ kind: "ended", transaction, outcome } as const] : []),
   ];
@@ -58,6 +64,17 @@ describe("the tally", () => {
     ["a missing fee", [...write("1", "main", "committed"), told("1")], { sideLost: 1 }],
   ])("names the harm of %s", (_, notes, harms) => {
     expect(tallyOf([notes], true).harms).toEqual(harms);
+  });
+
+  test.each<[string, BusinessWrite["part"][], Tally["harms"]]>([
+    ["a finished job", ["enqueued", "parcel", "invoice", "done"], {}],
+    ["a job that is still running", ["enqueued", "parcel"], {}],
+    ["a job that is done without its last step", ["enqueued", "done", "parcel"], { jobLost: 1 }],
+    ["a repeated step", ["enqueued", "parcel", "parcel", "invoice", "done"], { jobExtra: 1 }],
+    ["a second job", ["enqueued", "enqueued"], { jobExtra: 1 }],
+  ])("names the harm of %s", (_, parts, harms) => {
+    const job = parts.flatMap((part, index) => write(`job-${index}`, part, "committed"));
+    expect(tallyOf([[...once, ...job]], true).harms).toEqual(harms);
   });
 });
 

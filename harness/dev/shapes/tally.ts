@@ -9,7 +9,8 @@ import { grouped } from "../../core/grouped.ts";
 
 export interface BusinessWrite {
   readonly operation: string;
-  readonly part: "main" | "side";
+  /** A job is `enqueued`, writes a `parcel` and an `invoice`, and is marked as `done`. */
+  readonly part: "main" | "side" | "enqueued" | "parcel" | "invoice" | "done";
   /** The id that a response gives to a main write. */
   readonly id?: string;
 }
@@ -32,6 +33,8 @@ export type Note =
 interface Fate {
   readonly main: readonly BusinessWrite[];
   readonly sides: number;
+  /** How often its job was enqueued and marked as done, and how often each step was written. */
+  readonly job: { readonly enqueued: number; readonly done: number; readonly steps: readonly number[] };
   /** The id in each success. Undefined for a success without one. */
   readonly told: readonly (string | undefined)[];
   readonly isRefused: boolean;
@@ -47,7 +50,12 @@ const HARMS = {
   sideExtra: ({ main, sides, isInDoubt }) => !isInDoubt && sides > main.length,
   sideLost: ({ main, sides, told, isInDoubt }, hasSide) =>
     hasSide && !isInDoubt && told.length > 0 && sides < main.length,
-} satisfies Record<string, (fate: Fate, hasSide: boolean) => boolean>;
+  jobExtra: ({ main, job, isInDoubt }) =>
+    !isInDoubt && (job.enqueued > main.length || job.steps.some((count) => count > job.enqueued)),
+  /** A job that still waits in the queue when the run ends is not lost. */
+  jobLost: ({ main, job, told, isInDoubt }, _, hasJobs) =>
+    hasJobs && !isInDoubt && told.length > 0 && (job.enqueued < main.length || (job.done > 0 && job.steps.includes(0))),
+} satisfies Record<string, (fate: Fate, hasSide: boolean, hasJobs: boolean) => boolean>;
 
 export interface Tally {
   readonly operations: number;
@@ -78,8 +86,9 @@ export function readTally(folder: string, hasSide: boolean): Tally {
 
 export function tallyOf(environments: readonly (readonly Note[])[], hasSide: boolean): Tally {
   const fates = environments.flatMap(fatesOf);
+  const hasJobs = fates.some(({ job }) => job.enqueued > 0);
   const counts = Object.entries(HARMS).map(
-    ([harm, isSuffered]) => [harm, fates.filter((fate) => isSuffered(fate, hasSide)).length] as const,
+    ([harm, isSuffered]) => [harm, fates.filter((fate) => isSuffered(fate, hasSide, hasJobs)).length] as const,
   );
   return {
     operations: fates.length,
@@ -115,9 +124,11 @@ function fatesOf(notes: readonly Note[]): readonly Fate[] {
   const responses = notes.filter((note) => note.kind === "acknowledged" || note.kind === "refused");
   return [...grouped([...writes, ...responses], ({ operation }) => operation).values()].map((facts) => {
     const committed = facts.flatMap((fact) => (fact.kind === "committed" ? [fact] : []));
+    const countOf = (part: BusinessWrite["part"]): number => committed.filter((write) => write.part === part).length;
     return {
       main: committed.filter(({ part }) => part === "main"),
-      sides: committed.filter(({ part }) => part === "side").length,
+      sides: countOf("side"),
+      job: { enqueued: countOf("enqueued"), done: countOf("done"), steps: [countOf("parcel"), countOf("invoice")] },
       told: facts.flatMap((fact) => (fact.kind === "acknowledged" ? [fact.id] : [])),
       isRefused: facts.some(({ kind }) => kind === "refused"),
       isInDoubt: facts.some(({ kind }) => kind === "unknown"),

@@ -12,9 +12,14 @@ const DATABASES: Record<Axes["STORE"], string> = {
   sqlite: `${placeholder("scratch")}/app.db`,
 };
 
-export function targetFileOf(name: string, axes: Axes, tallyFolder: string, mayAsk: boolean): string {
+/** The lease of a task, its next poll, and the restart of a process. */
+const COMES_BACK_MS = 3000;
+
+/** `knows`: does the build under test accept this key? */
+export function targetFileOf(name: string, axes: Axes, tallyFolder: string, knows: (key: string) => boolean): string {
   const reference = placeholder("operation");
   const { resource } = blueprintOf(axes).shape;
+  const isBeside = axes.WORKER === "beside";
   const path = resource ? `${resource.path}/${placeholder("resource")}/${resource.action}` : "/orders";
   return stringify({
     name,
@@ -22,7 +27,7 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string, mayA
       directory: join(import.meta.dirname, "service"),
       migrate: "node main.js migrate",
       command: "exec node main.js serve",
-      beside: { tally: "exec node main.js settle" },
+      beside: { tally: "exec node main.js settle", ...(isBeside && { worker: "exec node main.js work" }) },
       env: {
         AXES: axesInWords(axes),
         PORT: placeholder("port"),
@@ -47,6 +52,8 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string, mayA
       },
     },
     contract: "neutral",
-    ...(mayAsk && { tables: { undecided: "inconclusive" } }),
+    ...(axes.WORKER !== "none" &&
+      knows("comesBackMs") && { work: { comesBackMs: COMES_BACK_MS, ...(isBeside && { several: ["worker"] }) } }),
+    ...(knows("undecided") && { tables: { undecided: "inconclusive" } }),
   });
 }

@@ -48,7 +48,7 @@ export async function runTrial(plan: TrialPlan): Promise<Trial> {
   const tallyFolder = join(folder, "tally");
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(tallyFolder, { recursive: true });
-  const target = targetFileOf(`shapes-${basename(folder)}`, axes, tallyFolder, knowsUndecided(plan.main));
+  const target = targetFileOf(`shapes-${basename(folder)}`, axes, tallyFolder, (key) => knowsKey(plan.main, key));
   writeFileSync(join(folder, "target.yaml"), target);
   const first = await judgementOf(plan, "run", ["run", "target.yaml", "--quick", ...options]);
   const tally = readTally(tallyFolder, axes.SIDE !== "none");
@@ -67,10 +67,10 @@ export function dropReports({ folder }: TrialPlan): void {
     rmSync(join(folder, name), { recursive: true, force: true });
 }
 
-/** `2ce031bd` and earlier builds refuse a target file with `tables.undecided`. */
-function knowsUndecided(main: string): boolean {
+/** An earlier build refuses a target file with a key that is not in its schema. */
+function knowsKey(main: string, key: string): boolean {
   const schema = join(dirname(main), "..", "..", "..", "harness", "target.schema.json");
-  return !existsSync(schema) || readFileSync(schema, "utf8").includes('"undecided"');
+  return !existsSync(schema) || readFileSync(schema, "utf8").includes(`"${key}"`);
 }
 
 async function answer(plan: TrialPlan, first: Judgement): Promise<Pick<Trial, "answered" | "answers">> {

@@ -6,6 +6,7 @@ import { MECHANISMS } from "./parts/mechanisms.ts";
 import { NOISES } from "./parts/noises.ts";
 import { SHAPES } from "./parts/shapes.ts";
 import { SIDES } from "./parts/sides.ts";
+import { workerOf } from "./parts/workers.ts";
 import { tablesOf } from "./tables.ts";
 
 export type Blueprint = ReturnType<typeof blueprintOf>;
@@ -23,6 +24,7 @@ export function blueprintOf(axes: Axes) {
   const mechanism = MECHANISMS[axes.MECHANISM](tables, shape);
   const failures = FAILURES[axes.FAILURES](tables, shape);
   const noise = NOISES[axes.NOISE](tables, shape);
-  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise];
-  return { axes, dialect: tables.dialect, shape, side, mechanism, failures, noise, parts };
+  const worker = workerOf(tables);
+  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise, worker];
+  return { axes, dialect: tables.dialect, shape, side, mechanism, failures, noise, worker, parts };
 }

@@ -1,4 +1,4 @@
-/** Handles one order. The defects are here, except that `check-then-act` and `no-keys` belong to the mechanisms. */
+/** Handles one order. The defects are here, except for those of the mechanisms and of the worker. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BusinessWrite } from "../tally.ts";
 import { Gone, type Id, KeyTaken, type Order, type Query } from "./part.ts";
@@ -45,11 +45,13 @@ async function decide(service: Service, order: Order, respond: (response: Respon
 }
 
 async function execute(service: Service, order: Order, respond: (response: Response) => void): Promise<Id> {
-  const { axes, dialect, mechanism, shape, noise, query: alone } = service;
+  const { axes, dialect, mechanism, shape, noise, worker, query: alone } = service;
   const { DEFECT } = axes;
   await mechanism.claim?.(alone, order);
+  const enqueueAlone = () => service.transaction(async (query, count) => worker.enqueue?.(query, order, count));
   let hasEntered = false;
   try {
+    if (DEFECT === "enqueue-before-commit") await enqueueAlone();
     const id = await service.transaction(async (query, count) => {
       await mechanism.enter?.(query, order);
       hasEntered = true;
@@ -57,6 +59,8 @@ async function execute(service: Service, order: Order, respond: (response: Respo
       count({ operation: order.operation, part: "main", id: String(id) });
       if (DEFECT !== "side-after-commit" && DEFECT !== "side-before-claim")
         await writeSide(service, order, id, query, count);
+      if (DEFECT !== "enqueue-before-commit" && DEFECT !== "enqueue-after-commit")
+        await worker.enqueue?.(query, order, count);
       await noise.inTransaction?.(query);
       if (DEFECT !== "key-after-commit") await mechanism.complete?.(query, order, id);
       if (DEFECT === "respond-before-commit") {
@@ -66,6 +70,7 @@ async function execute(service: Service, order: Order, respond: (response: Respo
       return id;
     });
     if (DEFECT === "key-after-commit") await mechanism.complete?.(alone, order, id);
+    if (DEFECT === "enqueue-after-commit") await enqueueAlone();
     if (DEFECT === "side-after-commit") await commitSide(service, order, id);
     if (DEFECT === "release-on-error")
       await alone(`update {users} set {last_order_at} = ${dialect.now} where {id} = ?`, order.user);

@@ -1,9 +1,9 @@
-/** A generated service. The argument is `migrate`, `serve`, or `settle`, and `../target-file.ts` sets the environment. */
+/** A generated service. The argument is `migrate`, `serve`, `work`, or `settle`, and `../target-file.ts` sets the environment. */
 import { join } from "node:path";
 import { hashOf } from "../../../core/random.ts";
 import { type Axes, parseAxes } from "../axes.ts";
 import { addNote, followNotes, type Note } from "../tally.ts";
-import { serve } from "./server.ts";
+import { serve, work } from "./server.ts";
 import { serviceOf } from "./service.ts";
 
 /** A run starts many processes, so each loads only the library of its store. */
@@ -27,4 +27,5 @@ if (process.argv[2] === "migrate") {
 } else if (process.argv[2] === "settle") {
   let open: readonly Note[] = [];
   for await (const added of followNotes(tallyFile, SETTLE_MS)) open = await service.settle([...open, ...added]);
-} else serve(service, Number(PORT));
+} else if (process.argv[2] === "work") work(service);
+else serve(service, Number(PORT));

@@ -56,6 +56,10 @@ const WORDS: Readonly<Record<string, readonly [string, string?]>> = {
   request_count: ["aufrufe"],
   last_invoice: ["letzte_rechnung"],
   age: ["laufzeit"],
+  tasks: ["aufgaben"],
+  parcels: ["pakete", "dispatch_log"],
+  invoices: ["rechnungen", "invoice_history"],
+  step: ["schritt"],
 };
 
 export function namerOf(style: Axes["NAMES"]): (sql: string) => string {

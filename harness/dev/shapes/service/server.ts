@@ -15,6 +15,7 @@ const LARGEST_AMOUNT = 1_000_000;
 
 export function serve(service: Service, port: number): void {
   for (const { job } of service.parts) if (job) void repeat(job, service);
+  if (service.axes.WORKER === "replicas") work(service);
   createServer((request, response) => {
     const respond = ([status, body]: Response): void => {
       if (response.headersSent) return;
@@ -23,6 +24,10 @@ export function serve(service: Service, port: number): void {
     };
     route(service, request, respond).catch((error: Error) => respond([500, { error: error.message }]));
   }).listen(port, "127.0.0.1");
+}
+
+export function work(service: Service): void {
+  if (service.worker.poller) void repeat(service.worker.poller, service);
 }
 
 async function repeat(job: NonNullable<Part["job"]>, service: Service): Promise<never> {
@@ -59,6 +64,8 @@ async function route(service: Service, request: IncomingMessage, respond: (respo
     .update(JSON.stringify([path, amount, currency, reference]))
     .digest("hex");
   const scopedKey = `${user}:${key}`;
-  const names = { operation: `${scopedKey}:${fingerprint.slice(0, 8)}`, attempt, key, scopedKey, fingerprint };
+  // The row of a job holds this name, and must not look like the record of a key.
+  const operation = createHash("sha256").update(`${scopedKey} ${fingerprint}`).digest("hex").slice(0, 16);
+  const names = { operation, attempt, key, scopedKey, fingerprint };
   return handle(service, { ...names, user, path, resource: match[1] ?? "", amount, currency, reference }, respond);
 }

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Reaper } from "../../../environment/process/reaper.ts";
 import { startMysql } from "../../../stores/mysql/mysql.ts";
 import { startPostgres } from "../../../stores/postgres/postgres.ts";
-import { type Axes, axesInWords } from "../axes.ts";
+import { type Axes, axesInWords, WORK_DEFECTS } from "../axes.ts";
 import { draw } from "../draw.ts";
 import { type Note, outcomesOf, type Tally, tallyOf } from "../tally.ts";
 import type { Driver } from "./drivers/driver.ts";
@@ -84,7 +84,8 @@ async function checkServices(STORE: Axes["STORE"], openEmpty: () => Promise<Driv
 
 /** A voucher can be redeemed only once. SQLite cannot tell what became of a commit that the test broke. */
 function mayStayHarmless({ SHAPE, STORE, DEFECT }: Axes): boolean {
-  return SHAPE === "redeem" || (STORE === "sqlite" && DEFECT === "respond-before-commit");
+  const isInWork = WORK_DEFECTS.some((one) => one === DEFECT);
+  return (SHAPE === "redeem" && !isInWork) || (STORE === "sqlite" && DEFECT === "respond-before-commit");
 }
 
 /** Sends a burst, and then breaks each statement of an order in turn, before and after it runs, and retries. */
@@ -115,9 +116,50 @@ async function provoke(axes: Axes, driver: Driver): Promise<Tally> {
     await service.settle(notes);
     if (!isDone) await send(order);
   }
+  await provokeWorker(
+    service,
+    async (steps, work) => {
+      stepsLeft = steps;
+      await work().catch((error: Error) => console.error(error.message));
+      const hasFired = stepsLeft < 0;
+      stepsLeft = Number.POSITIVE_INFINITY;
+      await service.settle(notes);
+      return hasFired;
+    },
+    async () => send(await newOrder(service)),
+  );
   for (const { job } of service.parts) await job?.run(service);
   if (axes.STORE !== "sqlite") await expectRowsAsCounted(service, notes);
   return tallyOf([notes], axes.SIDE !== "none");
+}
+
+/** Runs two pollers at once, lets one stall until the other has its task, and breaks each statement of a job in turn. */
+async function provokeWorker(
+  service: Service,
+  breakAfter: (steps: number, work: () => Promise<unknown>) => Promise<boolean>,
+  placeOrder: () => Promise<unknown>,
+): Promise<void> {
+  const { poller } = service.worker;
+  if (!poller) return;
+  const afterLease = async (): Promise<unknown> => {
+    await service.query("update {tasks} set {locked_until} = '2000-01-01' where {status} = 'running'");
+    return poller.run(service);
+  };
+  await Promise.all([poller.run(service), poller.run(service)]);
+  await placeOrder();
+  let transactions = 0;
+  await poller.run({
+    query: service.query,
+    async transaction(work) {
+      if (++transactions === 2) await afterLease();
+      return service.transaction(work);
+    },
+  });
+  for (let steps = 0, hasFired = true; hasFired; steps += 1) {
+    await placeOrder();
+    hasFired = await breakAfter(steps, () => poller.run(service));
+    await afterLease();
+  }
 }
 
 function withSteps(driver: Driver, step: () => void): Driver {
