@@ -84,6 +84,9 @@ export class HistoryBuilder {
       case "explored":
         this.#draft(event.scenario).addExplored(event);
         return;
+      case "trace":
+        this.#draft(event.scenario).trace = event.trace;
+        return;
       case "unraced":
         this.#draft(event.scenario).addUnraced();
         return;

@@ -16,7 +16,7 @@ export class Journal implements AsyncDisposable {
   /** Lines that are not written yet. They wait as bytes, because the garbage collector would copy strings. */
   readonly #waiting = Buffer.allocUnsafeSlow(WRITE_BYTES);
   #waitingBytes = 0;
-  readonly #listeners: ((event: Event) => void)[] = [];
+  readonly #listeners = new Set<(event: Event) => void>();
 
   /** `onEvent` gets each event of `record` at once. */
   constructor(path: string, onEvent?: (event: Event) => void) {
@@ -31,9 +31,10 @@ export class Journal implements AsyncDisposable {
     for (const listener of this.#listeners) listener(event);
   }
 
-  /** The listener gets each further event of `record` at once. */
-  listen(listener: (event: Event) => void): void {
-    this.#listeners.push(listener);
+  /** The listener gets each further event of `record` at once, until the returned function is called. */
+  listen(listener: (event: Event) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** The same for an event that is JSON already. */

@@ -16,6 +16,7 @@ export class ScenarioDraft {
   readonly #attempts: ScenarioAttempts;
   readonly faults = new ScenarioFaults();
   readonly receipts: RaceReceipt[] = [];
+  trace: History["trace"];
   /** By their first attempts. */
   readonly #jobs = new Map<string | undefined, Job>();
   readonly recoveries: RecoveryCheck[] = [];
@@ -150,6 +151,7 @@ export class ScenarioDraft {
         grouped = null;
       },
       receipts: this.receipts,
+      trace: this.trace,
       jobs: [...this.#jobs.values()],
       interleavings: this.#interleavings,
       explored: this.#explored,

@@ -21,8 +21,8 @@ export interface Part {
 
 /** What a client sends before it waits for a response. */
 export interface Command extends Part {
-  /** Sends it unchanged. */
-  pass(): void;
+  /** Sends it unchanged. `onResult` gets the result when the store has responded. */
+  pass(onResult?: (result: StepResult) => void): void;
   /** What the scheduler executes instead, such as the first part of a batch, which sets `nextPart`. Null: the command itself. */
   split?(): Part | null;
   /** The client gets an error instead. A refused commit ends its transaction. */

@@ -58,12 +58,23 @@ export interface HeldSession {
   cut(): void;
 }
 
+export type SentStatement = Pick<Step, "statement" | "identity"> & Partial<Pick<Step, "isSplitCommit">>;
+
+/** Listens to statements. It holds nothing, so it works beside the scheduler and beside faults. */
+export interface StatementTap {
+  /** A statement goes to the store. The returned function gets its result. Undefined: the result is of no interest. */
+  sent(session: HeldSession, sent: SentStatement): ((result: StepResult) => void) | undefined;
+  /** `lacksResponse`: the client was still waiting for a response. */
+  ended(session: HeldSession, lacksResponse: boolean): void;
+}
+
 export interface SessionEvents {
   /** Does the replica send this by itself, so that it passes a closed store proxy? */
   readonly isBackground: (statement: Statement, identity: string) => boolean;
   readonly isClosed: () => boolean;
   /** Is each statement of a batch a step of its own? */
   readonly splitsBatches: () => boolean;
+  readonly tap: () => StatementTap | undefined;
   readonly onHeld: (step: Step) => void;
   /** `isLost`: the store ended it by itself, as after a long idle time, or the client stopped waiting for a step. */
   readonly onEnded: (session: HeldSession, isLost: boolean) => void;

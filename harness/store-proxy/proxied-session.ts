@@ -4,7 +4,7 @@
  */
 import type { Socket } from "node:net";
 import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
-import type { HeldSession, SessionEvents, Step, StepResult } from "./held-session.ts";
+import type { HeldSession, SentStatement, SessionEvents, Step, StepResult } from "./held-session.ts";
 import { COMMIT, isEnd, lockedBy } from "./statement.ts";
 import { readOrClose } from "./unreadable.ts";
 import { type Upstream, Wire } from "./wire.ts";
@@ -15,6 +15,8 @@ export interface ProxiedStore {
   readonly upstream: Upstream;
   readonly dialect: DialectClass;
 }
+
+const SPLIT_COMMIT = { statement: COMMIT, identity: "commit", isSplitCommit: true };
 
 export class ProxiedSession implements HeldSession {
   readonly database: string;
@@ -76,20 +78,20 @@ export class ProxiedSession implements HeldSession {
   }
 
   release(): Promise<StepResult> {
-    const part = this.#heldPart;
+    const [step, part] = [this.#some(this.#held), this.#heldPart];
     const whole = this.#takeHeld();
-    return this.#await(this.#some(part ?? whole).execute());
+    return this.#await(step, this.#some(part ?? whole).execute());
   }
 
   refuse(): Promise<StepResult> {
-    return this.#await(this.#some(this.#takeHeld()).refuse());
+    return this.#await(this.#some(this.#held), this.#some(this.#takeHeld()).refuse());
   }
 
   /** Gives the client its response. If the proxy has split the command, it holds the next part instead. */
   deliver(): void {
     if (this.#isEnded || this.#working !== null) return;
     if (this.#dialect.splitCommit !== null) {
-      this.#hold({ statement: COMMIT, publishes: [...this.#locked], identity: "commit", isSplitCommit: true });
+      this.#hold({ ...SPLIT_COMMIT, publishes: [...this.#locked] });
       return;
     }
     const { nextPart } = this.#dialect;
@@ -105,8 +107,9 @@ export class ProxiedSession implements HeldSession {
     if (this.#isEnded) return;
     this.#held = null;
     this.#heldPart = null;
-    const rest = this.#dialect.splitCommit ?? this.#dialect.nextPart;
-    if (this.#working === null && rest) void this.#await(rest.execute());
+    const { splitCommit, nextPart } = this.#dialect;
+    const rest = splitCommit ? { ...SPLIT_COMMIT, ...splitCommit } : nextPart;
+    if (this.#working === null && rest) void this.#await(rest, rest.execute());
     if (this.#working === null) this.deliver();
     else this.#working.isLeft = true;
   }
@@ -114,6 +117,7 @@ export class ProxiedSession implements HeldSession {
   cut(byStore = false): void {
     if (this.#isEnded) return;
     const lacksResponse = this.#held !== null || this.#working !== null;
+    this.#events.tap()?.ended(this, lacksResponse || this.#wire.isKeeping);
     this.#isEnded = true;
     this.#waiting.length = 0;
     this.#held = null;
@@ -159,7 +163,7 @@ export class ProxiedSession implements HeldSession {
       }
       this.#waiting.shift();
       if (isDecision) this.#lock(next);
-      next.pass();
+      next.pass(this.#events.tap()?.sent(this, next));
     }
   }
 
@@ -218,11 +222,13 @@ export class ProxiedSession implements HeldSession {
   }
 
   /** Resolves with the response, or when the connection ends. */
-  #await(response: Promise<StepResult>): Promise<StepResult> {
+  #await(sent: SentStatement, response: Promise<StepResult>): Promise<StepResult> {
+    const onResult = this.#events.tap()?.sent(this, sent);
     return new Promise((resolve) => {
       const working = { resolve, isLeft: false };
       this.#working = working;
       void response.then((result) => {
+        onResult?.(result);
         this.#working = null;
         this.#forgetTransaction();
         if (working.isLeft) this.open();

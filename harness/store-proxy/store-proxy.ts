@@ -4,11 +4,13 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
-import { type HeldSession, mentions, type SessionEvents, type Step } from "./held-session.ts";
+import { type HeldSession, mentions, type SessionEvents, type StatementTap, type Step } from "./held-session.ts";
 import { ProxiedSession, type ProxiedStore } from "./proxied-session.ts";
 import type { Statement } from "./statement.ts";
 
 export class StoreProxy implements AsyncDisposable {
+  /** Set while a trace is recorded. */
+  tap: StatementTap | undefined;
   readonly #listeners: Server[] = [];
   readonly #sessions = new Set<HeldSession>();
   /** Statements that the replica sends by itself, such as a cleanup on a timer. A closed proxy does not hold them. */
@@ -33,6 +35,7 @@ export class StoreProxy implements AsyncDisposable {
         isBackground: (statement, identity) => this.#isBackground(statement, identity),
         isClosed: () => this.#isClosed,
         splitsBatches: () => this.#splitsBatches,
+        tap: () => this.tap,
         onHeld: (step) => {
           this.#watcher?.(step);
           this.#change();
@@ -117,6 +120,10 @@ export class StoreProxy implements AsyncDisposable {
 
   stopLearning(): void {
     this.#isLearning = false;
+  }
+
+  sendsWhileIdle({ text }: Statement): boolean {
+    return this.#background.has(text);
   }
 
   /** Resolves when a statement is held or a session ends, and after `ms` at the latest. */

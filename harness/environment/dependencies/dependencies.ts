@@ -13,6 +13,7 @@ import type { Names } from "../target-command.ts";
 import type { CallFaults } from "./call-faults.ts";
 import { CallLog } from "./call-log.ts";
 import type { CallPlans } from "./call-plans.ts";
+import { CallTap } from "./call-tap.ts";
 import { type ProxyOptions, proxyServer } from "./proxy.ts";
 import { writeProxyFiles } from "./proxy-settings.ts";
 import { StandIn } from "./stand-in.ts";
@@ -26,6 +27,7 @@ export class Dependencies implements Disposable {
   readonly plans: CallPlans;
   readonly faults: CallFaults;
   readonly log: CallLog;
+  readonly tap = new CallTap();
   /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
   storeProxies: readonly StoreProxy[] = [];
   /** Only for a load. The stand-ins are there, and none here. */
@@ -90,7 +92,7 @@ export class Dependencies implements Disposable {
   #apiOf(standIn: StandIn, replica: number | null): Api {
     return async (request) => {
       const proxy = replica === null ? undefined : this.storeProxies[replica];
-      return (await standIn.serve(request, replica, proxy)).reaction;
+      return (await this.tap.pass(request, standIn.serve(request, replica, proxy))).reaction;
     };
   }
 

@@ -7,11 +7,12 @@ import { CALL_RESULTS } from "../../model/run/outbound.ts";
 import { type Api, jsonReply, type Reaction } from "../processor/processor-server.ts";
 import type { CallFaults } from "./call-faults.ts";
 import { CallLog } from "./call-log.ts";
+import { CallTap } from "./call-tap.ts";
 import { processorPreset } from "./presets/processor.ts";
 import type { SeenCall } from "./seen-call.ts";
 import { StandIn } from "./stand-in.ts";
 
-export function processorApi(honoursKeys: boolean, faults: CallFaults): Api {
+export function processorApi(honoursKeys: boolean, faults: CallFaults, tap = new CallTap()): Api {
   const account = new AccountBook();
   const preset = { ...processorPreset({ needsMarker: true }), ignoresKeys: !honoursKeys, reactions: REACTIONS };
   const log = new CallLog(false, () => false);
@@ -20,7 +21,7 @@ export function processorApi(honoursKeys: boolean, faults: CallFaults): Api {
     const route = `${request.method} ${request.path}`;
     if (route === "GET /lab/account") return jsonReply(200, { calls: account.calls, charges: account.charges });
     if (route === "GET /health") return jsonReply(200, { ok: true });
-    const { call, reaction } = await standIn.serve(request, null);
+    const { call, reaction } = await tap.pass(request, standIn.serve(request, null));
     if (route === "POST /charges") account.addCharge(call);
     if (route === "GET /charges") account.addQuery(new URLSearchParams(request.query).get("key") ?? "", reaction);
     return reaction;

@@ -12,6 +12,7 @@ import { processorServer } from "../processor/processor-server.ts";
 import type { ServerOptions } from "../server-options.ts";
 import { startOnFreePort } from "../start-on-free-port.ts";
 import type { CallFaults } from "./call-faults.ts";
+import { CallTap } from "./call-tap.ts";
 import { processorApi } from "./processor-api.ts";
 
 const HOST = "127.0.0.1";
@@ -25,16 +26,19 @@ export interface Processor extends Disposable {
   readonly url: string;
   /** Says how the processor ended, or null while it runs. */
   readonly ended: () => string | null;
+  /** Left out if it runs in another process. */
+  readonly tap?: CallTap;
   account(): Promise<Account>;
 }
 
 export async function openProcessor(honoursKeys: boolean, faults: CallFaults): Promise<Processor> {
-  const server = processorServer(processorApi(honoursKeys, faults));
+  const tap = new CallTap();
+  const server = processorServer(processorApi(honoursKeys, faults, tap));
   // A start that fails later must not keep the process alive.
   await once(server.listen(0, HOST).unref(), "listening");
   const url = `http://${HOST}:${(server.address() as AddressInfo).port}`;
   const close = (): void => server.close().closeAllConnections();
-  return { url, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
+  return { url, tap, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
 }
 
 /** For `bench` and `load`, whose own process is busy with sending. The reaper stops it. */

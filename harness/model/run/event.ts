@@ -18,6 +18,7 @@ import type { ReplaySettings } from "./replay-settings.ts";
 import type { Batch } from "./sequence.ts";
 import type { ShardStart } from "./shard.ts";
 import type { SkipKind } from "./skip-kind.ts";
+import type { Trace } from "./trace.ts";
 import type { TableReading } from "./writes.ts";
 
 /** What a run knew about its target when it began, without secrets. */
@@ -267,6 +268,7 @@ export type Event =
       readonly block: Block;
     }
   | { readonly type: "calls"; readonly at: Micros; readonly stage: StageName; readonly outbound: Outbound }
+  | { readonly type: "trace"; readonly at: Micros; readonly scenario: string; readonly trace: Trace }
   | { readonly type: "recovery"; readonly at: Micros; readonly scenario: string; readonly check: RecoveryCheck }
   | {
       /** The times in which the machine lacked CPU, in order. `isStall`: Idemproof itself did not run at all. */

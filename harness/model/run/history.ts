@@ -14,6 +14,7 @@ import type { RecoveryCheck } from "./recovery.ts";
 import type { Remedy } from "./repeat.ts";
 import type { Batch } from "./sequence.ts";
 import type { SkipKind } from "./skip-kind.ts";
+import type { Trace } from "./trace.ts";
 import type { TableReading } from "./writes.ts";
 
 /** An attempt with its outcome. To copy it, name each value: some are getters, which `{ ...recorded }` leaves out. */
@@ -150,6 +151,8 @@ export interface History {
   readonly groups: readonly KeyGroup[];
   readonly operations: readonly OperationRecord[];
   readonly receipts: readonly RaceReceipt[];
+  /** What the service did meanwhile. Only the trials of a failure have it. */
+  readonly trace?: Trace | undefined;
   /** What became of the operations that finish after their response. */
   readonly jobs: readonly Job[];
   /** The interleavings that were run, and how many there are. */

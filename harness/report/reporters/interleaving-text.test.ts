@@ -13,7 +13,7 @@ test.each([
   ],
   [
     "select ? as row_exists from (select ? as dummy_column) dummy_table where exists (select ? from keys keys where ((keys.key = $1)))",
-    "select … from keys keys where ((keys.key = $1)))",
+    "select … from keys where ((keys.key = $1)))",
   ],
   [
     "insert into keys (caller, key, request) values ($1, $2, $3) on conflict (caller, key) do nothing returning key",

@@ -1,4 +1,5 @@
 /** The statements of an interleaving side by side, and how many interleavings were run. */
+import { shortStatement } from "../../core/short-statement.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { counted } from "./counted.ts";
 
@@ -23,7 +24,7 @@ export function sideBySide({ steps, moreSteps }: Interleaving, width: number): r
   const replicas = [0, 1].map((request) => steps.find((step) => step.request === request)?.replica ?? request);
   const texts = steps.map(({ request, text, result, hasWaited }) => {
     const after = `${hasWaited ? " → waited for a lock" : ""}${resultText(result)}`;
-    return { request, text: shortened(text, width - after.length - 2) + after };
+    return { request, text: shortStatement(text, width - after.length - 2) + after };
   });
   return [
     `${`replica ${replicas[0]}`.padEnd(width)}replica ${replicas[1]}`,
@@ -56,25 +57,3 @@ function resultText(result: string): string {
   if (count !== undefined) return ` → ${count === "0" ? "no row" : counted(Number(count), "row")}`;
   return /^[A-Z ]*$/.test(result) ? "" : ` → ${result}`;
 }
-
-/** Lists of columns and values go first, because the table and the condition show the race. */
-function shortened(text: string, characters: number): string {
-  const most = Math.max(20, characters);
-  let short = text;
-  for (const [long, brief] of LONG_PARTS) {
-    if (short.length <= most) return short;
-    short = short.replace(long, brief);
-  }
-  return short.length <= most ? short : `${short.slice(0, most - 1)}…`;
-}
-
-const LONG_PARTS: readonly (readonly [RegExp, string])[] = [
-  [/::[a-z]+( varying)?/g, ""],
-  [/^with\b.*?\b(?=(insert into|update|delete from) [a-z])/, "with … "],
-  // An ORM may look at a made-up table first.
-  [/^select\b.*?\bfrom (?=[a-z])/, "select … from "],
-  [/\b(insert into [^ (]+) ?\(.*?(?= on conflict\b|$)/, "$1 …"],
-  // `keys as keys where keys.key = $1`
-  [/\b(from|update) ([^ (]+) (?:as )?\2\b/, "$1 $2"],
-  [/\b[a-z0-9_]+\.(?=[a-z])/g, ""],
-];

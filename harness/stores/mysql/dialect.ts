@@ -131,7 +131,7 @@ export class MysqlDialect implements Dialect {
         return wholeOf(statements) ?? (isCommitted ? "a write that reads row_count()" : undefined);
       },
       split: () => this.#split(request),
-      pass: () => this.#send(request, null),
+      pass: (onResult) => this.#send(request, onResult ?? null),
       execute: () => this.#execute(request),
       // No server refuses to unlock tables. The locks would stay on a pooled connection and block every request.
       refuse: () =>

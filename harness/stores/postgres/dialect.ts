@@ -11,6 +11,7 @@ import { type Batch, batchOf } from "./batch.ts";
 import { CHANGE_PROBE, hasOnlyLocked, mayBeUnchanged, ProbeResponse } from "./change-probe.ts";
 import { bytesOf, type Group, GroupReader, SYNC, withoutCommit } from "./group.ts";
 import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
+import { PassedResponses } from "./passed-responses.ts";
 import { type Expectation, PostgresResponse } from "./response.ts";
 import { DATA_STATEMENTS } from "./statements.ts";
 
@@ -38,6 +39,7 @@ export class PostgresDialect implements Dialect {
   readonly #wire: Wire;
   readonly #fromClient = new MessageReader(false);
   readonly #fromStore = new MessageReader(true);
+  readonly #passed = new PassedResponses();
   readonly #groups = new GroupReader();
   /**
    * ReadyForQuery's transaction state: I (idle), T (in a transaction), E (in a failed one). Null: the login is not
@@ -83,6 +85,7 @@ export class PostgresDialect implements Dialect {
       if (!part?.isOwn) this.#wire.toClient(one.bytes);
       if (one.type === "K") this.pid = new BodyReader(one).int32();
       if (one.type === "Z") this.#ready(one);
+      this.#passed.add(one);
       // CopyInResponse, and CopyBothResponse, with which a stream of changes begins.
       if (one.type === "G" || one.type === "W") this.#beginCopy();
       if (awaited === null || !part?.isLast) continue;
@@ -136,7 +139,7 @@ export class PostgresDialect implements Dialect {
         return batch === null || this.#hasFlushed ? null : this.#partOf(group, batch, 0);
       },
       publishes: () => (isAtOnce() ? lockedBy(statement) : []),
-      pass: () => this.#pass(group),
+      pass: (onResult) => this.#pass(group, onResult),
       execute: () => (this.#canSplit(group) ? this.#executeUncommitted(group) : this.#execute(group)),
       // After a Flush the client does not expect a ReadyForQuery yet.
       refuse: () =>
@@ -196,7 +199,9 @@ export class PostgresDialect implements Dialect {
     for (const bytes of this.#wire.takeKept()) if (bytes[0] !== type) this.#wire.toClient(bytes);
   }
 
-  #pass(group: Group): void {
+  #pass(group: Group, onResult?: (result: StepResult) => void): void {
+    if (onResult)
+      this.#passed.expect(this.#outstanding, group.end === "H" ? { executes: group.executes } : {}, onResult);
     if (group.end === "H") this.#hasFlushed = true;
     else this.#outstanding += 1;
     this.#wire.toStore(bytesOf(group));

@@ -61,7 +61,7 @@ export class RedisDialect implements Dialect {
       statement,
       identity: words.join(" "),
       publishes: () => lockedBy(statement),
-      pass: () => (isReplied ? this.#send(bytes, null) : this.#wire.toStore(bytes)),
+      pass: (onResult) => (isReplied ? this.#send(bytes, onResult ?? null) : this.#wire.toStore(bytes)),
       execute: () => new Promise((resolve) => this.#send(bytes, resolve)),
       refuse: () => this.#refuse(name === "exec"),
     };

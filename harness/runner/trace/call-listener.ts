@@ -1,0 +1,66 @@
+/** Notes the calls at the stand-ins, with their payloads and with what the service got back. */
+import { unescape as decoded } from "node:querystring";
+import type { CallTap, ServedCall } from "../../environment/dependencies/call-tap.ts";
+import { unpacked } from "../../environment/processor/keyed-request.ts";
+import type { Incoming, Reaction } from "../../environment/processor/processor-server.ts";
+import type { TracedCall } from "../../model/run/trace.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { type Hidden, outcomesIn, payloadOf, saltedHashOf } from "./call-payload.ts";
+import { type HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
+
+const KEY_CHARACTERS_MAX = 300;
+
+const NO_REPLY: Readonly<Record<Reaction & string, string>> = {
+  none: "no response",
+  close: "connection closed",
+  reset: "connection reset",
+};
+
+/** Listens until the returned function is called. */
+export function listenToCalls(tap: CallTap, heard: HeardSteps, now: () => Micros, hidden: Hidden): () => void {
+  tap.listener = (request) => {
+    const at = now();
+    heard.open += 1;
+    return (served) => {
+      heard.open -= 1;
+      heard.activeAt = performance.now();
+      if (served === null) return;
+      const body = unpacked(request.body, request.headers["content-encoding"]);
+      const values = decoded(
+        [served.call.key, request.path, request.query, body.slice(0, VALUE_CHARACTERS_MAX)].join(" "),
+      );
+      heard.add({ values, step: { ...callOf(request, body, served, hidden), at, endedAt: now() } });
+    };
+  };
+  return () => {
+    tap.listener = null;
+  };
+}
+
+function callOf(
+  { path, query, headers, left }: Incoming,
+  body: string,
+  { call, reaction }: ServedCall,
+  hidden: Hidden,
+): Omit<TracedCall, "at" | "endedAt"> {
+  const { dependency, route, noun, key, result, made, replica } = call;
+  const clean = (text: string): string => redacted(text, hidden.secrets).slice(0, KEY_CHARACTERS_MAX);
+  const isDelivered = typeof reaction === "object" && !reaction.isTruncated && !left.aborted;
+  return {
+    ...{ type: "call", names: [], dependency, route, noun, result },
+    ...(replica !== null && { replica }),
+    // Two keys may differ only in a secret.
+    key: key === null || clean(key) === key ? key : `${clean(key)} [hash ${saltedHashOf(key)}]`,
+    ...(made.id !== undefined && { id: clean(made.id) }),
+    payload: payloadOf({ path, query, body, contentType: headers["content-type"] ?? "" }, hidden),
+    digest: saltedHashOf(call.digest),
+    response: isDelivered ? String(reaction.status) : lossOf(reaction, left),
+    ...(isDelivered && { says: outcomesIn(reaction.body.toString(), hidden) }),
+  };
+}
+
+function lossOf(reaction: Reaction, left: AbortSignal): string {
+  if (left.aborted) return "no response";
+  return typeof reaction === "string" ? NO_REPLY[reaction] : "a response that was cut off";
+}

@@ -1,0 +1,81 @@
+/**
+ * The payload of a call in a form that a history may keep. A secret or personal value becomes a salted hash, so that two
+ * calls can still be compared.
+ */
+import { createHmac, randomBytes } from "node:crypto";
+import { isPattern } from "../../core/field.ts";
+import { parseJson } from "../../core/json.ts";
+import { bodyFields, type Fields, formFields } from "../../model/client/request-fields.ts";
+import { withHashesAt } from "../../model/target/personal-data.ts";
+import { isSecretName, redacted } from "../../model/target/secrets.ts";
+
+export interface Hidden {
+  readonly secrets: readonly string[];
+  /** `redact` in the target file. */
+  readonly pointers: readonly string[];
+}
+
+export interface CallText {
+  readonly path: string;
+  readonly query: string;
+  readonly body: string;
+  readonly contentType: string;
+}
+
+/** It is never written, because a card number has so few digits that a plain hash could be turned back. */
+const SALT = randomBytes(32);
+const FIELDS_MAX = 40;
+const NAME_CHARACTERS_MAX = 80;
+const VALUE_CHARACTERS_MAX = 100;
+
+/** A service may send what no target file has named: a card, an account, a password, or a signature. */
+const PRIVATE_NAME =
+  /^(number|pan|cv[cv]2?|pin|otp|iban|ssn|pass|pwd|sig|signature|key)$|(card|account)[\W_]?(number|no)/i;
+/** The fields of a response that say how something ended. */
+const OUTCOME_NAME = /(status|state|result|outcome|code|found|paid|captured|exists)$/i;
+const OUTCOMES_MAX = 3;
+
+export function payloadOf({ path, query, body, contentType }: CallText, hidden: Hidden): Record<string, string> {
+  const inQuery = [...formFields(query)].map(([name, value]) => [`?${name.slice(1)}`, value] as const);
+  const inBody = body === "" ? [] : [...fieldsOf(body, contentType, hidden)];
+  return Object.fromEntries(
+    [["path", JSON.stringify(path)] as const, ...inQuery, ...inBody]
+      .slice(0, FIELDS_MAX)
+      .map(([name, value]) => shownField(name, value, hidden)),
+  );
+}
+
+export function outcomesIn(body: string, hidden: Hidden): Record<string, string> {
+  if (parseJson(body) === undefined) return {};
+  const depthOf = (name: string): number => name.split("/").length;
+  return Object.fromEntries(
+    [...fieldsOf(body, "", hidden)]
+      .filter(([name, value]) => OUTCOME_NAME.test(name) && value !== "null")
+      .sort(([one], [other]) => depthOf(one) - depthOf(other))
+      .slice(0, OUTCOMES_MAX)
+      .map(([name, value]) => shownField(name, value, hidden)),
+  );
+}
+
+export function saltedHashOf(text: string): string {
+  return createHmac("sha256", SALT).update(text).digest("hex").slice(0, 12);
+}
+
+function fieldsOf(body: string, contentType: string, { pointers }: Hidden): Fields {
+  return bodyFields(withHashesAt(body, pointers.filter(isPattern)), contentType);
+}
+
+/** `json`: the value as JSON text. */
+function shownField(name: string, json: string, { secrets, pointers }: Hidden): readonly [string, string] {
+  const shownName = redacted(name || "body", secrets).slice(0, NAME_CHARACTERS_MAX);
+  const parts = name.replace("?", "").split("/");
+  const isPrivate =
+    parts.some((part) => isSecretName(part, false)) ||
+    PRIVATE_NAME.test(parts.at(-1) ?? "") ||
+    pointers.some((pointer) => `${name}/`.startsWith(`${pointer}/`));
+  if (isPrivate) return [shownName, `[hash ${saltedHashOf(json)}]`];
+  const parsed = parseJson(json);
+  const value = redacted(typeof parsed === "string" ? parsed : json, secrets);
+  const isLong = value.length > VALUE_CHARACTERS_MAX;
+  return [shownName, isLong ? `${value.slice(0, VALUE_CHARACTERS_MAX)}… [hash ${saltedHashOf(json)}]` : value];
+}

@@ -1,0 +1,27 @@
+/** A step as the recorder keeps it in memory, until it knows all requests whose names the step may have. */
+import type { TracedStep } from "../../model/run/trace.ts";
+
+export interface Heard<Step extends TracedStep = TracedStep> {
+  step: Step;
+  /** Its values in plain text. They never reach the history. */
+  readonly values: string;
+}
+
+/** A request's names are near the start of its values. */
+export const VALUE_CHARACTERS_MAX = 16 * 1024;
+/** A service that polls in a tight loop must not fill the memory. */
+const HEARD_MAX = 20_000;
+
+export class HeardSteps {
+  readonly all: Heard[] = [];
+  isCut = false;
+  /** Steps without a result so far. */
+  open = 0;
+  /** When the last step that is not a poll began or ended, on the clock of `performance.now`. */
+  activeAt = performance.now();
+
+  add(heard: Heard): void {
+    if (this.all.length < HEARD_MAX) this.all.push(heard);
+    else this.isCut = true;
+  }
+}

@@ -1,0 +1,81 @@
+/** What the processes of a service write to their logs from some moment on. */
+import { open, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import type { TracedLog } from "../../model/run/trace.ts";
+
+export type LogSource = Pick<TracedLog, "process" | "file">;
+
+const BYTES_MAX = 256 * 1024;
+/** Node.js begins an error with its message, and Python ends with it. */
+const FIRST_LINES = 12;
+const LAST_LINES = 18;
+const LINE_CHARACTERS_MAX = 300;
+
+/** A frame of a stack trace in a library or in the runtime. The service's own frames stay. */
+const FOREIGN_FRAME =
+  /^\s+(at |File "|from )(.*(node_modules|node:|site-packages|\/lib\/python|<frozen|\/gems\/|<anonymous>\)?$)|(java|jdk|org\.(apache|springframework))\.)/;
+
+export interface FollowedLogs {
+  /** What is written after this is left out. */
+  end(): Promise<void>;
+  read(): Promise<readonly TracedLog[]>;
+}
+
+export async function followLogs(
+  directory: string,
+  sources: readonly LogSource[],
+  clean: (text: string) => string,
+): Promise<FollowedLogs> {
+  const sizes = (): Promise<number[]> => Promise.all(sources.map(({ file }) => sizeOf(join(directory, file))));
+  const starts = await sizes();
+  let ends = starts;
+  return {
+    async end() {
+      ends = await sizes();
+    },
+    async read() {
+      const logs = sources.map(async (source, index) => {
+        const text = await textBetween(join(directory, source.file), starts[index] ?? 0, ends[index] ?? 0);
+        return { ...source, ...excerptOf(clean(stripVTControlCharacters(text))) };
+      });
+      return (await Promise.all(logs)).filter(({ lines }) => lines.length > 0);
+    },
+  };
+}
+
+/** A process that has written nothing has no file yet. */
+async function sizeOf(path: string): Promise<number> {
+  return (await stat(path).catch(() => null))?.size ?? 0;
+}
+
+async function textBetween(path: string, start: number, end: number): Promise<string> {
+  const length = Math.min(end - start, BYTES_MAX);
+  if (length <= 0) return "";
+  await using file = await open(path);
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, start);
+  const text = buffer.toString("utf8", 0, bytesRead);
+  // A line that was cut may end with the beginning of a secret.
+  return text.slice(0, text.lastIndexOf("\n") + 1);
+}
+
+function excerptOf(text: string): Pick<TracedLog, "lines" | "omitted"> {
+  const all = text.split(/\r?\n/).filter((line) => line.trim() !== "");
+  const own = withoutForeignFrames(all);
+  const kept = own.length <= FIRST_LINES + LAST_LINES ? own : [...own.slice(0, FIRST_LINES), ...own.slice(-LAST_LINES)];
+  return {
+    lines: kept.map((line) => (line.length > LINE_CHARACTERS_MAX ? `${line.slice(0, LINE_CHARACTERS_MAX)}…` : line)),
+    omitted: all.length - kept.length,
+  };
+}
+
+/** Python prints the source of a frame below it, with a deeper indentation. */
+function withoutForeignFrames(lines: readonly string[]): readonly string[] {
+  let foreignIndent = Infinity;
+  return lines.filter((line) => {
+    const indent = line.search(/\S/);
+    if (indent > foreignIndent) return false;
+    foreignIndent = FOREIGN_FRAME.test(line) ? indent : Infinity;
+    return foreignIndent === Infinity && !/^[\s^~]+$/.test(line);
+  });
+}

@@ -1,0 +1,97 @@
+/**
+ * Records what a service does while a few small scenarios run one after another: its statements, its calls, and its logs.
+ * The recorder only listens. It holds nothing back, and it costs nothing while no trace is being recorded.
+ */
+import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Event } from "../../model/run/event.ts";
+import type { TracedLog } from "../../model/run/trace.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { withIds } from "../sending/request-identity.ts";
+import type { Stage } from "../stage.ts";
+import { listenToCalls } from "./call-listener.ts";
+import { HeardSteps } from "./heard.ts";
+import { keptSteps, type TracedScenario } from "./kept-steps.ts";
+import { followLogs, type LogSource } from "./log-reader.ts";
+import { StatementListener } from "./statement-listener.ts";
+
+/** Work may follow a response, as a late commit does. */
+const QUIET_MS = 40;
+const QUIET_WITHIN_MS = 400;
+
+interface Recording {
+  readonly heard: HeardSteps;
+  readonly scenarios: (TracedScenario & { readonly log: () => Promise<readonly TracedLog[]> })[];
+  readonly stops: readonly (() => void)[];
+  /** Ends the part of the logs that belongs to the latest scenario. */
+  endLogs: () => Promise<void>;
+}
+
+/** By environment. */
+const recordings = new WeakMap<Stage["state"], Recording>();
+
+/** No other scenario may run in the environment meanwhile. The recorder goes on listening until `recordTraces`. */
+export async function traced(stage: Stage, scenario: string, play: () => Promise<unknown>): Promise<void> {
+  const recording = recordings.get(stage.state) ?? startRecording(stage);
+  recordings.set(stage.state, recording);
+  await recording.endLogs();
+  const logs = await followLogs(dirname(stage.journal.path), logSourcesOf(stage), (text) =>
+    redacted(text, stage.secrets),
+  );
+  recording.endLogs = logs.end;
+  recording.scenarios.push({ id: scenario, from: stage.now(), senders: new Map(), log: logs.read });
+  await play();
+  await untilQuiet(recording.heard);
+}
+
+/** Writes the trace of each scenario into the history. Call it when their work has settled. */
+export async function recordTraces(stage: Stage): Promise<void> {
+  const recording = recordings.get(stage.state);
+  if (recording === undefined) return;
+  recordings.delete(stage.state);
+  for (const stop of recording.stops) stop();
+  await recording.endLogs();
+  const { heard, scenarios } = recording;
+  const hasStatements = stage.running.storeProxies.length > 0;
+  for (const [{ id, log }, { steps, isCut }] of keptSteps(heard, scenarios)) {
+    const trace = { steps, isCut, hasStatements, logs: await log() };
+    stage.journal.record({ type: "trace", at: stage.now(), scenario: id, trace });
+  }
+}
+
+function startRecording(stage: Stage): Recording {
+  const { running, target, secrets, now, journal } = stage;
+  const heard = new HeardSteps();
+  const scenarios: Recording["scenarios"] = [];
+  const statements = new StatementListener(heard, now, (text) => redacted(text, secrets));
+  const hidden = { secrets, pointers: target.file.redact ?? [] };
+  const taps = [running.dependencies?.tap, running.processor?.tap].filter((tap) => tap !== undefined);
+  const noteRequest = (given: Event): void => {
+    const event = "event" in given ? (given.event as Event) : given;
+    if (event.type !== "invoked") return;
+    const { attempt } = event;
+    scenarios.find(({ id }) => id === attempt.scenario)?.senders.set(attempt.id, withIds(stage, attempt));
+  };
+  const stops = [
+    journal.listen(noteRequest),
+    ...running.storeProxies.map((proxy, replica) => statements.listen(proxy, { replica })),
+    ...taps.map((tap) => listenToCalls(tap, heard, now, hidden)),
+  ];
+  return { heard, scenarios, stops, endLogs: async () => undefined };
+}
+
+function logSourcesOf({ name, target: { file }, running }: Stage): readonly LogSource[] {
+  if (file.start === undefined) return [];
+  const pathOf = (log: string): string => join("logs", name === "calm" ? "" : name, `${log}.log`);
+  return [
+    ...running.urls.map((_, replica) => ({ process: `replica ${replica}`, file: pathOf(`replica-${replica}`) })),
+    ...Object.keys(file.start.beside).map((worker) => ({ process: worker, file: pathOf(worker) })),
+  ];
+}
+
+async function untilQuiet(heard: HeardSteps): Promise<void> {
+  const end = performance.now() + QUIET_WITHIN_MS;
+  // The last lines of a log pass another process on their way to the file.
+  do await sleep(QUIET_MS / 2);
+  while ((heard.open > 0 || performance.now() - heard.activeAt < QUIET_MS) && performance.now() < end);
+}

@@ -1,0 +1,124 @@
+/** Notes the statements of store proxies, with their connections, transactions, and results. */
+import { shortStatement } from "../../core/short-statement.ts";
+import type { StepSource, TracedStatement } from "../../model/run/trace.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { type HeldSession, rowsIn, type SentStatement, type StepResult } from "../../store-proxy/held-session.ts";
+import type { Statement } from "../../store-proxy/statement.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { type Heard, type HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
+
+const TEXT_CHARACTERS_MAX = 400;
+const RESULT_CHARACTERS_MAX = 200;
+/** Shortening uses patterns that are slow on a very long text. */
+const READ_CHARACTERS_MAX = 16 * 1024;
+
+/** Of the statements that change no data, these decide what a transaction does. */
+const SHAPES_TRANSACTION = /^(savepoint|rollback)\b|\bisolation level\b(?= [rs])/;
+
+interface Connection {
+  readonly number: number;
+  transaction: number;
+  isInTransaction: boolean;
+  /** Statements without a result so far. */
+  readonly waiting: Heard<TracedStatement>[];
+}
+
+export class StatementListener {
+  readonly #heard: HeardSteps;
+  readonly #now: () => Micros;
+  readonly #clean: (text: string) => string;
+  readonly #connections = new Map<HeldSession, Connection>();
+  #transactions = 0;
+
+  constructor(heard: HeardSteps, now: () => Micros, clean: (text: string) => string) {
+    this.#heard = heard;
+    this.#now = now;
+    this.#clean = clean;
+  }
+
+  /** Listens until the returned function is called. */
+  listen(proxy: StoreProxy, source: StepSource): () => void {
+    proxy.tap = {
+      sent: (session, sent) =>
+        isTold(sent.statement) ? this.#sent(session, sent, source, proxy.sendsWhileIdle(sent.statement)) : undefined,
+      ended: (session, lacksResponse) => this.#ended(session, source, lacksResponse),
+    };
+    return () => {
+      proxy.tap = undefined;
+    };
+  }
+
+  #sent(session: HeldSession, sent: SentStatement, source: StepSource, isBackground: boolean) {
+    const { statement, identity, isSplitCommit } = sent;
+    const connection = this.#connectionOf(session);
+    if (!connection.isInTransaction) connection.transaction = ++this.#transactions;
+    const heard: Heard<TracedStatement> = {
+      values: identity.slice(0, VALUE_CHARACTERS_MAX),
+      step: {
+        ...{ type: "statement", at: this.#now(), endedAt: null, ...source, names: [], result: "" },
+        ...{ connection: connection.number, transaction: connection.transaction, ...this.#described(statement) },
+        ...(isSplitCommit && { isAutocommit: true }),
+        ...(isBackground && { isBackground }),
+      },
+    };
+    this.#heard.add(heard);
+    connection.waiting.push(heard);
+    if (!isBackground) this.#heard.open += 1;
+    return (result: StepResult): void => this.#answered(session, heard, result);
+  }
+
+  #described({ text, kind, reads, writes, namesKeys }: Statement) {
+    const clean = this.#clean(text).slice(0, READ_CHARACTERS_MAX);
+    // A key of Redis has values in it. The text shows it without them.
+    const shown = (names: readonly string[]) => (namesKeys && names.length > 0 ? clean.split(" ").slice(1, 2) : names);
+    return { text: shortStatement(clean, TEXT_CHARACTERS_MAX), kind, reads: shown(reads), writes: shown(writes) };
+  }
+
+  #answered(session: HeldSession, heard: Heard<TracedStatement>, { result, hasFailed }: StepResult): void {
+    const connection = this.#connectionOf(session);
+    // The end of a connection is no result: the store may have executed the statement.
+    if (session.isEnded || connection.waiting.shift() !== heard) return;
+    const { isInTransaction } = session;
+    connection.isInTransaction = isInTransaction;
+    heard.step = {
+      ...heard.step,
+      endedAt: this.#now(),
+      // A value that was cut may end with the beginning of a secret.
+      result: result.endsWith("…") ? "a value" : this.#clean(result).slice(0, RESULT_CHARACTERS_MAX),
+      ...(hasFailed && { hasFailed }),
+      ...(isInTransaction && { staysOpen: true }),
+    };
+    // The client sent the next statement before this result.
+    const [next] = connection.waiting;
+    if (next !== undefined) {
+      connection.transaction = isInTransaction ? heard.step.transaction : ++this.#transactions;
+      next.step = { ...next.step, transaction: connection.transaction };
+    }
+    if (heard.step.isBackground) return;
+    this.#heard.open -= 1;
+    if (heard.step.kind === "write" && rowsIn(result) !== 0) this.#heard.activeAt = performance.now();
+  }
+
+  #ended(session: HeldSession, source: StepSource, lacksResponse: boolean): void {
+    const connection = this.#connections.get(session);
+    if (connection === undefined) return;
+    const { number, transaction, isInTransaction: wasInTransaction, waiting } = connection;
+    this.#heard.open -= waiting.splice(0).filter(({ step }) => !step.isBackground).length;
+    if (!wasInTransaction && !lacksResponse) return;
+    const at = this.#now();
+    const step = { at, endedAt: at, ...source, names: [], connection: number, transaction, wasInTransaction };
+    this.#heard.add({ values: "", step: { type: "disconnect", ...step } });
+  }
+
+  #connectionOf(session: HeldSession): Connection {
+    const known = this.#connections.get(session);
+    if (known !== undefined) return known;
+    const connection = { number: this.#connections.size + 1, transaction: 0, isInTransaction: false, waiting: [] };
+    this.#connections.set(session, connection);
+    return connection;
+  }
+}
+
+function isTold({ kind, text, namesKeys, waitsInStore }: Statement): boolean {
+  return !waitsInStore && (kind !== "none" || (!namesKeys && SHAPES_TRANSACTION.test(text)));
+}
