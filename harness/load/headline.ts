@@ -50,7 +50,7 @@ function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }:
     if (open.length > 0) return `Duplicates in ${all} are undecided: a question about ${open.join(", ")} is open.`;
     if (judged.gaps.length > 0) return `The check of ${all} is incomplete, so a duplicate may be hidden.`;
     if (!judged.hasGroundTruth) return `No duplicate in the responses of ${all}.`;
-    const places = watched === undefined ? [] : placesOf(watched, true);
+    const places = watched === undefined ? [] : placesOf(watched);
     return `No duplicate in ${all}${places.length === 0 ? "" : `, in ${new Intl.ListFormat("en").format(places)}`}.`;
   }
   const step = steps.find((one) => isDuring(one, worst.atMs));

@@ -1,4 +1,4 @@
-/** Says which load a run chose for its target. */
+/** Says which size a run chose for its target. */
 import { counted } from "../core/counted.ts";
 import type { Speed } from "../model/run/load.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
@@ -25,18 +25,19 @@ export function loadText(
   { size, timeoutMs, sizing }: Pick<ReplaySettings, "size" | "timeoutMs" | "sizing">,
 ): string {
   const choices = [
-    `bursts of ${size.concurrency}`,
+    `up to ${size.concurrency} duplicates at once`,
     counted(size.rounds, "round"),
-    ...(size.share === undefined ? [] : ["fewer keys"]),
+    ...(size.share === undefined ? [] : [`${Math.round(size.share * 100)} % of the usual keys`]),
     `timeout ${timeoutMs / 1000} s`,
   ];
   const findings = [
     ...(sizing === undefined
       ? [`a request took ${Math.ceil(latencyMs)} ms`, ...(setupMs > 0 ? [`its setup ${Math.ceil(setupMs)} ms`] : [])]
-      : [`size ${sizing.name}${CHOSEN_BY[sizing.by]}: a request is ${Math.ceil(sizing.workMs)} ms of work`]),
+      : [`a request is ${Math.ceil(sizing.workMs)} ms of work`]),
     ...(slowdown >= BUSY_SLOWDOWN ? ["busy machine"] : []),
   ];
   const mayChange = sizing?.isNearLimit && sizing.by !== "target-file";
   const advice = mayChange ? `; near a limit → \`size: ${sizing.name}\` keeps it on every machine` : "";
-  return `load: ${choices.join(", ")} (${findings.join(", ")})${advice}`;
+  const name = sizing === undefined ? "" : ` ${sizing.name}${CHOSEN_BY[sizing.by]}`;
+  return `run size${name}: ${choices.join(", ")} (${findings.join(", ")})${advice}`;
 }

@@ -1,15 +1,13 @@
 /** What a load watched: how the parts of a load add up, and how its reports say it. */
 import type { LoadReport } from "./load-report.ts";
 import { counted } from "./reporters/counted.ts";
-import { fewNames } from "./reporters/few-names.ts";
 import { countText } from "./reporters/load-words.ts";
 import { isQuestion, questionLines } from "./reporters/questions.ts";
 import { remarkText, unjudgedRemarks } from "./reporters/remarks.ts";
+import { namedPlaces } from "./reporters/watched-text.ts";
 
 export type Watched = NonNullable<LoadReport["watched"]>;
 export type Warning = NonNullable<LoadReport["weakEvidence"]>[number];
-
-const NAMES_MAX = 4;
 
 export const NOTHING_WATCHED: Watched = { tables: [], dependencies: [], queries: [], omitted: [] };
 
@@ -34,19 +32,19 @@ export function joinedWarnings(all: readonly Warning[]): Warning[] {
   return distinct(all, ({ name, message }) => name ?? message.replaceAll(/\d+|(?<=\w)s\b/g, ""));
 }
 
-/** Such as `orders`, `stripe`, `the effects query`. */
-export function placesOf({ tables, dependencies, queries }: Watched, isShort: boolean): readonly string[] {
-  const named = isShort ? counted(tables.length, "table") : fewNames(tables, NAMES_MAX);
+/** For a headline. Such as `2 tables`, `stripe`, `the effects query`. */
+export function placesOf({ tables, dependencies, queries }: Watched): readonly string[] {
+  const named = counted(tables.length, "table");
   return [...(tables.length > 0 ? [named] : []), ...dependencies, ...queries.map((name) => `the ${name} query`)];
 }
 
 /** The lines below the headline. A report of an earlier release has none. */
 export function watchedLines({ watched, watching }: LoadReport): readonly string[] {
   if (watched === undefined) return [];
-  const places = placesOf(watched, false);
+  const places = namedPlaces(watched);
   const seconds = ((watching?.readMs ?? 0) / 1000).toFixed(1);
   return [
-    places.length > 0 ? `watched ${places.join(", ")}` : "watched no effects: this load judged responses only",
+    places.length > 0 ? `watched ${places.join("; ")}` : "watched no effects: this load judged responses only",
     ...(watching?.changes
       ? [
           `watching lowers the capacity: reading ${countText(watching.changes)} changed rows took a database session up to ${seconds} s. --no-watch measures without it`,

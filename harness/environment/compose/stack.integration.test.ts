@@ -59,7 +59,7 @@ test("the example passes beside its running copy, which keeps its rows, containe
 
   const { code, stdout, stderr } = await idemproof(runIn(folder));
   expect(code, `${stderr}${stdout}`).toBe(0);
-  expect(stdout).toMatch(/watched \d tables/);
+  expect(stdout).toMatch(/watched the tables \w/);
   expect(`${stderr}${stdout}`).not.toContain("local-password");
   expect(state()).toEqual(before);
   const history = await readFile(join(folder, "r", "history.ndjson"), "utf8");

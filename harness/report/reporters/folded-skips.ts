@@ -1,12 +1,10 @@
 /** Skipped scenarios as one line that names the entries of the target file that would enable most of them. */
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
-import { GAP_TOPICS, type SkipKind } from "./gap-topics.ts";
+import { GAP_TOPICS, LEFT_OUT } from "./gap-topics.ts";
 import { receiverEntry } from "./receiver-entries.ts";
 
 const ENTRIES_MAX = 3;
-/** The run left these out, and the target file cannot change that. */
-const LEFT_OUT: readonly SkipKind[] = ["quick", "no-time", "left-out", "bail"];
 
 export function foldedSkips({ scenarios, starts, watched }: Report): readonly string[] {
   const skipped = scenarios.filter(({ verdict }) => verdict === "skip");

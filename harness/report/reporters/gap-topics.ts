@@ -1,7 +1,29 @@
 /** Names what a skipped check would have tested. For a kind without a topic, the reports print the skip's sentence. */
 import type { Report } from "../report.ts";
+import { actingNameIn, callingNameIn, type Evidence, keyTableIn, seesStatements } from "./gap-evidence.ts";
 
 export type SkipKind = NonNullable<Report["scenarios"][number]["skipKind"]>;
+
+/** How much a gap matters. The three highest become the next steps of a run. */
+export const RANKS = {
+  /** The run cannot see effects, or cannot inject faults. */
+  blind: 6,
+  /** The user's flags left scenarios out. */
+  leftOut: 5,
+  /** The run saw the service do something that it could not check. */
+  seen: 4,
+  /** It can hide harm in any service. */
+  likely: 3,
+  /** It can hide harm in many services. */
+  possible: 2,
+  /** It can hide a broken promise. */
+  minor: 1,
+  /** Nothing suggests that the service has this. It is never a next step. */
+  optional: 0,
+};
+
+/** The run left these out, and the target file cannot change that. */
+export const LEFT_OUT: readonly SkipKind[] = ["quick", "no-time", "left-out", "bail"];
 
 interface GapTopic {
   readonly topic: string;
@@ -9,78 +31,128 @@ interface GapTopic {
   readonly fix?: string;
   /** The entry of the target file that enables scenarios. */
   readonly entry?: string;
+  /** Default: `RANKS.optional`. */
+  readonly rank?: number;
+  /** Another rank, or more exact words, if the run has evidence for them. */
+  readonly seen?: (evidence: Evidence) => Partial<Pick<GapTopic, "topic" | "fix" | "rank">> | undefined;
 }
 
-/** The gaps that can hide the worst harm come first. */
+/** Within a rank, the gaps that can hide the worst harm come first. */
 export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "no-effects": {
     topic: "effects in the database",
     fix: 'effects: { sql: "select <column> as operation from <table>", on: postgres }',
+    rank: RANKS.blind,
   },
-  "not-started": { topic: "crashes and pauses", fix: 'start: { command: "<start one replica>", … }', entry: "start" },
+  "not-started": {
+    topic: "crashes and pauses",
+    fix: 'start: { command: "<start one replica>", … }',
+    entry: "start",
+    rank: RANKS.blind,
+  },
   "no-calls": {
     topic: "outbound calls, if it makes any",
     fix: "dependencies: { stripe: { preset: stripe } }",
     entry: "dependencies",
+    rank: RANKS.possible,
+    seen: (evidence) =>
+      ifNamed(callingNameIn(evidence), (name) => ({
+        topic: `outbound calls, which the name ${name} suggests`,
+        rank: RANKS.seen,
+      })),
   },
-  bail: { topic: "scenarios after the first failure", fix: "run without --bail" },
-  "no-time": { topic: "scenarios that had no time left", fix: "raise --budget" },
-  quick: { topic: "long scenarios", fix: "run without --quick" },
-  "one-replica": { topic: "races between replicas", fix: "start.replicas: 2", entry: "start.replicas" },
+  bail: { topic: "scenarios after the first failure", fix: "run without --bail", rank: RANKS.leftOut },
+  "no-time": { topic: "scenarios that had no time left", fix: "raise --budget", rank: RANKS.leftOut },
+  quick: { topic: "the long scenarios", fix: "run without --quick", rank: RANKS.leftOut },
+  "one-replica": {
+    topic: "races between replicas",
+    fix: "start.replicas: 2",
+    entry: "start.replicas",
+    rank: RANKS.likely,
+  },
   "no-postgres": {
     topic: "PostgreSQL faults, if it uses PostgreSQL",
     fix: 'start.env: { DATABASE_URL: "${postgres}" }',
     entry: "${postgres}",
+    rank: RANKS.likely,
+    seen: (evidence) => (seesStatements(evidence) ? { rank: RANKS.optional } : undefined),
   },
   "one-caller": {
     topic: "one key from two callers",
     fix: "callers: { alice: { headers: … }, bob: { headers: … } }",
     entry: "callers",
+    rank: RANKS.likely,
   },
   "no-outcome": {
     topic: "a used key with another payload",
     fix: "operations.<name>.outcome: [/amount]",
     entry: "operations.<name>.outcome",
+    rank: RANKS.likely,
   },
   "no-invalid": {
     topic: "a retry after a validation error",
     fix: "operations.<name>.invalid: { amount: -1 }",
     entry: "operations.<name>.invalid",
+    rank: RANKS.possible,
   },
   "no-slow": {
     topic: "duplicates during a slow request",
     fix: "operations.<name>.slow: { headers: …, ms: 300 }",
     entry: "operations.<name>.slow",
+    rank: RANKS.likely,
   },
   "no-fails": {
     topic: "a retry after a 5xx",
     fix: "operations.<name>.fails: { headers: … }",
     entry: "operations.<name>.fails",
+    rank: RANKS.possible,
   },
   "no-records": {
     topic: "that key and effect commit together",
     fix: 'records: { sql: "select key, state from <table>", on: postgres }',
+    rank: RANKS.possible,
+    seen: (evidence) =>
+      ifNamed(keyTableIn(evidence), (table) => ({
+        fix: `records: { sql: "select <key> as key, <state> as state from ${table}", on: postgres }`,
+      })),
   },
   "long-retention": {
     topic: "key expiry",
-    fix: "contract.retentionMs: 10000, and start the service with that retention",
+    fix: "contract.retentionMs: 10s, and start the service with that retention",
     entry: "contract.retentionMs",
+    seen: (evidence) =>
+      ifNamed(keyTableIn(evidence), (table) => ({ topic: `the expiry of keys in ${table}`, rank: RANKS.minor })),
   },
   "one-credential": {
     topic: "a retry with a renewed token",
     fix: "callers.<name>.also: [{ headers: … }]",
     entry: "callers.<name>.also",
+    rank: RANKS.minor,
   },
-  "one-operation": { topic: "one key on two endpoints", fix: "operations: { <second name>: … }" },
+  "one-operation": {
+    topic: "your other endpoints, and one key on two of them",
+    fix: "operations: { <second name>: … }",
+    rank: RANKS.possible,
+  },
   "no-failpoints": {
-    topic: "faults at failpoints",
+    topic: "faults in the middle of a request",
     fix: "operations.<name>.failpoints: { headers: …, phases: […] }",
     entry: "operations.<name>.failpoints",
+    rank: RANKS.possible,
+    seen: (evidence) =>
+      seesStatements(evidence)
+        ? { topic: "faults at steps that no statement shows, such as a background reconciler", rank: RANKS.optional }
+        : undefined,
   },
   "no-setup": {
     topic: "operations on something that exists",
     fix: "operations.<name>.setup: { payment: { request: …, value: /id } }",
     entry: "operations.<name>.setup",
+    seen: (evidence) =>
+      ifNamed(actingNameIn(evidence), (name) => ({
+        topic: `operations on something that exists, which the name ${name} suggests`,
+        rank: RANKS.seen,
+      })),
   },
   "no-query": {
     topic: "a used key with another query string",
@@ -96,11 +168,20 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     topic: "a retry that is serialized differently",
     fix: "operations.<name>.equal: [{ raw: … }]",
     entry: "operations.<name>.equal",
+    rank: RANKS.minor,
   },
   "no-redeploy": { topic: "a retry across a deployment", fix: "start.redeploy: { env: … }", entry: "start.redeploy" },
-  "no-totals": { topic: "sums such as a balance, if it keeps any", fix: "totals: { sql: …, on: postgres }" },
-  "no-effects-query": { topic: "that responses match the stored values", fix: "effects: { sql: …, on: postgres }" },
-  "no-faketime": { topic: "clock skew", fix: "apt-get install faketime" },
+  "no-totals": {
+    topic: "sums such as a balance, if it keeps any",
+    fix: "totals: { sql: …, on: postgres }",
+    rank: RANKS.possible,
+  },
+  "no-effects-query": {
+    topic: "that responses match the stored values",
+    fix: "effects: { sql: …, on: postgres }",
+    rank: RANKS.minor,
+  },
+  "no-faketime": { topic: "clock skew", fix: "apt-get install faketime", rank: RANKS.minor },
   "no-deliveries": { topic: "webhooks and queues" },
   "only-processor": { topic: "other dependencies" },
   "no-second-call": { topic: "two provider calls for one resource" },
@@ -109,6 +190,10 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "no-redis": { topic: "Redis faults" },
   "no-list": { topic: "batches" },
   "no-suffix": { topic: "key suffixes" },
-  "no-such-step": { topic: "faults at steps that it does not have" },
-  "not-promised": { topic: "promises outside its contract" },
+  "no-such-step": { topic: "faults between steps that its requests lack, such as the takeover of a key" },
+  "not-promised": { topic: "responses and time limits that its contract leaves open" },
 };
+
+function ifNamed<Words>(name: string | undefined, wordsFor: (name: string) => Words): Words | undefined {
+  return name === undefined ? undefined : wordsFor(name);
+}

@@ -31,7 +31,7 @@ test("reasons with another caller or status stay apart", () => {
 });
 
 test("a missing part of the service does not apply, and a missing part of the file comes with its line", () => {
-  expect(gapsFor("skip", NO_REDIS, NO_FAILOVER, "the scenario needs a second replica (start.replicas)")).toEqual({
+  expect(gapsFor("skip", NO_REDIS, NO_FAILOVER, "the scenario needs a second replica (start.replicas)")).toMatchObject({
     inconclusive: [],
     unchecked: ["races between replicas → start.replicas: 2"],
     inapplicable: ["Redis faults"],

@@ -4,25 +4,41 @@ import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { fewNames } from "./few-names.ts";
-import { GAP_TOPICS, type SkipKind } from "./gap-topics.ts";
+import type { Evidence } from "./gap-evidence.ts";
+import { GAP_TOPICS, LEFT_OUT, RANKS, type SkipKind } from "./gap-topics.ts";
 import { receiverEntry } from "./receiver-entries.ts";
+
+export interface Gap {
+  readonly topic: string;
+  /** The flag, or the line of the target file, that adds the check. */
+  readonly fix?: string;
+  /** One of `RANKS`. */
+  readonly rank: number;
+}
+
+type SkipClass = "quick" | "leftOut" | "inapplicable" | "undescribed" | "impossible";
 
 export interface Gaps {
   /** Checks that ran, or should have run, and prove nothing. Each reason appears once. */
   readonly inconclusive: readonly string[];
-  /** The most important one first, each with the line that adds it. */
+  /** The most important one first. */
+  readonly ranked: readonly Gap[];
+  /** The same in words, each with the line that adds it. */
   readonly unchecked: readonly string[];
   /** Short names, such as `signatures`. */
   readonly inapplicable: readonly string[];
+  /** How many scenarios were skipped for each kind of reason. */
+  readonly skips: Readonly<Record<SkipClass, number>>;
 }
 
 type Judged = Pick<Report["scenarios"][number], "id" | "verdict" | "reasons" | "skipKind">;
-type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Pick<Report, "watched">;
+type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Evidence;
 
 /** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
 
-export function gapsOf({ scenarios, invariants, watched }: Checks): Gaps {
+export function gapsOf(checks: Checks): Gaps {
+  const { scenarios, invariants, watched } = checks;
   // A scenario that passed has a reason only if it skipped its main check.
   const skipped = withoutImplied(
     scenarios.filter(({ verdict, reasons }) => verdict === "skip" || (verdict === "pass" && reasons.length > 0)),
@@ -33,39 +49,64 @@ export function gapsOf({ scenarios, invariants, watched }: Checks): Gaps {
   if (watched?.tables.length) for (const kind of ["no-effects", "no-totals"]) found.delete(kind);
   const topics = Object.entries(GAP_TOPICS)
     .flatMap(([kind, topic]) => (found.has(kind) ? topic : []))
-    .map(({ topic, fix }) => ({
-      topic,
-      fix: fix !== undefined && watched?.isReceiver ? receiverEntry(fix) : fix,
-    }));
-  const isOther = ({ skipKind = "other" }: Judged): boolean => GAP_TOPICS[skipKind] === undefined;
-  const unexercised = idle.filter(isOther);
+    .map((topic) => ({ rank: RANKS.optional, ...topic, ...topic.seen?.(checks) }))
+    .map(({ topic, fix, rank }) => ({ topic, rank, fix: fixFor(fix, checks) }));
+  const unexercised = idle.filter(isOther).map(({ id }) => id);
+  const nothing = `${counted(unexercised.length, "invariant")} had nothing to check: ${fewNames(unexercised)}`;
+  const ranked: readonly Gap[] = [
+    ...topics.flatMap(({ topic, fix, rank }) => (fix ? { topic, fix, rank } : [])),
+    ...byReason(skipped.filter(isOther)).map((topic) => ({ topic, rank: RANKS.likely })),
+    ...(unexercised.length > 0 ? [{ topic: nothing, rank: RANKS.optional }] : []),
+  ].sort((one, other) => other.rank - one.rank);
   const open = [scenarios, invariants].map((all) => all.filter(({ verdict }) => verdict === "inconclusive"));
+  const skips = { quick: 0, leftOut: 0, inapplicable: 0, undescribed: 0, impossible: 0 };
+  for (const one of scenarios) if (one.verdict === "skip") skips[classOf(one, skipped, checks)] += 1;
   return {
     // The scenarios repeat the reasons of their invariants.
     inconclusive: byReason(open.find((some) => some.length > 0) ?? []),
-    unchecked: [
-      ...topics.flatMap(({ topic, fix }) => (fix ? `${topic} → ${fix}` : [])),
-      ...byReason(skipped.filter(isOther)),
-      ...(unexercised.length > 0
-        ? [
-            `${counted(unexercised.length, "invariant")} had nothing to check: ${fewNames(unexercised.map(({ id }) => id))}`,
-          ]
-        : []),
-    ],
+    ranked,
+    unchecked: ranked.map(gapText),
     inapplicable: [
       ...topics.flatMap(({ topic, fix }) => (fix === undefined ? topic : [])),
       ...(topics.some(({ fix }) => fix === null) ? ["checks of client requests"] : []),
     ],
+    skips,
   };
+}
+
+export function gapText({ topic, fix }: Gap): string {
+  return fix === undefined ? topic : `${topic} → ${fix}`;
+}
+
+/** Null: a receiver has no such entry. */
+function fixFor(fix: string | undefined, { watched }: Checks): string | null | undefined {
+  return fix !== undefined && watched?.isReceiver ? receiverEntry(fix) : fix;
+}
+
+function isOther({ skipKind = "other" }: Judged): boolean {
+  return GAP_TOPICS[skipKind] === undefined;
+}
+
+/** `named`: the skips that no other skip implies. */
+function classOf(one: Judged, named: readonly Judged[], checks: Checks): SkipClass {
+  const { skipKind = "other" } = one;
+  if (LEFT_OUT.includes(skipKind)) return skipKind === "quick" ? "quick" : "leftOut";
+  if (!named.includes(one)) return has(named, "not-started") ? "undescribed" : "inapplicable";
+  if (isOther(one) || skipKind === "no-faketime") return "impossible";
+  return fixFor(GAP_TOPICS[skipKind]?.fix, checks) ? "undescribed" : "inapplicable";
+}
+
+function has(skipped: readonly Judged[], kind: SkipKind): boolean {
+  return skipped.some(({ skipKind }) => skipKind === kind);
 }
 
 /** Without `start`, the stores of a service are unknown. Without Redis, a skipped Redis failover is not a gap. */
 function withoutImplied(skipped: readonly Judged[]): readonly Judged[] {
-  const has = (kind: SkipKind): boolean => skipped.some(({ skipKind }) => skipKind === kind);
   const without = (...kinds: readonly SkipKind[]): readonly Judged[] =>
     skipped.filter(({ skipKind = "other" }) => !kinds.includes(skipKind));
-  if (has("not-started")) return without("no-postgres", "no-redis", "no-store", "no-failover", "no-proxied-store");
-  return has("no-redis") || has("no-store") ? without("no-failover") : skipped;
+  if (has(skipped, "not-started"))
+    return without("no-postgres", "no-redis", "no-store", "no-failover", "no-proxied-store");
+  return has(skipped, "no-redis") || has(skipped, "no-store") ? without("no-failover") : skipped;
 }
 
 /** Reasons that differ only in what was measured are one reason. */

@@ -8,6 +8,7 @@ import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { resultOf, stateOf } from "./known-text.ts";
+import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsText } from "./reconciled-keys.ts";
@@ -98,6 +99,7 @@ function summaryCases(report: Report): readonly Case[] {
       watchedText(report),
       `keys: ${countsText(report.reconciliation)}`,
       ...remarksOf(report).map(remarkText),
+      ...nextSteps(report).map((step) => `to check next: ${step}`),
     ]),
   ];
 }

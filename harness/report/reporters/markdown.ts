@@ -2,14 +2,17 @@
 
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines } from "./advice-lines.ts";
+import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf, stateOf } from "./known-text.ts";
 import { cell } from "./markdown-cell.ts";
+import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
 import { questionsOf } from "./questions.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
+import { skipCountLines } from "./skip-counts.ts";
 import { summaryRows } from "./summary-rows.ts";
 import { limitText, permitText, sentence, toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
@@ -21,7 +24,7 @@ export function markdownReport(given: Report): string {
   const lines = [
     `# ${MARKS[resultOf(report)]} ${cell(report.target)}: ${resultOf(report)}`,
     "",
-    `Contract ${report.contract}, ${report.starts ? counted(report.starts.length, "start") : `seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
+    `Contract ${contractText(report.contract)}. ${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...summary(report),
     `**${cell(sentence(watchedText(report)))}.**`,
@@ -75,9 +78,15 @@ function marked(state: keyof typeof MARKS): string {
 
 function gaps(report: Report): string[] {
   const { unchecked, inapplicable } = gapsOf(report);
+  const steps = nextSteps(report);
+  const others = unchecked.filter((gap) => !steps.includes(gap));
   return [
-    ...(unchecked.length > 0 ? ["Could not be checked:", "", ...unchecked.map((gap) => `- ${cell(gap)}`), ""] : []),
-    ...(inapplicable.length > 0 ? [`Does not apply to this service: ${cell(inapplicable.join(", "))}.`, ""] : []),
+    ...skipCountLines(report).flatMap((line) => [`${sentence(line)}.`, ""]),
+    ...(steps.length > 0
+      ? ["To check next:", "", ...steps.map((step, index) => `${index + 1}. ${cell(step)}`), ""]
+      : []),
+    ...(others.length > 0 ? ["Not checked:", "", ...others.map((gap) => `- ${cell(gap)}`), ""] : []),
+    ...(inapplicable.length > 0 ? [`Does not apply to this service: ${cell(inapplicable.join("; "))}.`, ""] : []),
   ];
 }
 

@@ -4,10 +4,27 @@ import { counted } from "./counted.ts";
 
 type Reconciled = Report["reconciliation"];
 
-/** Counts of zero are shown too: they say what did not go wrong. */
+const WORDS: Readonly<Record<keyof Reconciled["counts"], string>> = {
+  "exactly-once": "exactly once",
+  duplicated: "duplicated",
+  lost: "lost",
+  ghost: "refused but executed",
+  refused: "refused without an effect",
+  "resolved-unknown": "without a final response but consistent",
+  "unresolved-unknown": "without a final response and inconsistent",
+  "failed-for-good": "failed at every retry",
+  undecided: "undecided",
+};
+
+/** These are shown even if they are zero: they say what did not go wrong. */
+const ALWAYS = ["exactly-once", "duplicated", "lost"];
+
 export function countsText({ counts, notCompared, reason }: Reconciled): string {
   if (reason !== null) return `not reconciled: ${reason}`;
-  const words = Object.entries(counts).map(([name, count]) => `${count} ${name.replaceAll("-", " ")}`);
+  const words = Object.entries(WORDS).flatMap(([name, text]) => {
+    const count = counts[name as keyof typeof WORDS] ?? 0;
+    return count > 0 || ALWAYS.includes(name) ? `${count} ${text}` : [];
+  });
   return [...words, ...(notCompared > 0 ? [`${notCompared} beyond retention`] : [])].join(", ");
 }
 

@@ -9,6 +9,7 @@ import type { Report } from "../report.ts";
 import { searchRemarks } from "../sequence-report.ts";
 import { fewNames } from "./few-names.ts";
 import { isQuestion } from "./questions.ts";
+import { TABLES_NAMED_MAX } from "./watched-text.ts";
 
 export interface Remark {
   /**
@@ -42,7 +43,8 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
       })),
   ({ watched }) => (watched?.omitted ?? []).map((text) => ({ kind: "unwatched", text })),
   unjudgedRemarks,
-  ({ watched }) => (watched?.tables.length ? [{ kind: "detail", text: `tables: ${watched.tables.join(", ")}` }] : []),
+  ({ watched: { tables = [] } = {} }) =>
+    tables.length > TABLES_NAMED_MAX ? [{ kind: "detail", text: `tables: ${tables.join(", ")}` }] : [],
   (report) => excusedLines(report).map((text) => ({ kind: "detail", text })),
 ];
 

@@ -29,7 +29,7 @@ test("every format says what was watched, what was not, and how to settle a warn
   const watched = { tables: ["a", "b"], dependencies: ["stripe", "mail"], queries: [], omitted: ["no stream on c"] };
   const weakEvidence = [{ message: "b grew twice", choices: [{ when: "if it is a log", line: "ignore: b" }] }];
   for (const text of formatsOf({ ...passed, watched, weakEvidence })) {
-    expect(text).toMatch(/watched 2 tables, stripe, mail/i);
+    expect(text).toMatch(/watched the tables a, b; calls to stripe, mail/i);
     expect(text).toContain("no stream on c");
     expect(text).toContain("b grew twice → ignore: b (if it is a log)");
     expect(text).not.toContain("responses only");
@@ -89,9 +89,9 @@ test("a receiver of webhooks gets only hints that its target file can use", () =
   for (const print of [briefReport, terminalReport]) {
     const text = print(receiver, OPTIONS);
     expect(text).toContain("→ deliveries.<name>.slow");
-    expect(text).toMatch(/does not apply to this service: .*checks of client requests/);
     expect(text).not.toMatch(/operations\.<name>|→ callers/);
   }
+  expect(terminalReport(receiver, OPTIONS)).toMatch(/does not apply to this service: .*checks of client requests/);
   const unchecked = { state: "unchecked" as const, scenarios: [], questions: [] };
   const summary = passed.summary && { ...passed.summary, "wrong-answer": unchecked };
   expect(briefReport({ ...receiver, summary }, OPTIONS)).toMatch(/wrong responses +does not apply/);

@@ -5,6 +5,7 @@ import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf } from "./known-text.ts";
 import { printable } from "./printable.ts";
 import { type Remark, remarksOf, remarkText } from "./remarks.ts";
+import { skipCountLines } from "./skip-counts.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
@@ -12,6 +13,7 @@ import {
   harmLines,
   inconclusiveReason,
   keyLines,
+  nextStepLines,
   openQuestionLines,
   summaryLines,
   titleLine,
@@ -47,17 +49,12 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ...openQuestionLines(report, colors),
   ];
   const tail = [
-    ...(gaps.inapplicable.length > 0 && result !== "fail"
-      ? [colors.dim(`does not apply to this service: ${gaps.inapplicable.join(", ")}`)]
-      : []),
+    ...(result === "fail" ? [] : skipCountLines(report).map((line) => colors.dim(`${line} (--verbose names them)`))),
+    ...(result === "fail" ? [] : nextStepLines(report, options, colors)),
     ...(options.page === undefined ? [] : [`report: ${options.page}`]),
     ...summaryLines(report, result, colors),
   ];
   const tolerated = toldCauses(report).filter(({ isAdvice, isKnown }) => isAdvice || isKnown);
-  const unchecked = [
-    ...(options.isNarrowed ? ["the other scenarios → run without --only and --except"] : []),
-    ...gaps.unchecked,
-  ];
   // The summary prints the first reason itself.
   const inconclusive = gaps.inconclusive.slice(inconclusiveReason(report, result).length);
   const lists: readonly List[] = [
@@ -70,10 +67,6 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     { lines: remarks("warning").map(colors.yellow), share: 4 },
     { lines: [...remarks("partial"), ...remarks("coverage")], share: 2 },
     { lines: report.notes.map((note) => `${colors.yellow("note:")} ${note}`), share: 1 },
-    {
-      lines: result === "fail" ? [] : unchecked.map((gap) => `${colors.yellow("could not be checked:")} ${gap}`),
-      share: 2,
-    },
   ];
   const room = result === "pass" ? LINES_MAX - head.length - tail.length : Infinity;
   return `${[...head, ...fitted(lists, room, colors), ...tail].join("\n")}\n`;

@@ -1,8 +1,10 @@
 /** The lines that both forms of the terminal report share: the title, the harms, the keys, and the verdict. */
 import type { Report } from "../report.ts";
+import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
 import { stateOf } from "./known-text.ts";
+import { nextSteps } from "./next-steps.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { summaryRows } from "./summary-rows.ts";
@@ -14,7 +16,7 @@ type Verdict = Report["verdict"];
 const UNRESOLVED_SHOWN_MAX = 10;
 
 export function titleLine({ target, contract, seed, starts }: Report, colors: Colors): string {
-  return `${colors.bold(`idemproof ${target}`)}  contract ${contract}, ${starts ? counted(starts.length, "start") : `seed ${seed}`}`;
+  return `${colors.bold(`idemproof ${target}`)}  contract ${contractText(contract)}  ${colors.dim(`(${starts ? counted(starts.length, "start") : `seed ${seed}`})`)}`;
 }
 
 const LABEL_CHARACTERS = 20;
@@ -41,6 +43,11 @@ export function keyLines({ reconciliation }: Report, colors: Colors): string[] {
     ),
     ...(more > 0 ? [`  and ${more} more`] : []),
   ];
+}
+
+export function nextStepLines(report: Report, { isNarrowed }: { isNarrowed?: boolean }, colors: Colors): string[] {
+  const steps = nextSteps(report, isNarrowed).map((step, index) => `  ${index + 1}. ${step}`);
+  return steps.length === 0 ? [] : [colors.bold("to check next:"), ...steps];
 }
 
 /** One inconclusive scenario makes a run inconclusive, even if no invariant is. */

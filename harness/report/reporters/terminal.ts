@@ -9,7 +9,7 @@ import { printable } from "./printable.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { type Colors, mark } from "./terminal-style.ts";
-import { harmLines, keyLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
+import { harmLines, keyLines, nextStepLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
@@ -37,6 +37,7 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
     ...keyLines(report, colors),
     ...openQuestionLines(report, colors),
     ...knownLines(report).map((line) => colors.bold(line)),
+    ...(report.verdict === "fail" ? [] : nextStepLines(report, options, colors)),
     ...summaryLines(report, options.result ?? resultOf(report), colors),
   ];
   return `${lines.join("\n")}\n`;
@@ -96,8 +97,8 @@ function invariants(report: Report, colors: Colors): string[] {
 function gapLines(report: Report, colors: Colors): string[] {
   const { unchecked, inapplicable } = gapsOf(report);
   return [
-    ...(unchecked.length > 0 ? [colors.bold("Could not be checked"), ...unchecked.map((gap) => `  ${gap}`), ""] : []),
-    ...(inapplicable.length > 0 ? [`does not apply to this service: ${inapplicable.join(", ")}`, ""] : []),
+    ...(unchecked.length > 0 ? [colors.bold("Not checked"), ...unchecked.map((gap) => `  ${gap}`), ""] : []),
+    ...(inapplicable.length > 0 ? [`does not apply to this service: ${inapplicable.join("; ")}`, ""] : []),
   ];
 }
 

@@ -1,25 +1,30 @@
 /** Where a run looked for effects. A pass says nothing about any other place. */
 import type { Report } from "../report.ts";
 import { sourcesOf } from "../sources.ts";
-import { counted } from "./counted.ts";
+import { fewNames } from "./few-names.ts";
 
-/** Such as `watched 7 tables, stripe, mail`. */
+export const TABLES_NAMED_MAX = 6;
+
+/** Such as `watched the tables orders, users; calls to stripe, mail`. */
 export function watchedText(report: Report): string {
   return isResponsesOnly(report)
     ? "watched no effects: this run judged responses only, so it can miss a duplicate effect"
-    : `watched ${placesOf(report).join(", ")}`;
+    : `watched ${placesIn(report).join("; ")}`;
 }
 
 export function isResponsesOnly(report: Report): boolean {
-  return placesOf(report).length === 0;
+  return placesIn(report).length === 0;
 }
 
-function placesOf(report: Report): readonly string[] {
+function placesIn(report: Report): readonly string[] {
   if (report.starts !== undefined) return report.books.effects ? ["the effects in the mock API"] : [];
-  const { tables, dependencies, queries } = sourcesOf(report);
+  return namedPlaces(sourcesOf(report));
+}
+
+export function namedPlaces({ tables, dependencies, queries }: ReturnType<typeof sourcesOf>): readonly string[] {
   return [
-    ...(tables.length > 0 ? [counted(tables.length, "table")] : []),
-    ...dependencies,
+    ...(tables.length > 0 ? [`the table${tables.length > 1 ? "s" : ""} ${fewNames(tables, TABLES_NAMED_MAX)}`] : []),
+    ...(dependencies.length > 0 ? [`calls to ${dependencies.join(", ")}`] : []),
     ...queries.map((name) => `the ${name} query`),
   ];
 }

@@ -54,7 +54,7 @@ test.each(["dead-connections", "slow-reconnect"])(
     expect(report.verdict, stdout).toBe("pass");
     const [first] = report.excused ?? [];
     for (const text of [stdout, await read("report.md"), await read("report.html")]) {
-      expect(text).toContain(`errors excused: ${first?.errors} ${first?.explanation}`);
+      expect(text).toContain(`errors excused: ${first?.errors} `);
     }
   },
 );

@@ -3,25 +3,32 @@ import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { gapsOf } from "../gaps.ts";
 import { knownLines } from "../known-text.ts";
+import { nextSteps } from "../next-steps.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
-
-/** Further gaps are folded. */
-const GAPS_MAX = 8;
+import { skipCountLines } from "../skip-counts.ts";
+import { sentence } from "../told-causes.ts";
 
 export function Coverage({ report }: { report: Report }): VNode {
   const { inconclusive, unchecked, inapplicable } = gapsOf(report);
-  const gaps = [...inconclusive.map((gap) => `Inconclusive: ${gap}`), ...unchecked];
+  const steps = nextSteps(report);
+  const first = [...inconclusive.map((gap) => `Inconclusive: ${gap}`), ...steps];
+  const others = unchecked.filter((gap) => !steps.includes(gap));
   return (
     <div>
-      <h2>{gaps.length === 0 ? "Nothing was left out" : "What could not be checked, and what would add it"}</h2>
-      <Facts facts={gaps.slice(0, GAPS_MAX)} />
-      {gaps.length > GAPS_MAX && (
+      <h2>{first.length === 0 ? "This run suggests no further check" : "What to check next"}</h2>
+      <Facts facts={first} />
+      {skipCountLines(report).map((line) => (
+        <p key={line} class="soft">{`${sentence(line)}.`}</p>
+      ))}
+      {others.length + inapplicable.length > 0 && (
         <details>
-          <summary>{`and ${gaps.length - GAPS_MAX} more`}</summary>
-          <Facts facts={gaps.slice(GAPS_MAX)} />
+          <summary>What else was not checked</summary>
+          <Facts facts={others} />
+          {inapplicable.length > 0 && (
+            <p class="soft">{`Does not apply to this service: ${inapplicable.join("; ")}.`}</p>
+          )}
         </details>
       )}
-      {inapplicable.length > 0 && <p class="soft">{`Does not apply to this service: ${inapplicable.join(", ")}.`}</p>}
     </div>
   );
 }

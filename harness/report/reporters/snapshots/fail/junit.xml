@@ -215,7 +215,7 @@ replay: node dist/harness/cli/main.js replay reports/latest/report.json once-com
     </testcase>
     <testcase classname="check-then-act.summary" name="what was watched" time="0">
       <system-out><![CDATA[watched the effects query
-keys: 0 exactly once, 2 duplicated, 0 lost, 0 ghost, 0 refused, 0 resolved unknown, 0 unresolved unknown]]></system-out>
+keys: 0 exactly once, 2 duplicated, 0 lost]]></system-out>
     </testcase>
   </testsuite>
 </testsuites>

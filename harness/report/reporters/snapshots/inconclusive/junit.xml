@@ -102,7 +102,7 @@
       <error message="not decided" type="inconclusive"><![CDATA[not decided]]></error>
     </testcase>
     <testcase classname="reference.summary" name="what was watched" time="0">
-      <system-out><![CDATA[watched processor, the effects query
+      <system-out><![CDATA[watched calls to processor; the effects query
 keys: not reconciled: the books were never read to the end]]></system-out>
     </testcase>
   </testsuite>

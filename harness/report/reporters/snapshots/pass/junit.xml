@@ -77,8 +77,8 @@
       <system-out><![CDATA[none found]]></system-out>
     </testcase>
     <testcase classname="reference.summary" name="what was watched" time="0">
-      <system-out><![CDATA[watched processor, the effects query
-keys: 56 exactly once, 0 duplicated, 0 lost, 0 ghost, 0 refused, 0 resolved unknown, 0 unresolved unknown]]></system-out>
+      <system-out><![CDATA[watched calls to processor; the effects query
+keys: 56 exactly once, 0 duplicated, 0 lost]]></system-out>
     </testcase>
   </testsuite>
 </testsuites>

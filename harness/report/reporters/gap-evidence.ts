@@ -1,0 +1,32 @@
+/** What a run saw the service do, as far as it tells which gap matters. A name only suggests: it changes no verdict. */
+import type { Report } from "../report.ts";
+
+export type Evidence = Pick<Report, "watched" | "orders">;
+
+const CALLING = /stripe|paypal|adyen|provider|gateway|charge|payment|payout|mail|sms|notif/i;
+const ACTING_ON_SOMETHING = /refund|capture|cancel|void|confirm|redeem|approve|revers/i;
+
+/** The table in which the service keeps its keys. */
+export function keyTableIn({ watched }: Evidence): string | undefined {
+  return watched?.footprints?.find(({ role, seen }) => role === "key record" && /\brows?\b/.test(seen))?.name;
+}
+
+/** A name that suggests calls to a provider. */
+export function callingNameIn(evidence: Evidence): string | undefined {
+  return namesIn(evidence).find((name) => CALLING.test(name));
+}
+
+/** A name that suggests an operation on something that exists. */
+export function actingNameIn(evidence: Evidence): string | undefined {
+  return namesIn(evidence).find((name) => ACTING_ON_SOMETHING.test(name));
+}
+
+/** Then Idemproof places faults between the statements, and needs no help from the service. */
+export function seesStatements({ watched, orders = [] }: Evidence): boolean {
+  return orders.some(({ played }) => played > 0) || Boolean(watched?.tables.length);
+}
+
+function namesIn({ watched, orders = [] }: Evidence): readonly string[] {
+  const operations = (watched?.footprints ?? []).map(({ operation }) => operation);
+  return [...operations, ...orders.map(({ endpoint }) => endpoint), ...(watched?.tables ?? [])];
+}

@@ -1,0 +1,68 @@
+import { expect, test } from "vitest";
+import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
+import type { Report } from "../report.ts";
+import type { SkipKind } from "./gap-topics.ts";
+import { htmlReport } from "./html/report-page.tsx";
+import { junitReport } from "./junit.ts";
+import { markdownReport } from "./markdown.ts";
+import { nextSteps } from "./next-steps.ts";
+import { skipCountLines } from "./skip-counts.ts";
+import { terminalReport } from "./terminal.ts";
+import { briefReport } from "./terminal-brief.ts";
+
+const passed = reportOnRecord("pass");
+const OPTIONS = { color: false, callerHeaders: {} };
+
+function skipping(kinds: readonly SkipKind[], tables = ["orders"]): Report {
+  const skips = kinds.map((skipKind, index) => ({
+    ...{ id: `s${index}`, title: "", requirement: "", attempts: 0, failed: [] },
+    ...{ verdict: "skip" as const, reasons: ["Toxiproxy is missing"], skipKind },
+  }));
+  const watched = { tables, dependencies: [], queries: [], omitted: [] };
+  return { ...passed, scenarios: skips, invariants: [], orders: [], watched };
+}
+
+const topicsOf = (report: Report): string[] => nextSteps(report).map((step) => step.split(" → ")[0] ?? "");
+
+test("a gap that nothing in the service suggests is no next step, and --verbose still names it", () => {
+  const report = skipping(["no-failpoints", "no-setup", "no-query", "no-redeploy", "no-redis"]);
+  expect(nextSteps(report)).toEqual([]);
+  expect(briefReport(report, OPTIONS)).not.toMatch(/→|to check next/);
+  expect(terminalReport(report, OPTIONS)).toContain("a retry across a deployment → start.redeploy");
+});
+
+test("what the run saw decides the order of at most three steps", () => {
+  const kinds = ["no-calls", "one-caller", "no-outcome", "one-replica", "no-setup"] as const;
+  expect(topicsOf(skipping(kinds))).toEqual([
+    "races between replicas",
+    "one key from two callers",
+    "a used key with another payload",
+  ]);
+  expect(topicsOf(skipping(kinds, ["payments", "refunds"]))).toEqual([
+    "outbound calls, which the name payments suggests",
+    "operations on something that exists, which the name refunds suggests",
+    "races between replicas",
+  ]);
+});
+
+test("failpoints are a step only for a service whose statements the run cannot see", () => {
+  expect(topicsOf(skipping(["no-failpoints"], []))).toEqual(["faults in the middle of a request"]);
+});
+
+test("a scenario that could not run is a step, with its reason", () => {
+  expect(nextSteps(skipping(["no-invalid", "other"]))[0]).toBe("s1: Toxiproxy is missing");
+});
+
+test("every skipped scenario is counted once, by its kind of reason", () => {
+  const report = skipping(["quick", "quick", "no-redis", "no-failover", "no-query", "no-time", "other"]);
+  expect(skipCountLines(report)).toEqual([
+    "skipped 7 scenarios: 2 for features that this service or its contract lacks, 1 that the target file could enable, 2 because of --quick, 1 left out of this run, 1 that could not run",
+  ]);
+});
+
+test("every format has the steps", () => {
+  const report = skipping(["one-replica"]);
+  const formats = [briefReport, terminalReport].map((print) => print(report, OPTIONS));
+  for (const text of [...formats, markdownReport(report), junitReport(report), htmlReport(report, [])])
+    expect(text).toContain("races between replicas → start.replicas: 2");
+});

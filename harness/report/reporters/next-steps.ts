@@ -1,0 +1,28 @@
+/** The few steps that would add most to a run without a failure, ranked by what the run saw the service do. */
+import type { Report } from "../report.ts";
+import { RANKS } from "./gap-topics.ts";
+import { type Gap, gapsOf, gapText } from "./gaps.ts";
+
+const STEPS_MAX = 3;
+
+/** Steps that no skipped check leads to. Return one only if the report has evidence that it fits the service. */
+const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [leaseSteps];
+
+/** `isNarrowed`: the user chose only some scenarios. */
+export function nextSteps(report: Report, isNarrowed = false): readonly string[] {
+  const narrowed = { topic: "the other scenarios", fix: "run without --only and --except", rank: RANKS.leftOut };
+  return [...gapsOf(report).ranked, ...(isNarrowed ? [narrowed] : []), ...PROPOSALS.flatMap((of) => of(report))]
+    .filter(({ rank }) => rank > RANKS.optional)
+    .sort((one, other) => other.rank - one.rank)
+    .slice(0, STEPS_MAX)
+    .map(gapText);
+}
+
+/** That scenario runs only if a retry took over the key of a lost request. So the service has a lease. */
+function leaseSteps({ scenarios, invariants }: Report): readonly Gap[] {
+  const hasLease = scenarios.some(({ id, attempts }) => id === "fault-during-takeover" && attempts > 0);
+  const isUnnamed = invariants.some(({ id, skipKind }) => id === "single-takeover" && skipKind === "not-promised");
+  if (!hasLease || !isUnnamed) return [];
+  const topic = "its lease, since a retry took over the key of a lost request";
+  return [{ topic, fix: "contract.leaseMs: 2s, and start the service with that lease", rank: RANKS.seen }];
+}
