@@ -1,9 +1,10 @@
 /** Each call of an operation to a dependency fails in turn: before it takes effect, and after. */
-import { mayBeRequired, phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
+import { type CallPoint, mayBeRequired, phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
 import { hasLongLease } from "../harness/model/run/retry-policy.ts";
 import type { Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies } from "../harness/plan/attempts.ts";
 import { callCell, forCalls } from "../harness/plan/call-cells.ts";
+import { callOutages } from "../harness/plan/call-outages.ts";
 import { type Cell, failing, killed } from "../harness/plan/fault-cells.ts";
 import { underFaults } from "../harness/plan/fault-steps.ts";
 import { groupSteps, type Injection } from "../harness/plan/grid-steps.ts";
@@ -21,14 +22,21 @@ const scenario: Scenario = {
   isCore: () => true,
   needs: [CALLS],
 
-  plan: (context) =>
-    context.endpoints.flatMap((endpoint) => [
+  plan: (context) => [
+    ...callOutages(context, (point) => point.isAwaited && (!context.isCoreOnly || isLeftOut(point))),
+    ...context.endpoints.flatMap((endpoint) => [
       ...wavesOf(injectionsOf(context, endpoint), forCalls(context).inFlightMax)
         .filter((wave) => wave.length > 0)
         .flatMap((wave) => groupSteps(context, wave)),
       ...declines(context, endpoint),
     ]),
+  ],
 };
+
+/** The other faults of a quick run reach only the first write to each route. */
+function isLeftOut({ noun, nth }: CallPoint): boolean {
+  return noun === "read" || nth > 1;
+}
 
 /** The scenarios of the processor already inject most of these faults at the usual call. */
 function injectionsOf(context: PlanContext, endpoint: Endpoint): readonly Injection[] {

@@ -6,10 +6,10 @@ import type { Fault } from "../model/run/injection.ts";
 export const processor: Fault<StepOf<"processor">> = {
   id: "processor",
 
-  async inject({ operation, behaviours, call }, { controls: { instruct }, referenceOf }) {
+  async inject({ operation, behaviours, call, nth }, { controls: { instruct }, referenceOf }) {
     if (instruct === undefined) {
       throw new Failure("usage", "the target does not use Idemproof's test processor (${processor})");
     }
-    return { heal: await instruct(referenceOf(operation), behaviours, call) };
+    return { heal: await instruct(referenceOf(operation), behaviours, call, nth) };
   },
 };

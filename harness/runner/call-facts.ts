@@ -8,7 +8,8 @@ import type { TargetFile, TargetOperation } from "../model/target/target.ts";
 /** Most services call after the claim, and write the effect afterwards. */
 const BEFORE_CALLS = ["before-claim", "taking-over", "claimed"];
 
-export function withCalls(endpoint: Endpoint, plan: CallPlan | undefined): Endpoint {
+export function withCalls(given: Endpoint, plan: CallPlan | undefined): Endpoint {
+  const endpoint = plan?.points?.length ? { ...given, callPoints: plan.points } : given;
   if (plan === undefined || plan.sites.length === 0) return endpoint;
   const { sites, usual, secondOperation } = plan;
   const split = endpoint.phases.findLastIndex((phase) => BEFORE_CALLS.includes(phase)) + 1;

@@ -70,7 +70,8 @@ export class FaultyQueue {
  * requests that no earlier fault affects. Among the long ones, those with links come first, because only one
  * environment can run them.
  */
-export function rankOf({ usesStoreProxy, isLong, usesLinks, exercises }: Scenario): number {
+export function rankOf({ usesStoreProxy, isLong, usesLinks, exercises, runsFirst }: Scenario): number {
+  if (runsFirst) return -1;
   if (usesStoreProxy) return 0;
   if (!isLong || exercises.includes("unrelated-keys-are-unaffected")) return 1;
   return usesLinks ? 2 : 3;
@@ -78,7 +79,7 @@ export function rankOf({ usesStoreProxy, isLong, usesLinks, exercises }: Scenari
 
 /** The rank under a budget: the interleavings, the core's checks for double effects, and then the rest by harm. */
 export function urgencyOf(scenario: Scenario, isCore: boolean): number {
-  if (scenario.usesStoreProxy) return 0;
+  if (scenario.usesStoreProxy || scenario.runsFirst) return 0;
   return 1 + 2 * harmRankOf(scenario) + (isCore ? 0 : 1);
 }
 

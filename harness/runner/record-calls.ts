@@ -87,7 +87,7 @@ export function outboundCallOf(
   at: Micros,
   clean: (text: string) => string,
 ): OutboundCall {
-  const { dependency, route, noun, key, result, isGuarded, made } = call;
+  const { dependency, route, noun, key, result, isGuarded, made, cut, likeness } = call;
   return {
     at,
     dependency,
@@ -101,6 +101,8 @@ export function outboundCallOf(
     ...(made.undoes !== undefined && { undoes: clean(made.undoes) }),
     ...(made.parameter !== undefined && { parameter: clean(made.parameter) }),
     ...(isGuarded && { isGuarded }),
+    ...(cut && { cut }),
+    ...(likeness && { likeness }),
     ...(tie && { tie: { reference: tie.owner.reference, endpoint: tie.owner.endpoint, by: tie.by } }),
     ...(tie && !call.names.includes(tie.owner.reference) && { isUnmarked: true as const }),
     ...(sharedWith && { sharedWith: sharedWith.reference }),

@@ -193,6 +193,12 @@ export const poorerTargets = {
     calls: [0, 1].map((number) => ({ ...UNNAMED_CALL, route: `POST /${number}` })),
     secondOperation: { kind: "original" },
   }),
+  callPoints: withEndpoints({
+    callPoints: [1, 2, 3, 4].map((nth) => ({
+      ...{ dependency: "api", route: "POST /send", noun: "call", nth, of: 4 },
+      ...{ isAwaited: false, isNamed: nth > 1 },
+    })),
+  }),
   noLinks: { ...richTarget, links: { client: "absent", database: "absent", processor: "absent" } },
   noFailpoints: withEndpoints({ phases: [] }),
   noSlowHandler: withEndpoints({ slowMs: null }),

@@ -3,27 +3,37 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Injection as FiredFault } from "../../model/run/controls.ts";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { Directive } from "../../model/run/injection.ts";
-import { CALL_PHASES, type CallPosition, phaseOfCall, siteOf } from "../../model/run/outbound.ts";
-import type { Injection, Placed } from "../failpoints.ts";
+import { CALL_PHASES, type CallPosition, phaseOfCall, phaseOfPoint, siteOf } from "../../model/run/outbound.ts";
+import type { Placed } from "../failpoints.ts";
 import { CallPlans } from "./call-plans.ts";
+import type { LateCalls } from "./late-calls.ts";
 import type { SeenCall } from "./seen-call.ts";
 
 /** A request that does not wait for a call responds within this time while the call is held. */
 const AWAITED_MS = 150;
-/** A background job makes its call within this time. */
-const LATE_CALL_MS = 5_000;
-const LOOK_EVERY_MS = 20;
+/** SDKs retry a call up to three times by themselves, and wait less than `withinMs` before each try. */
+const SDK_RETRIES = { count: 3, withinMs: 2_500 };
 
 interface Instruction {
   readonly reference: string;
   /** Default: the call that its endpoint's faults usually target. */
   readonly site: string | undefined;
+  readonly nth: number | undefined;
   readonly left: ProcessorBehaviour[];
   fired?: FiredFault;
+  /** When it last made a call fail. */
+  cutAt: number;
+  /** The call that its SDK may retry, and how many of these retries still fail. */
+  outage?: { readonly call: SeenCall; left: number } | undefined;
+  /** The operation's next read at this dependency fails. */
+  failsReadAt?: string | undefined;
 }
 
+/** `worker`: the process that made the call, if that is no replica and has addresses of its own. */
+type Strike = (replica: number | null, place: string, worker?: string) => Promise<Directive>;
+
 interface Armed extends Placed {
-  readonly strike: Injection;
+  readonly strike: Strike;
   passes: number;
   /** Ends the calls that hang. */
   readonly healed: Promise<void>;
@@ -33,23 +43,32 @@ export class CallFaults {
   /** Holds every call for a moment, which shows whether its request waits for it. */
   isLearning = false;
   readonly plans = new CallPlans();
+  /** Left out if the target has no dependencies. */
+  late: LateCalls | undefined;
   readonly #instructions = new Set<Instruction>();
   readonly #armed = new Set<Armed>();
 
   /** Says how to treat the next calls of an operation. The cure says whether there was such a call. */
-  instruct(reference: string, behaviours: readonly ProcessorBehaviour[], site?: string): () => Promise<FiredFault> {
-    const instruction: Instruction = { reference, site, left: [...behaviours] };
+  async instruct(
+    reference: string,
+    behaviours: readonly ProcessorBehaviour[],
+    site?: string,
+    nth?: number,
+  ): Promise<() => Promise<FiredFault>> {
+    if (site !== undefined && this.plans.late?.unnamed.has(site)) await this.late?.settle();
+    const instruction: Instruction = { reference, site, nth, left: [...behaviours], cutAt: -Infinity };
     this.#instructions.add(instruction);
     return async () => {
-      const end = performance.now() + (this.plans.mayComeLate(site) ? LATE_CALL_MS : 0);
-      while (instruction.fired === undefined && performance.now() < end) await sleep(LOOK_EVERY_MS);
+      const late = this.plans.mayComeLate(site) ? this.late : undefined;
+      await late?.untilReached(reference, () => instruction.fired !== undefined);
+      if (nth !== undefined && instruction.fired) await late?.untilRetried(reference, () => instruction.cutAt);
       this.#instructions.delete(instruction);
       return instruction.fired ?? { hasFired: false };
     };
   }
 
   /** As `Failpoints.arm`. */
-  arm(placed: Placed, injection: Injection): () => void {
+  arm(placed: Placed, injection: Strike): () => void {
     let heal = (): void => undefined;
     const healed = new Promise<void>((resolve) => {
       heal = resolve;
@@ -62,24 +81,47 @@ export class CallFaults {
     };
   }
 
-  behaviourFor(call: SeenCall): ProcessorBehaviour | undefined {
+  /** `isRetried`: an SDK may retry any error of this call by itself. */
+  behaviourFor(call: SeenCall, isRetried = false): ProcessorBehaviour | undefined {
     const instruction = [...this.#instructions].find((one) => one.left.length > 0 && this.#isFor(one, call));
-    if (instruction === undefined) return undefined;
+    const behaviour = instruction?.left.shift();
+    if (instruction === undefined || behaviour === undefined) return undefined;
     // The faults of `${processor}` name no place, since it has only one route.
     instruction.fired = { hasFired: true, ...(call.marker === undefined && { place: siteOf(call) }) };
+    instruction.cutAt = performance.now();
+    if (isRetried && behaviour.do.startsWith("outage")) instruction.outage = { call, left: SDK_RETRIES.count };
+    if (behaviour.do === "outage-after") instruction.failsReadAt = call.dependency;
     call.isFired = true;
-    return instruction.left.shift();
+    call.cut = behaviour.do.endsWith("-before") || behaviour.do === "decline" ? "before" : "after";
+    return behaviour;
+  }
+
+  /** An outage that began at an earlier call makes this one fail, before its effect. */
+  isDown(call: SeenCall): boolean {
+    for (const instruction of this.#instructions) {
+      const isOwn = call.guess?.owner.reference === instruction.reference;
+      // A lookup, such as a list of the latest payments, often names no operation.
+      const isLookup = call.noun === null && instruction.failsReadAt === call.dependency && (isOwn || !call.guess);
+      if (isLookup) instruction.failsReadAt = undefined;
+      else if (!isOwn || !this.#takesRetry(instruction, call)) continue;
+      instruction.cutAt = performance.now();
+      call.cut = "before";
+      return true;
+    }
+    return false;
   }
 
   /** Resolves when the call, or its response, may continue. `fail`: the target gets a server error. */
   async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
-    if (this.isLearning && position === "before" && call.marker === undefined) await sleep(AWAITED_MS);
+    const isWrite = call.noun !== null && call.marker === undefined;
+    if (this.isLearning && position === "before" && isWrite) await sleep(AWAITED_MS);
     const armed = this.#dueAt(call, position);
     if (armed === undefined) return "go";
     call.isFired = true;
+    call.cut = position;
     // The runner reports a fault that could not be injected.
     const directive = await armed
-      .strike(call.replica, `${position} ${siteOf(call)}`)
+      .strike(call.replica, `${position} ${siteOf(call)}`, call.worker)
       .catch((): Directive => ({ do: "go" }));
     switch (directive.do) {
       case "go":
@@ -94,10 +136,25 @@ export class CallFaults {
     }
   }
 
-  #isFor({ reference, site }: Instruction, call: SeenCall): boolean {
+  /** An SDK repeats the same call soon. Another call, or a response, shows that the application has seen the error. */
+  #takesRetry(instruction: Instruction, call: SeenCall): boolean {
+    const { outage, cutAt } = instruction;
+    if (outage === undefined) return false;
+    const isSame = call.digest === outage.call.digest && call.key === outage.call.key;
+    const isSameTry = this.plans.isLate(siteOf(call)) || call.flights.some((one) => outage.call.flights.includes(one) && one.owner === call.guess?.owner);
+    if (isSame && isSameTry && outage.left > 0 && call.at - cutAt < SDK_RETRIES.withinMs) {
+      outage.left -= 1;
+      return true;
+    }
+    // Calls that were sent together with the failed one arrive a moment after it.
+    if (call.at - outage.call.at > AWAITED_MS) instruction.outage = undefined;
+    return false;
+  }
+
+  #isFor({ reference, site, nth }: Instruction, call: SeenCall): boolean {
     if (call.marker !== undefined) return call.marker === reference && site === undefined;
     const owner = call.guess?.owner;
-    if (owner?.reference !== reference || owner.isSetup) return false;
+    if (owner?.reference !== reference || owner.isSetup || (call.nth ?? 1) < (nth ?? 1)) return false;
     return (site ?? this.plans.of(owner.endpoint)?.usual) === siteOf(call);
   }
 
@@ -108,6 +165,7 @@ export class CallFaults {
     const site = siteOf(call);
     const phases = [
       phaseOfCall(position, plan.sites.map(siteOf).indexOf(site)),
+      ...(owner.isSetup ? [] : [phaseOfPoint(position, { ...call, nth: call.nth ?? 1 })]),
       ...(plan.usual === site ? plan.phases.filter((phase) => phase === CALL_PHASES[position]) : []),
     ];
     for (const armed of this.#armed) {

@@ -21,8 +21,13 @@ export class CallLog {
   readonly #isKept: boolean;
   readonly #isLate: (site: string) => boolean;
   readonly #secrets: readonly string[];
+  /** Decides whether a call without a name may be tied to the operation that runs alone. */
+  takesAlone: (call: Arrival) => boolean = () => false;
+  /** Calls of these routes do not end a quiet time. */
+  isBackground: (site: string) => boolean = () => false;
   #open = 0;
   #lastAt = -Infinity;
+  #lastLateAt = -Infinity;
 
   /** `isKept`: false for a bench, which judges no calls. */
   constructor(isKept: boolean, isLate: (site: string) => boolean, secrets: readonly string[] = []) {
@@ -47,14 +52,29 @@ export class CallLog {
       flights: this.owners.flightsAt(arrival.replica),
       lingering: this.owners.lingering(siteOf(arrival), at),
       followsInterruption: this.owners.hasInterrupted,
+      alone: this.takesAlone(arrival) ? this.owners.alone : undefined,
       ...{ result: "failed", made: {}, guess: null, isFired: false, isAwaited: false },
     };
     this.#open += 1;
     this.observer?.added(call);
     if (!this.#isKept) return call;
     call.guess = this.#guesses.of(call);
+    this.#place(call);
     this.calls.push(call);
     return call;
+  }
+
+  #place(call: SeenCall): void {
+    const [owner, site] = [call.guess?.owner, siteOf(call)];
+    if (owner !== undefined) {
+      call.nth = (owner.arrivals.get(site) ?? 0) + 1;
+      owner.arrivals.set(site, call.nth);
+    }
+    const isInFlight = call.flights.some((flight) => owner === undefined || flight.owner === owner);
+    if (isInFlight || call.noun === null || this.isBackground(site)) return;
+    const since = Math.max(this.#lastLateAt, owner?.landedAt ?? this.owners.landedAt);
+    if (Number.isFinite(since)) call.delayMs = call.at - since;
+    this.#lastLateAt = call.at;
   }
 
   /** A request waits for this call. A background job or a call after the response is not a step of an interleaving. */
@@ -71,7 +91,7 @@ export class CallLog {
     this.observer?.ended(call);
     this.#open -= 1;
     const now = performance.now();
-    if (call.noun !== null) this.#lastAt = now;
+    if (call.noun !== null && !this.isBackground(siteOf(call))) this.#lastAt = now;
     call.isAwaited = call.flights.some(({ isOver }) => !isOver);
     if (call.guess === null) return;
     this.#guesses.learn(call, call.guess);

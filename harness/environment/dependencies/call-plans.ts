@@ -1,11 +1,12 @@
 /** What fault-free operations were seen to call. All environments of a run learn it from the first one. */
-import { type CallSite, type MainCall, siteOf } from "../../model/run/outbound.ts";
+import { type CallPoint, type CallSite, type MainCall, siteOf } from "../../model/run/outbound.ts";
 import type { Payload } from "../../model/target/operation.ts";
 
 export interface CallPlan {
   /** The routes at which faults can be placed, in the order of the operation. */
   readonly sites: readonly CallSite[];
-  /** The one that the scenarios of the processor target. Left out if the operation calls `${processor}`. */
+  readonly points?: readonly CallPoint[];
+  /** The route that the scenarios of the processor target. Left out if the operation calls `${processor}`. */
   readonly usual?: string;
   /** The phases around that call which the operation does not have as failpoints. */
   readonly phases: readonly string[];
@@ -14,7 +15,19 @@ export interface CallPlan {
   readonly secondOperation?: Payload;
 }
 
+/** How the calls after the response come. */
+export interface LateTraits {
+  /** The longest time for which such a call was due, and none came. */
+  delayMs: number;
+  /** Routes whose calls name no operation. */
+  readonly unnamed: Set<string>;
+  /** Routes whose calls do not follow operations one by one, such as a heartbeat or a digest. */
+  readonly background: Set<string>;
+}
+
 export interface Lesson {
+  /** Null: no call followed a response. */
+  readonly late: LateTraits | null;
   /** When it ended, by the clock of `performance.now`. Earlier calls are not judged. */
   readonly endedAt: number;
   /** By endpoint. Background jobs may add to them during the run. */
@@ -24,6 +37,8 @@ export interface Lesson {
 export class CallPlans {
   /** Null: this run judges no calls. */
   lesson: Lesson | null = null;
+  /** Null: no call is known to follow a response. */
+  late: LateTraits | null = null;
   /** Whether the response waits for the call, by route. */
   readonly awaited = new Map<string, boolean>();
   readonly #byEndpoint = new Map<string, CallPlan>();
@@ -36,7 +51,7 @@ export class CallPlans {
     this.#byEndpoint.set(endpoint, plan);
   }
 
-  noteSites(sites: readonly CallSite[]): void {
+  noteSites(sites: readonly (CallSite | CallPoint)[]): void {
     for (const site of sites) this.awaited.set(siteOf(site), site.isAwaited && !this.isLate(siteOf(site)));
   }
 

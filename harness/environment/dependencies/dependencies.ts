@@ -14,6 +14,7 @@ import type { CallFaults } from "./call-faults.ts";
 import { CallLog } from "./call-log.ts";
 import type { CallPlans } from "./call-plans.ts";
 import { CallTap } from "./call-tap.ts";
+import { LateCalls } from "./late-calls.ts";
 import { type ProxyOptions, proxyServer } from "./proxy.ts";
 import { writeProxyFiles } from "./proxy-settings.ts";
 import { StandIn } from "./stand-in.ts";
@@ -21,13 +22,17 @@ import { StandInThread } from "./stand-in-thread.ts";
 
 const HOST = "127.0.0.1";
 
-type Options = Pick<ServerOptions, "isBench" | "isLoad" | "secrets">;
+type Options = Pick<ServerOptions, "isBench" | "isLoad" | "secrets"> & Partial<Pick<ServerOptions, "signal">>;
+type Tls = ProxyOptions["tls"];
+/** A replica, the name of a worker, or null for any other process. */
+type Caller = number | string | null;
 
 export class Dependencies implements Disposable {
   readonly plans: CallPlans;
   readonly faults: CallFaults;
   readonly log: CallLog;
   readonly tap = new CallTap();
+  readonly late: LateCalls;
   /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
   storeProxies: readonly StoreProxy[] = [];
   /** Only for a load. The stand-ins are there, and none here. */
@@ -35,12 +40,16 @@ export class Dependencies implements Disposable {
   readonly #standIns: readonly StandIn[];
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
-  readonly #names = new Map<number | null, Names>();
+  readonly #names = new Map<Caller, Names>();
+  #tls: { readonly certificates: Tls; readonly bundle: string } | undefined;
 
-  private constructor({ dependencies = {} }: TargetFile, faults: CallFaults, { isBench, isLoad, secrets }: Options) {
+  private constructor({ dependencies = {} }: TargetFile, faults: CallFaults, options: Options) {
+    const { isBench, isLoad, secrets, signal } = options;
     this.faults = faults;
     this.plans = faults.plans;
     this.log = new CallLog(!isBench || isLoad === true, (site) => this.plans.isLate(site), secrets);
+    this.late = new LateCalls(this.log, this.plans, signal);
+    faults.late = this.late;
     this.#standIns = Object.entries(dependencies).map(([name, one]) => new StandIn(name, one, this.log, this.faults));
   }
 
@@ -62,11 +71,8 @@ export class Dependencies implements Disposable {
     const hasTls = opened.#standIns.some(({ file }) => usesTls(file));
     const tls = hasTls && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
     const bundle = tls && (await writeProxyFiles(await reaper.makeDirectory("idemproof-proxy-"), tls.authority, hosts));
-    for (const replica of [null, ...Array(file.start?.replicas ?? 0).keys()]) {
-      const proxy = tls && hosts.length > 0 && { proxy: await opened.#openProxy(tls, replica) };
-      const standIns = await opened.#openStandIns(replica, tls || undefined);
-      opened.#names.set(replica, { ...standIns, ...proxy, ...(bundle && { "proxy.ca": bundle }) });
-    }
+    if (tls && bundle) opened.#tls = { certificates: tls, bundle };
+    for (const replica of [null, ...Array(file.start?.replicas ?? 0).keys()]) await opened.openFor(replica);
     return opened;
   }
 
@@ -74,9 +80,22 @@ export class Dependencies implements Disposable {
     return Object.fromEntries(this.#standIns.map(({ name, facts }) => [name, facts]));
   }
 
+  /** Gives a worker addresses of its own, so that its calls show it. In a load all workers share theirs. */
+  async openFor(caller: Caller): Promise<Names> {
+    if (this.thread !== undefined) return this.namesOf(null);
+    const known = this.#names.get(caller);
+    if (known !== undefined) return known;
+    const { certificates, bundle } = this.#tls ?? {};
+    const hasHosts = this.#standIns.some(({ file }) => file.host !== undefined);
+    const proxy = certificates && hasHosts && { proxy: await this.#openProxy(certificates, caller) };
+    const names = { ...(await this.#openStandIns(caller, certificates)), ...proxy, ...(bundle && { "proxy.ca": bundle }) };
+    this.#names.set(caller, names);
+    return names;
+  }
+
   /** What `${dependency.NAME}` and `${proxy}` stand for. Null: in any process that is not a replica. */
-  namesOf(replica: number | null): Names {
-    return this.#names.get(replica) ?? {};
+  namesOf(caller: Caller): Names {
+    return this.#names.get(caller) ?? {};
   }
 
   forgetBefore(time: number): void {
@@ -89,17 +108,17 @@ export class Dependencies implements Disposable {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #apiOf(standIn: StandIn, replica: number | null): Api {
+  #apiOf(standIn: StandIn, caller: Caller): Api {
     return async (request) => {
-      const proxy = replica === null ? undefined : this.storeProxies[replica];
-      return (await this.tap.pass(request, standIn.serve(request, replica, proxy))).reaction;
+      const proxy = typeof caller === "number" ? this.storeProxies[caller] : undefined;
+      return (await this.tap.pass(request, standIn.serve(request, caller, proxy))).reaction;
     };
   }
 
-  async #openStandIns(replica: number | null, tls?: ProxyOptions["tls"]): Promise<Names> {
+  async #openStandIns(caller: Caller, tls?: Tls): Promise<Names> {
     const names: Record<string, string> = {};
     for (const standIn of this.#standIns) {
-      const api = this.#apiOf(standIn, replica);
+      const api = this.#apiOf(standIn, caller);
       names[`dependency.${standIn.name}`] =
         standIn.file.preset === "smtp"
           ? await this.#listen(
@@ -111,10 +130,10 @@ export class Dependencies implements Disposable {
     return names;
   }
 
-  #openProxy(tls: { readonly key: string; readonly cert: string }, replica: number | null): Promise<string> {
+  #openProxy(tls: Tls, caller: Caller): Promise<string> {
     const apiOf = (host: string): Api | undefined => {
       const standIn = this.#standIns.find(({ file }) => file.host === host);
-      return standIn && this.#apiOf(standIn, replica);
+      return standIn && this.#apiOf(standIn, caller);
     };
     return this.#listen("http", proxyServer({ tls, apiOf, onRefused: (host) => this.log.refuse(host) }));
   }

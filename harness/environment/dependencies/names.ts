@@ -6,6 +6,7 @@ const WORDS = /ip[0-9a-f]{8}-[0-9a-fw][0-9a-f]{15}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3
 /** A call or a response may carry a document. Its names are usually near the start. */
 const CHARACTERS_MAX = 256 * 1024;
 const NAMES_MAX = 200;
+const NEW_NAMES_MAX = 8;
 /** They name the connection, the target, or an earlier call. */
 const OTHER_HEADERS = /^(host|authorization|cookie|user-agent|content-.*|x-stripe-client-.*)$/;
 
@@ -13,6 +14,12 @@ const OTHER_HEADERS = /^(host|authorization|cookie|user-agent|content-.*|x-strip
 export function namesInText(text: string): readonly string[] {
   const words = text.slice(0, CHARACTERS_MAX).toLowerCase().match(WORDS) ?? [];
   return [...new Set(words.filter((word) => /\d/.test(word) && /[a-z-]/.test(word)))].slice(0, NAMES_MAX);
+}
+
+/** The ids that a response has made, such as that of the charge of a payment. A later call may have only one of them. */
+export function newNamesIn(response: string | Buffer, known: readonly string[]): string {
+  const names = namesInText(String(response)).filter((name) => !known.includes(name));
+  return names.slice(0, NEW_NAMES_MAX).join(" ");
 }
 
 export function namesInCall({ path, query, headers }: Incoming, body: string): readonly string[] {

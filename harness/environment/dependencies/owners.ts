@@ -20,7 +20,12 @@ export interface Owner {
   readonly beganAt: number;
   /** The routes at which it has an effect or a decline. */
   readonly decided: Set<string>;
+  /** How many calls it has made, by route. */
+  readonly arrivals: Map<string, number>;
   hasFinalResponse: boolean;
+  isAcknowledged: boolean;
+  /** When its first attempt ended. */
+  landedAt: number;
   /** When an attempt last ended without a response, or with a server error. */
   interruptedAt: number;
   lastCallAt: number;
@@ -36,6 +41,7 @@ export interface Flight {
 export interface Landing {
   /** `abandoned`: no response came, so the handler may still be running. */
   readonly kind: "final" | "wait" | "error" | "abandoned";
+  readonly isAcknowledged?: boolean;
   /** The response, or the values of a `setup`. */
   readonly text: string;
 }
@@ -49,6 +55,16 @@ export class Owners {
 
   /** A load ties its calls in another thread, so nothing is noted here any more. */
   isClosed = false;
+  /** When a request last ended. */
+  landedAt = -Infinity;
+  /** The marker of the only operation that has begun since `expectAlone`. */
+  alone: string | undefined;
+  #expectsAlone = false;
+
+  /** All work has ended, so further calls belong to the next operation, until another one is sent. */
+  expectAlone(): void {
+    this.#expectsAlone = true;
+  }
 
   /** For a request that is known from a history, and not as a flight. */
   noteSent({ reference, endpoint, key }: Attempt): void {
@@ -101,8 +117,9 @@ export class Owners {
   }
 
   #add(names: Pick<Owner, "reference" | "endpoint" | "key" | "scope" | "isSetup">, beganAt = performance.now()): Owner {
-    const times = { beganAt, interruptedAt: -Infinity, lastCallAt: -Infinity };
-    const owner: Owner = { ...names, ...times, decided: new Set(), hasFinalResponse: false };
+    const times = { beganAt, interruptedAt: -Infinity, lastCallAt: -Infinity, landedAt: Infinity };
+    const state = { decided: new Set<string>(), arrivals: new Map(), hasFinalResponse: false, isAcknowledged: false };
+    const owner: Owner = { ...names, ...times, ...state };
     this.byReference.set(names.reference, [...(this.byReference.get(names.reference) ?? []), owner]);
     return owner;
   }
@@ -110,7 +127,12 @@ export class Owners {
   #fly(owner: Owner, replica: number | null): (landing: Landing) => void {
     const flight = { owner, replica, isOver: false };
     this.#flights.add(flight);
-    return ({ kind, text }) => {
+    this.alone = this.#expectsAlone || this.alone === owner.reference ? owner.reference : undefined;
+    this.#expectsAlone = false;
+    return ({ kind, text, isAcknowledged = false }) => {
+      this.landedAt = performance.now();
+      owner.landedAt = Math.min(owner.landedAt, this.landedAt);
+      owner.isAcknowledged ||= isAcknowledged;
       flight.isOver = true;
       this.#flights.delete(flight);
       this.names.noteIds(owner, text);

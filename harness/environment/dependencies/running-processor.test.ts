@@ -29,8 +29,8 @@ test("a processor that ignores keys charges for each call, and still finds a cha
 test("faults reach only their marker: a 503, a stall, and a decline that a query shows", async () => {
   const faults = new CallFaults();
   using processor = await openProcessor(true, faults);
-  const cure = faults.instruct("op", [{ do: "fail-before" }, { do: "stall-before" }, { do: "decline" }]);
-  const unused = faults.instruct("other", [{ do: "decline" }]);
+  const cure = await faults.instruct("op", [{ do: "fail-before" }, { do: "stall-before" }, { do: "decline" }]);
+  const unused = await faults.instruct("other", [{ do: "decline" }]);
   expect((await charge(processor)).status).toBe(503);
   await expect(charge(processor, {}, AbortSignal.timeout(2_500))).rejects.toMatchObject({ name: "TimeoutError" });
   expect((await charge(processor)).status).toBe(402);

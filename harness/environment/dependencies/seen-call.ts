@@ -1,5 +1,5 @@
 /** One call to a dependency, with all that can tie it to an operation. It stays in memory. */
-import type { OutboundResult, Route, TiedBy } from "../../model/run/outbound.ts";
+import type { CallPosition, OutboundResult, Route, TiedBy } from "../../model/run/outbound.ts";
 import type { Flight, Owner } from "./owners.ts";
 
 export interface Tie {
@@ -15,10 +15,14 @@ export interface Arrival extends Route {
   readonly key: string | null;
   /** Equal for calls that differ only in their provider key. */
   readonly digest: string;
+  /** As in `OutboundCall`. */
+  readonly likeness?: string | undefined;
   /** The marker that it states, as `Handler.marker`. */
   readonly marker?: string | undefined;
   isGuarded: boolean;
   readonly replica: number | null;
+  /** The process that made it, if that is no replica and has addresses of its own. */
+  readonly worker?: string | undefined;
   readonly names: readonly string[];
 }
 
@@ -29,9 +33,16 @@ export interface SeenCall extends Arrival {
   readonly lingering: readonly Owner[];
   /** An interrupted handler may have made it. */
   readonly followsInterruption: boolean;
+  /** The marker of the only operation that began since all work had ended. */
+  alone?: string | undefined;
+  /** Only if no request waited for it: the time since its operation's response, or since the last such call. */
+  delayMs?: number;
+  /** Its place among the calls of the guessed operation to this route, from 1. */
+  nth?: number;
+  cut?: CallPosition;
   result: OutboundResult;
-  /** These are as in `OutboundCall`. */
-  made: Partial<Record<"id" | "amount" | "undoes" | "parameter", string | undefined>>;
+  /** These are as in `OutboundCall`. `names` has the new ids in its response. */
+  made: Partial<Record<"id" | "amount" | "undoes" | "parameter" | "names", string | undefined>>;
   /** The best guess at its arrival, by which faults are placed. */
   guess: Tie | null;
   /** A fault was injected at this call for the guessed operation. */

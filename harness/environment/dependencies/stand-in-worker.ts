@@ -67,8 +67,8 @@ setInterval(forget, FORGET_EVERY_MS);
 const replicas = [null, ...Array(file.start?.replicas ?? 0).keys()];
 tell({ type: "listening", names: replicas.map((replica) => [replica, dependencies.namesOf(replica)]) });
 
-function arrivalOf({ dependency, route, noun, key, digest, isGuarded, replica, names }: SeenCall): Arrival {
-  return { dependency, route, noun, key, digest, isGuarded, replica, names };
+function arrivalOf({ dependency, route, noun, key, digest, likeness, isGuarded, replica, names }: SeenCall): Arrival {
+  return { dependency, route, noun, key, digest, likeness, isGuarded, replica, names };
 }
 
 function forget(): void {

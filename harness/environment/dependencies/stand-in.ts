@@ -10,12 +10,12 @@ import { KeyStore, type KeyUse } from "../processor/key-store.ts";
 import { digestOf, unpacked, valueIn } from "../processor/keyed-request.ts";
 import type { Incoming, Reaction, Reply } from "../processor/processor-server.ts";
 import { withHeader } from "../processor/replies.ts";
-import { digestWithoutKey } from "./call-digest.ts";
+import { digestWithoutKey, likenessOf } from "./call-digest.ts";
 import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";
 import { handlerOf, isRead, routeOf } from "./declared-routes.ts";
 import { asStep } from "./held-call.ts";
-import { namesInCall } from "./names.ts";
+import { namesInCall, newNamesIn } from "./names.ts";
 import { type Executed, type Handler, NO_PRESET, newId, type Preset } from "./preset.ts";
 import { PRESETS } from "./presets/list.ts";
 import type { SeenCall } from "./seen-call.ts";
@@ -59,8 +59,8 @@ export class StandIn {
     };
   }
 
-  /** `replica` is null for any other process of the target. `proxy` is the store proxy of the replica. */
-  async serve(request: Incoming, replica: number | null, proxy?: StoreProxy): Promise<Served> {
+  /** `caller`: a replica, the name of a worker, or null for any other process. `proxy` is the replica's store proxy. */
+  async serve(request: Incoming, caller: number | string | null, proxy?: StoreProxy): Promise<Served> {
     const { method, path, query, headers } = request;
     const text = unpacked(request.body, headers["content-encoding"]);
     const fields = bodyFields(text, headers["content-type"] ?? "");
@@ -72,9 +72,10 @@ export class StandIn {
       noun: handler === null ? (isRead(request, text) ? null : "call") : handler.noun,
       key: key && this.#inAccount(key, request),
       digest: digestWithoutKey(request, fields, this.keyPlace),
+      likeness: handler?.noun && this.keyPlace === null ? likenessOf(text) : undefined,
       isGuarded: handler?.isGuarded ?? false,
       marker: handler?.marker,
-      replica,
+      ...(typeof caller === "string" ? { replica: null, worker: caller } : { replica: caller }),
       names: namesInCall(request, text),
     });
     try {
@@ -86,7 +87,7 @@ export class StandIn {
       const payload = digestOf([method, path, query, [...fields].sort()]);
       const execute = () => {
         if (handler.noun !== null) return this.#write(call, handler, payload);
-        return usesKey ? this.#update(call, handler, payload) : this.#read(call, handler);
+        return this.#read(call, () => (usesKey ? this.#update(call, handler, payload) : this.#replyOf(handler)));
       };
       const isStep = proxy?.isScheduled && this.#log.isOfRequest(call);
       const reaction = await (isStep ? asStep(proxy, { call, left: request.left, execute }) : execute());
@@ -120,12 +121,26 @@ export class StandIn {
     return account === this.#usualAccount ? key : `${key} (in account ${digestOf(account).slice(0, 8)})`;
   }
 
-  async #read(call: SeenCall, handler: Handler): Promise<Reply> {
+  async #read(call: SeenCall, read: () => Promise<Reaction>): Promise<Reaction> {
     call.result = "read";
+    const error = this.#preset.errorReply("fatal", null);
+    if ((await this.#faults.pass(call, "before")) === "fail" || this.#faults.isDown(call)) return error;
+    const behaviour = this.#faults.behaviourFor(call, this.#hasRetryingSdk);
+    if (behaviour !== undefined) return this.#misbehave(call, behaviour, "close");
+    const reaction = await read();
+    return (await this.#faults.pass(call, "after")) === "fail" ? error : reaction;
+  }
+
+  async #replyOf(handler: Handler): Promise<Reply> {
     return (await this.#execute(handler)).reply;
   }
 
-  /** It is no effect and gets no faults, but it uses its key. */
+  /** A preset has an error that its clients do not retry. For any other API, each retry must fail too. */
+  get #hasRetryingSdk(): boolean {
+    return this.file.preset === undefined;
+  }
+
+  /** It is no effect, but it uses its key. */
   async #update(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
     const used = this.#keys.get(String(call.key));
     const reply = await (used ? this.#again(call, handler, payload, used) : this.#first(call, handler, payload));
@@ -135,14 +150,14 @@ export class StandIn {
 
   async #write(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
     const error = this.#preset.errorReply("fatal", call.noun);
-    if ((await this.#faults.pass(call, "before")) === "fail") return error;
+    if ((await this.#faults.pass(call, "before")) === "fail" || this.#faults.isDown(call)) return error;
     const used = call.key === null || this.#preset.ignoresKeys ? undefined : this.#keys.get(call.key);
     const reaction = await (used ? this.#again(call, handler, payload, used) : this.#first(call, handler, payload));
     return (await this.#faults.pass(call, "after")) === "fail" ? error : reaction;
   }
 
   async #first(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
-    const behaviour = call.noun === null ? undefined : this.#faults.behaviourFor(call);
+    const behaviour = call.noun === null ? undefined : this.#faults.behaviourFor(call, this.#hasRetryingSdk);
     if (behaviour?.do.endsWith("-before")) return this.#misbehave(call, behaviour, "close");
     const claim = call.key === null ? null : this.#keys.claim(call.key, payload);
     if (behaviour?.do === "late") await sleep(behaviour.ms);
@@ -151,7 +166,8 @@ export class StandIn {
       claim?.complete(executed);
     else claim?.release();
     call.result = executed.result;
-    call.made = { id: executed.id, amount: executed.amount, undoes: executed.undoes };
+    const names = newNamesIn(executed.reply.body, call.names);
+    call.made = { id: executed.id, amount: executed.amount, undoes: executed.undoes, names };
     return behaviour === undefined ? executed.reply : this.#misbehave(call, behaviour, executed.reply);
   }
 
@@ -189,6 +205,10 @@ export class StandIn {
       case "fail-before":
       case "fail-after":
         return this.#preset.errorReply("unavailable", call.noun);
+      case "outage-before":
+        return this.#preset.errorReply("fatal", call.noun);
+      case "outage-after":
+        return { ...this.#preset.errorReply("fatal", call.noun), status: 504 };
       case "stall-before":
       case "stall-after":
         return sleep(STALL_MS, "close");

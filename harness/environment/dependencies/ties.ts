@@ -41,7 +41,8 @@ export class Ties {
     return (
       this.#only(call, ofId, "id") ??
       this.#byProviderKey(call, isLate, flying) ??
-      (isLate ? null : this.#only(call, this.#options.isGuess ? flying : near, "flight"))
+      (isLate ? null : this.#only(call, this.#options.isGuess ? flying : near, "flight")) ??
+      (call.alone === undefined ? null : this.#only(call, [call.alone], "flight"))
     );
   }
 
@@ -134,7 +135,7 @@ function addTo(index: Map<string, Set<string>>, name: string, reference: string)
 }
 
 function madeNames({ result, noun, made }: SeenCall): readonly string[] {
-  return result === "executed" && noun !== null ? namesInText(made.id ?? "") : [];
+  return result === "executed" && noun !== null ? namesInText(`${made.id ?? ""} ${made.names ?? ""}`) : [];
 }
 
 function keyOf({ dependency, key }: SeenCall): string {

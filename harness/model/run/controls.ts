@@ -27,6 +27,7 @@ export interface Controls {
     reference: string,
     behaviours: readonly ProcessorBehaviour[],
     call?: string,
+    nth?: number,
   ) => Promise<() => Promise<Injection>>;
   readonly database?: DatabaseControls;
   /** For a SQLite file of the environment, if the target has no `database`. */

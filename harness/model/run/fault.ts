@@ -14,6 +14,11 @@ export type ProcessorBehaviour =
   | { readonly do: "stall-after" }
   /** Only for dependencies: closes the connection before or after the effect, or in the middle of the response. */
   | { readonly do: "close-before" | "close-after" | "truncate" }
+  /**
+   * Only for dependencies: a 500 before the effect, or a 504 after it. The SDK's own retries fail too. After the 504, so
+   * does the operation's next read there.
+   */
+  | { readonly do: "outage-before" | "outage-after" }
   /** Charges and responds this much later. */
   | { readonly do: "late"; readonly ms: number };
 
@@ -92,6 +97,8 @@ export type FaultStep = (
       readonly behaviours: readonly ProcessorBehaviour[];
       /** The route of a dependency. Default: the usual call of the operation. */
       readonly call?: string;
+      /** Which call of the operation to that route, from 1. The fault then lasts until a job has tried again. */
+      readonly nth?: number;
     }
   /** One write or commit of the target fails. `moment` says which one, counted from now on, from 1. */
   | { readonly fault: "write-refused"; readonly moment: number; readonly isLastTried: boolean }

@@ -20,7 +20,7 @@ export type OutboundResult =
 
 /**
  * What shows the operation of a call. `name`: its marker or key. `id`: another value that only this operation has.
- * `provider-key`: an earlier call with that key. `flight`: no other operation was in flight.
+ * `provider-key`: an earlier call with that key. `flight`: no other operation was in flight, or had work left.
  */
 export type TiedBy = "name" | "id" | "provider-key" | "flight";
 
@@ -56,6 +56,10 @@ export interface OutboundCall extends Route {
   readonly isUnmarked?: true;
   /** The marker of another operation that used this key first. */
   readonly sharedWith?: string;
+  /** A fault hit it before its effect, or after it. */
+  readonly cut?: CallPosition;
+  /** Only for a write without a key. Equal for payloads that differ only in ids, numbers, and times. */
+  readonly likeness?: string;
 }
 
 /** A route that a fault-free operation calls. */
@@ -71,6 +75,17 @@ export interface CallSite extends Route {
   readonly isNamed: boolean;
   /** True: the target file lists it as `required`. False: as `optional`. */
   readonly isRequired?: boolean;
+  /** Only after the response: the effects that every operation must have. Left out if the samples did not agree. */
+  readonly due?: number;
+  /** Only without keys: the effects of one operation, by their `likeness`. */
+  readonly payloads?: Readonly<Record<string, number>>;
+}
+
+/** One call of a fault-free operation, at which a fault can be placed. It may be a read. */
+export interface CallPoint extends Route, Pick<CallSite, "noun" | "isAwaited" | "isNamed"> {
+  /** Its place among the operation's calls to this route, from 1, and how many there are. */
+  readonly nth: number;
+  readonly of: number;
 }
 
 export interface Outbound {
@@ -86,6 +101,8 @@ export interface Outbound {
   readonly called: readonly string[];
   /** Hosts that the proxy refused. */
   readonly refusedHosts: readonly string[];
+  /** Had the calls after the response ended? Left out if nothing waited for them, as in older releases. */
+  readonly isSettled?: boolean;
 }
 
 export interface DependencyFacts {
@@ -126,6 +143,11 @@ export type CallPosition = keyof typeof CALL_PHASES;
 /** The phase before or after any call. `index` is its place among the calls of its endpoint. */
 export function phaseOfCall(position: CallPosition, index: number): string {
   return `${position}-call-${index + 1}`;
+}
+
+/** The phase before or after the effect of one call. */
+export function phaseOfPoint(position: CallPosition, point: Route & Pick<CallPoint, "nth">): string {
+  return `${position} call ${point.nth} to ${siteOf(point)}`;
 }
 
 /** The line of the target file that sets one key of a dependency. */

@@ -13,7 +13,7 @@ import type { FaultStep, LinkName } from "./fault.ts";
 import type { InterleavingLimits, InterleavingStart } from "./interleaving.ts";
 import type { InvariantId } from "./invariant.ts";
 import type { LoadLimits } from "./load.ts";
-import type { CallSite } from "./outbound.ts";
+import type { CallPoint, CallSite } from "./outbound.ts";
 import type { Batch } from "./sequence.ts";
 import type { Skip } from "./skip-kind.ts";
 
@@ -38,6 +38,8 @@ export interface Scenario {
   readonly isLong?: boolean;
   /** For long scenarios: is it part of the core that every quick run of this target includes? Default: no. */
   readonly isCore?: (context: PlanContext) => boolean;
+  /** Jobs that other faults have left behind would disturb it, so it runs before them. Only if it is `faulty`. */
+  readonly runsFirst?: boolean;
   /** Some of its faults act on a link. Only for scenarios that are `faulty`. */
   readonly usesLinks?: boolean;
   /** It holds statements at the store proxy. Only for scenarios that are `faulty`. */
@@ -166,7 +168,9 @@ export interface Endpoint {
   readonly isDownstream: boolean;
   /** Its calls to dependencies at which faults can be placed. Left out if there are none. */
   readonly calls?: readonly CallSite[];
-  /** The one that stands for the call to the processor. */
+  /** Each of its calls, also reads and those after the response, in order. Left out if there are none. */
+  readonly callPoints?: readonly CallPoint[];
+  /** The route that stands for the call to the processor. */
   readonly usualCall?: string;
   /** With this payload, a second operation on one resource makes a call of its own. */
   readonly secondOperation?: Payload;

@@ -30,6 +30,7 @@ export const SKIP_KINDS = [
   "no-deliveries",
   "only-processor",
   "no-second-call",
+  "no-late-calls",
   "unsigned",
   "no-store",
   "no-redis",

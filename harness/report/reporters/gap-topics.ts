@@ -183,6 +183,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   },
   "no-faketime": { topic: "clock skew", fix: "apt-get install faketime", rank: RANKS.minor },
   "no-deliveries": { topic: "webhooks and queues" },
+  "no-late-calls": { topic: "calls after the response" },
   "only-processor": { topic: "other dependencies" },
   "no-second-call": { topic: "two provider calls for one resource" },
   unsigned: { topic: "signatures" },

@@ -23,7 +23,7 @@ import { watchTables } from "../tables/watch-tables.ts";
 import { type FittedLoad, type FixedLoad, fittedLoad } from "./fitted-load.ts";
 import { keyFormOf } from "./key-quotes.ts";
 import { keepSize, lastSizeOf } from "./last-size.ts";
-import { learnCalls } from "./learn-calls.ts";
+import { learnCalls, learnCallsAgain } from "./learn-calls.ts";
 import { learnSetups } from "./learn-setups.ts";
 import { learnStatements, type StatementLesson } from "./learn-statements.ts";
 import { teachCalls, teachSetups, teachStatements } from "./lessons.ts";
@@ -82,9 +82,10 @@ export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): 
   teachCalls(stages, await learnCalls(stages[0]));
   const tables = await watchTables(stages, run.backends, "isShared" in run ? run : undefined);
   const close = async (): Promise<void> => tables[Symbol.asyncDispose]();
-  if ("isShared" in run) return { ...found, stages, [Symbol.asyncDispose]: close };
   try {
-    return { ...found, ...(await fitTo(stages, run, found)), [Symbol.asyncDispose]: close };
+    const fitted = "isShared" in run ? { stages } : await fitTo(stages, run, found);
+    teachCalls(stages, await learnCallsAgain(stages[0]));
+    return { ...found, ...fitted, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;

@@ -2,7 +2,7 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import { type SettledCall, settledCalls } from "../../environment/dependencies/settled-calls.ts";
-import { type CallSite, siteOf } from "../../model/run/outbound.ts";
+import { type CallPoint, type CallSite, siteOf } from "../../model/run/outbound.ts";
 
 /** `samples` are markers. Calls of their `setup` count only where they may come after the operation has begun. */
 export function footprintOf({ log, plans }: Dependencies, samples: readonly string[]): readonly CallSite[] {
@@ -26,9 +26,47 @@ export function footprintOf({ log, plans }: Dependencies, samples: readonly stri
       Number(!isAwaited && (log.owners.byReference.get(sample) ?? []).some(({ isSetup }) => isSetup));
     const distinct = Math.max(...samples.map((one) => distinctAmong(callsOf(one), undone) + ofSetup(one)));
     const repeats = count - distinct;
-    const isNamed = own.every(({ call: { guess } }) => guess?.by === "name" || guess?.by === "id");
-    return { dependency, route, noun: noun ?? "call", count, ...(repeats > 0 && { repeats }), isAwaited, isNamed };
+    const payloads = first.call.likeness !== undefined && { payloads: payloadsOf(samples.map(callsOf)) };
+    const counts = { count, ...(repeats > 0 && { repeats }), ...payloads };
+    return { dependency, route, noun: noun ?? "call", ...counts, isAwaited, isNamed: own.every(isNamed) };
   });
+}
+
+/** The calls that most samples made, in their order. */
+export function pointsOf(
+  { log, plans }: Dependencies,
+  samples: readonly string[],
+  sites: readonly CallSite[],
+): readonly CallPoint[] {
+  const own = settledCalls(log, plans.awaited).filter(
+    ({ call, tie }) =>
+      ["executed", "read"].includes(call.result) && !tie?.owner.isSetup && samples.includes(referenceOf(tie)),
+  );
+  const points = [...grouped(own, ({ call }) => siteOf(call))].flatMap(([name, all]) => {
+    const { dependency, route, noun } = all[0].call;
+    const site = sites.find((one) => siteOf(one) === name);
+    const counts = samples.map((one) => all.filter(({ tie }) => referenceOf(tie) === one).length);
+    // A read may come from a cache the next time.
+    const of = site?.isAwaited === false ? (site.due ?? 0) : Math.min(...counts);
+    const isAwaited = site?.isAwaited ?? all.every(({ call }) => call.isAwaited);
+    const point = { dependency, route, noun: noun ?? "read", of, isAwaited, isNamed: all.every(isNamed) };
+    const calls = all.filter(({ tie }) => referenceOf(tie) === samples[counts.indexOf(Math.max(...counts))]);
+    return calls.slice(0, of).map(({ call }, index) => ({ point: { ...point, nth: index + 1 }, call }));
+  });
+  const sinceBegin = ({ at, guess }: SettledCall["call"]): number => at - (guess?.owner.beganAt ?? 0);
+  return points.toSorted((one, other) => sinceBegin(one.call) - sinceBegin(other.call)).map(({ point }) => point);
+}
+
+function isNamed({ call: { guess } }: SettledCall): boolean {
+  return guess?.by === "name" || guess?.by === "id";
+}
+
+function payloadsOf(samples: readonly (readonly SettledCall[])[]): Record<string, number> {
+  const payloads: Record<string, number> = {};
+  for (const calls of samples)
+    for (const [likeness, { length }] of grouped(calls, ({ call }) => call.likeness ?? ""))
+      payloads[likeness] = Math.max(length, payloads[likeness] ?? 0);
+  return payloads;
 }
 
 /** A charge that the operation took back may be made again. */

@@ -1,64 +1,66 @@
 /** Sends each operation alone, and learns which dependencies it calls. Faults can then be placed at these calls. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { warn } from "../../core/warning.ts";
 import type { CallPlan, Lesson } from "../../environment/dependencies/call-plans.ts";
 import { covers } from "../../environment/dependencies/declared-routes.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import {
   CALL_PHASES,
+  type CallPoint,
   type CallSite,
   type MainCall,
   mayBeRequired,
   movesMoney,
   siteOf,
 } from "../../model/run/outbound.ts";
-import type { AttemptPlan } from "../../model/run/scenario.ts";
-import type { Outcome, Payload } from "../../model/target/operation.ts";
-import { changeableFields } from "../../model/target/payload.ts";
-import { AttemptBuilder } from "../sending/attempt-builder.ts";
-import { isAcknowledged } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
-import { footprintOf } from "./call-footprint.ts";
-import { firstCallerOf, sendPlain } from "./plain-request.ts";
-
-const SCENARIO = "calls";
-const SAMPLES = 2;
-/** A call that is sent right after the response arrives within this time. */
-const QUIET_MS = 100;
-/** A dependency without any call so far may be waiting for a background job. */
-const FIRST_CALL_MS = 2_000;
-
-/** The markers of the fault-free samples, by endpoint. */
-type CallSamples = Readonly<Record<string, readonly string[]>>;
+import { footprintOf, pointsOf } from "./call-footprint.ts";
+import { Sampler } from "./call-sampler.ts";
+import { hasLateCalls, learnLateCalls } from "./learn-late-calls.ts";
 
 export interface CallLesson extends Lesson {
   /** Of all operations. */
-  readonly sites: readonly CallSite[];
+  readonly sites: readonly (CallSite | CallPoint)[];
   /** By endpoint. */
   readonly plans: ReadonlyMap<string, CallPlan>;
 }
 
 /** Null: the target has no dependencies. */
-export async function learnCalls(stage: Stage): Promise<CallLesson | null> {
+export async function learnCalls(stage: Stage, scenario = "calls"): Promise<CallLesson | null> {
   const { dependencies } = stage.running;
   if (dependencies === undefined) return null;
-  const sampler = new Sampler(stage, dependencies);
-  const samples = Object.entries(await sampler.sendSamples());
-  const sitesOf = (references: readonly string[]) =>
-    footprintOf(dependencies, references).map((one) => marked(stage, one));
-  const all: CallSite[] = [];
+  const sampler = new Sampler(stage, dependencies, scenario);
+  const first = await sampler.sendSamples();
+  // The ties of the next samples depend on which calls come after the response.
+  for (const references of Object.values(first)) dependencies.plans.noteSites(footprintOf(dependencies, references));
+  const late = hasLateCalls(dependencies) ? await learnLateCalls(stage, dependencies, first, scenario) : null;
+  const sitesOf = (endpoint: string): readonly CallSite[] => {
+    const { samples = [], due } = late?.get(endpoint) ?? {};
+    return footprintOf(dependencies, [...(first[endpoint] ?? []), ...samples]).map((site) => {
+      const count = due?.get(siteOf(site));
+      return marked(stage, count === undefined || site.isAwaited ? site : { ...site, due: count });
+    });
+  };
+  const all: (CallSite | CallPoint)[] = [];
   const plans = new Map<string, CallPlan>();
-  for (const [endpoint, references] of samples) {
-    const sites = sitesOf(references);
-    // The ties of the next samples depend on which calls come after the response.
+  for (const [endpoint, references] of Object.entries(first)) {
+    const sites = sitesOf(endpoint);
     dependencies.plans.noteSites(sites);
-    all.push(...sites);
+    const settled = late?.get(endpoint)?.samples ?? [];
+    const points = pointsOf(dependencies, settled.length > 0 ? settled : references, sites);
+    dependencies.plans.noteSites(points);
+    all.push(...sites, ...points);
     const plan = planOf(stage, dependencies, endpoint, sites);
-    plans.set(endpoint, { ...plan, ...(await sampler.secondOperation(endpoint, sites)) });
+    plans.set(endpoint, { ...plan, points, ...(await sampler.secondOperation(endpoint, sites)) });
   }
-  warnOfUncalled(stage, all);
-  const footprints = () => Object.fromEntries(samples.map(([endpoint, marks]) => [endpoint, sitesOf(marks)]));
-  return { sites: all, plans, endedAt: performance.now(), footprints };
+  const footprints = () => Object.fromEntries(Object.keys(first).map((endpoint) => [endpoint, sitesOf(endpoint)]));
+  if (scenario === "calls") warnOfUncalled(stage, Object.values(footprints()).flat());
+  return { sites: all, plans, late: dependencies.plans.late, endedAt: performance.now(), footprints };
+}
+
+/** A job may make its first call seconds after the samples. Null: no such call has come since. */
+export async function learnCallsAgain(stage: Stage): Promise<CallLesson | null> {
+  const { dependencies } = stage.running;
+  return dependencies?.plans.late === null && hasLateCalls(dependencies) ? learnCalls(stage, "calls-again") : null;
 }
 
 function marked({ target }: Stage, site: CallSite): CallSite {
@@ -97,85 +99,3 @@ function planOf(
   return { sites, usual: siteOf(usual), phases, ...(keyed.includes(usual) && count === 1 && { main }) };
 }
 
-class Sampler {
-  readonly #stage: Stage;
-  readonly #dependencies: Dependencies;
-  readonly #builder: AttemptBuilder;
-
-  constructor(stage: Stage, dependencies: Dependencies) {
-    this.#stage = stage;
-    this.#dependencies = dependencies;
-    this.#builder = new AttemptBuilder(stage, SCENARIO);
-  }
-
-  async sendSamples(): Promise<CallSamples> {
-    const { faults, log, facts } = this.#dependencies;
-    const samples: Record<string, string[]> = {};
-    await this.#quiet();
-    faults.isLearning = true;
-    for (const endpoint of Object.keys(this.#stage.target.file.operations)) {
-      for (let number = 0; number < SAMPLES; number += 1) {
-        const { reference } = await this.#send({ operation: `${endpoint}-${number}`, endpoint });
-        samples[endpoint] = [...(samples[endpoint] ?? []), reference];
-      }
-    }
-    faults.isLearning = false;
-    const end = performance.now() + FIRST_CALL_MS;
-    const isSilent = (name: string): boolean => !log.calls.some(({ dependency }) => dependency === name);
-    while (Object.keys(facts).some(isSilent) && performance.now() < end) await this.#quiet();
-    await this.#quiet();
-    return samples;
-  }
-
-  /**
-   * Can a resource take a second operation, as a payment takes a second partial refund? If a service repeats its first
-   * response and writes nothing, it treats both as one operation. That is allowed.
-   */
-  async secondOperation(endpoint: string, sites: readonly CallSite[]): Promise<Pick<CallPlan, "secondOperation">> {
-    const { facts, log } = this.#dependencies;
-    const operation = this.#stage.target.file.operations[endpoint];
-    if (operation?.setup === undefined || !sites.some(({ dependency }) => facts[dependency]?.honoursKeys)) return {};
-    const changed = changeableFields(operation).map((field): Payload => ({ kind: "changed", field }));
-    for (const payload of [{ kind: "original" } as const, ...changed.slice(0, 1)]) {
-      const name = `${endpoint}-${payload.kind}`;
-      const first = await this.#send({ operation: name, endpoint });
-      const from = log.calls.length;
-      const second = await this.#send({ operation: `${name}-again`, endpoint, payload, resourceOf: name });
-      const calls = log.calls
-        .slice(from)
-        .filter(({ key, noun, isGuarded }) => key !== null && noun !== null && !isGuarded);
-      if (calls.some(({ result }) => result === "mismatch")) return { secondOperation: payload };
-      if (calls.length === 0 || !second.isSuccess) return {};
-      if (await this.#hasTwoEffects(first, second)) return { secondOperation: payload };
-    }
-    return {};
-  }
-
-  async #hasTwoEffects(first: Sent, second: Sent): Promise<boolean> {
-    const { effects } = await this.#stage.groundTruth.read();
-    if (effects !== null) return effects.filter(({ operation }) => operation === first.reference).length > 1;
-    const [one, other] = [first, second].map(({ outcome }) => (outcome.kind === "responded" ? outcome.body.text : ""));
-    return one !== other;
-  }
-
-  async #send(partial: Omit<AttemptPlan, "caller">): Promise<Sent> {
-    const plan = { ...partial, caller: firstCallerOf(this.#stage) };
-    const { attempt, outcome } = await sendPlain(this.#stage, this.#builder, plan);
-    await this.#quiet();
-    const isSuccess = isAcknowledged(this.#stage.target, { ...attempt, payload: { kind: "original" } }, outcome);
-    return { reference: attempt.reference, outcome, isSuccess };
-  }
-
-  /** A job that never stops calling must not block the run. */
-  async #quiet(): Promise<void> {
-    const end = performance.now() + FIRST_CALL_MS;
-    do await sleep(QUIET_MS, undefined, { signal: this.#stage.signal });
-    while (this.#dependencies.log.quietMs < QUIET_MS && performance.now() < end);
-  }
-}
-
-interface Sent {
-  readonly reference: string;
-  readonly outcome: Outcome;
-  readonly isSuccess: boolean;
-}

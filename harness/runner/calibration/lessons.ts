@@ -23,6 +23,7 @@ export function teachCalls(stages: Stages, lesson: CallLesson | null): void {
     plans.noteSites(lesson.sites);
     for (const [endpoint, plan] of lesson.plans) plans.set(endpoint, plan);
     plans.lesson = lesson;
+    plans.late = lesson.late;
   }
 }
 

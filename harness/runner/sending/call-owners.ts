@@ -19,5 +19,6 @@ export function expectCalls(
 function landingOf(contract: Contract, outcome: Outcome): Landing {
   if (outcome.kind !== "responded") return { kind: outcome.kind === "refused" ? "wait" : "abandoned", text: "" };
   const text = textWithIds(outcome);
-  return { kind: isFinal(contract, outcome) ? "final" : outcome.status >= 500 ? "error" : "wait", text };
+  const kind = isFinal(contract, outcome) ? "final" : outcome.status >= 500 ? "error" : "wait";
+  return { kind, text, isAcknowledged: outcome.status < 400 };
 }

@@ -1,0 +1,100 @@
+/**
+ * Waits for the calls that follow a response. The waits grow with the measured delay of these calls, and last while a
+ * backlog drains.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { siteOf } from "../../model/run/outbound.ts";
+import type { CallLog } from "./call-log.ts";
+import type { CallPlans } from "./call-plans.ts";
+
+const QUIET = { leastMs: 1_000, factor: 1.5, marginMs: 300 };
+/** A few samples may have seen only two fifths of a poller's interval. */
+const PATIENCE = { leastMs: 5_000, factor: 4 };
+/** A backlog may take this long, beside the quiet time that ends it. */
+const BACKLOG_MS = 30_000;
+/** Job libraries that retry soon do so within 3 s. The last reading sees a later retry. */
+const RETRY_MS = 3_500;
+/** A call that follows a failed one so closely is still part of the same try of its job. */
+const SAME_TRY_MS = 200;
+const LOOK_EVERY_MS = 20;
+
+interface Wait {
+  /** It ends when no call has come for this long. */
+  readonly idleMs: () => number;
+  /** The idle time begins no earlier than this. Default: the end of the last request. */
+  readonly since?: () => number;
+  readonly isDone?: () => boolean;
+  readonly backlogMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export class LateCalls {
+  /** Each call without a name may be one of the operation that runs alone. */
+  isLearning = false;
+  readonly #log: CallLog;
+  readonly #plans: CallPlans;
+  readonly #signal: AbortSignal | undefined;
+
+  constructor(log: CallLog, plans: CallPlans, signal?: AbortSignal) {
+    this.#log = log;
+    this.#plans = plans;
+    this.#signal = signal;
+    log.isBackground = (site) => plans.late?.background.has(site) ?? false;
+    log.takesAlone = (call) =>
+      !log.isBackground(siteOf(call)) && (this.isLearning || (plans.late?.unnamed.has(siteOf(call)) ?? false));
+  }
+
+  /** Work that is due makes its next call within this time. */
+  get quietMs(): number {
+    return Math.max(QUIET.leastMs, QUIET.factor * this.#delayMs + QUIET.marginMs);
+  }
+
+  /** A call that has not come after so long a silence will not come. */
+  get patienceMs(): number {
+    return Math.max(PATIENCE.leastMs, PATIENCE.factor * this.#delayMs);
+  }
+
+  get #delayMs(): number {
+    return this.#plans.late?.delayMs ?? 0;
+  }
+
+  /**
+   * Waits until the calls of all operations have ended. The calls without a name then belong to the next operation,
+   * until another one is sent. False: calls kept coming. Without calls after a response, it returns at once.
+   */
+  async settle(signal?: AbortSignal): Promise<boolean> {
+    const isSettled = this.#plans.late === null || (await this.wait({ idleMs: () => this.quietMs, signal }));
+    if (isSettled) this.#log.owners.expectAlone();
+    return isSettled;
+  }
+
+  /** Waits until the work of this operation has reached a fault, or will not reach it. */
+  async untilReached(reference: string, isDone: () => boolean): Promise<void> {
+    const from = performance.now();
+    const since = (): number => Math.min(from, this.#log.owners.byReference.get(reference)?.at(-1)?.landedAt ?? from);
+    await this.wait({ isDone, since, idleMs: () => this.patienceMs });
+  }
+
+  /** False: calls kept coming, or the run was interrupted. */
+  async wait({ idleMs, since, isDone, backlogMs = BACKLOG_MS, signal }: Wait): Promise<boolean> {
+    const from = performance.now();
+    for (;;) {
+      const now = performance.now();
+      const idle = Math.min(this.#log.quietMs, now - (since?.() ?? this.#log.owners.landedAt));
+      if (isDone?.() || idle >= idleMs()) return true;
+      if (now - from > backlogMs + idleMs() || signal?.aborted || this.#signal?.aborted) return false;
+      await sleep(LOOK_EVERY_MS);
+    }
+  }
+
+  /** Waits until the operation has called again after a fault at `cutAt()`, and its calls have ended. */
+  async untilRetried(reference: string, cutAt: () => number): Promise<void> {
+    const own = () => this.#log.calls.findLast(({ guess }) => guess?.owner.reference === reference);
+    const isDone = (): boolean => {
+      const last = own();
+      const hasRetried = last !== undefined && last.cut === undefined && last.at > cutAt() + SAME_TRY_MS;
+      return hasRetried && performance.now() - last.at > QUIET.leastMs;
+    };
+    await this.wait({ isDone, since: cutAt, idleMs: () => RETRY_MS + this.#delayMs });
+  }
+}

@@ -1,0 +1,106 @@
+/** Sends the fault-free operations from which a run learns the calls. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { CallPlan } from "../../environment/dependencies/call-plans.ts";
+import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
+import type { CallSite } from "../../model/run/outbound.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import type { Outcome, Payload } from "../../model/target/operation.ts";
+import { changeableFields } from "../../model/target/payload.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import { isAcknowledged } from "../sending/sender.ts";
+import type { Stage } from "../stage.ts";
+import { firstCallerOf, sendPlain } from "./plain-request.ts";
+
+const SAMPLES = 2;
+/** A call that is sent right after the response arrives within this time. */
+const QUIET_MS = 100;
+/** A dependency without any call so far may be waiting for a background job. That is likelier if none has a call. */
+const FIRST_CALL_MS = 2_000;
+const VERY_FIRST_CALL_MS = 6_000;
+
+/** The markers of the fault-free samples, by endpoint. */
+export type CallSamples = Readonly<Record<string, readonly string[]>>;
+
+export class Sampler {
+  readonly #stage: Stage;
+  readonly #dependencies: Dependencies;
+  readonly #builder: AttemptBuilder;
+
+  constructor(stage: Stage, dependencies: Dependencies, scenario: string) {
+    this.#stage = stage;
+    this.#dependencies = dependencies;
+    this.#builder = new AttemptBuilder(stage, scenario);
+  }
+
+  async sendSamples(): Promise<CallSamples> {
+    const { faults, log, facts } = this.#dependencies;
+    const samples: Record<string, string[]> = {};
+    await this.#quiet();
+    faults.isLearning = true;
+    for (const endpoint of Object.keys(this.#stage.target.file.operations)) {
+      for (let number = 0; number < SAMPLES; number += 1) {
+        const { reference } = await this.#send({ operation: `${endpoint}-${number}`, endpoint });
+        samples[endpoint] = [...(samples[endpoint] ?? []), reference];
+      }
+    }
+    faults.isLearning = false;
+    const end = performance.now() + (log.calls.length === 0 ? VERY_FIRST_CALL_MS : FIRST_CALL_MS);
+    const isSilent = (name: string): boolean => !log.calls.some(({ dependency }) => dependency === name);
+    const hasJobs = (): boolean => log.calls.some(({ delayMs }) => delayMs !== undefined);
+    while (Object.keys(facts).some(isSilent) && !hasJobs() && performance.now() < end) await this.#quiet();
+    await this.#quiet();
+    return samples;
+  }
+
+  /**
+   * Can a resource take a second operation, as a payment takes a second partial refund? If a service repeats its first
+   * response and writes nothing, it treats both as one operation. That is allowed.
+   */
+  async secondOperation(endpoint: string, sites: readonly CallSite[]): Promise<Pick<CallPlan, "secondOperation">> {
+    const { facts, log } = this.#dependencies;
+    const operation = this.#stage.target.file.operations[endpoint];
+    if (operation?.setup === undefined || !sites.some(({ dependency }) => facts[dependency]?.honoursKeys)) return {};
+    const changed = changeableFields(operation).map((field): Payload => ({ kind: "changed", field }));
+    for (const payload of [{ kind: "original" } as const, ...changed.slice(0, 1)]) {
+      const name = `${endpoint}-${payload.kind}`;
+      const first = await this.#send({ operation: name, endpoint });
+      const from = log.calls.length;
+      const second = await this.#send({ operation: `${name}-again`, endpoint, payload, resourceOf: name });
+      const calls = log.calls
+        .slice(from)
+        .filter(({ key, noun, isGuarded }) => key !== null && noun !== null && !isGuarded);
+      if (calls.some(({ result }) => result === "mismatch")) return { secondOperation: payload };
+      if (calls.length === 0 || !second.isSuccess) return {};
+      if (await this.#hasTwoEffects(first, second)) return { secondOperation: payload };
+    }
+    return {};
+  }
+
+  async #hasTwoEffects(first: Sent, second: Sent): Promise<boolean> {
+    const { effects } = await this.#stage.groundTruth.read();
+    if (effects !== null) return effects.filter(({ operation }) => operation === first.reference).length > 1;
+    const [one, other] = [first, second].map(({ outcome }) => (outcome.kind === "responded" ? outcome.body.text : ""));
+    return one !== other;
+  }
+
+  async #send(partial: Omit<AttemptPlan, "caller">): Promise<Sent> {
+    const plan = { ...partial, caller: firstCallerOf(this.#stage) };
+    const { attempt, outcome } = await sendPlain(this.#stage, this.#builder, plan);
+    await this.#quiet();
+    const isSuccess = isAcknowledged(this.#stage.target, { ...attempt, payload: { kind: "original" } }, outcome);
+    return { reference: attempt.reference, outcome, isSuccess };
+  }
+
+  /** A job that never stops calling must not block the run. */
+  async #quiet(): Promise<void> {
+    const end = performance.now() + FIRST_CALL_MS;
+    do await sleep(QUIET_MS, undefined, { signal: this.#stage.signal });
+    while (this.#dependencies.log.quietMs < QUIET_MS && performance.now() < end);
+  }
+}
+
+interface Sent {
+  readonly reference: string;
+  readonly outcome: Outcome;
+  readonly isSuccess: boolean;
+}

@@ -1,0 +1,204 @@
+/**
+ * Learns which calls follow the response, how long they take, and which of them every operation makes. Calls that name
+ * no operation need an operation that runs alone, and then a crowd, which must make as many for each of its operations.
+ */
+import { grouped } from "../../core/grouped.ts";
+import type { LateTraits } from "../../environment/dependencies/call-plans.ts";
+import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import { settledCalls } from "../../environment/dependencies/settled-calls.ts";
+import { siteOf } from "../../model/run/outbound.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import type { Stage } from "../stage.ts";
+import type { CallSamples } from "./call-sampler.ts";
+import { isSuccess, sendPlain } from "./plain-request.ts";
+
+/** Each caller sends this many samples, so that one lost call does not hide the route. */
+const SAMPLES = 2;
+const CALLERS_MAX = 3;
+const CROWD = 4;
+/** Calls that go on for longer than this after a few requests are no backlog. */
+const BACKLOG_MS = 8_000;
+
+export interface LateLesson {
+  /** The markers of the samples whose work has ended. */
+  readonly samples: readonly string[];
+  /** By route: how many effects each operation has. */
+  readonly due: ReadonlyMap<string, number>;
+}
+
+/** Has a write come that no request waited for? */
+export function hasLateCalls(dependencies: Dependencies): boolean {
+  return lateWrites(dependencies).length > 0;
+}
+
+/** By endpoint. `first`: the samples so far. */
+export async function learnLateCalls(
+  stage: Stage,
+  dependencies: Dependencies,
+  first: CallSamples,
+  scenario: string,
+): Promise<ReadonlyMap<string, LateLesson>> {
+  const rounds = new Rounds(stage, dependencies, `${scenario}-late`);
+  const { late, faults } = dependencies;
+  late.isLearning = faults.isLearning = true;
+  try {
+    await rounds.drain();
+    const lessons = await rounds.named(Object.keys(first));
+    for (const [endpoint, lesson] of lessons) lessons.set(endpoint, await rounds.unnamed(endpoint, lesson));
+    rounds.end(lessons);
+    return lessons;
+  } finally {
+    late.isLearning = faults.isLearning = false;
+  }
+}
+
+/** Without the routes that the target calls before any request, and without the calls of interrupted requests. */
+function lateWrites({ log, plans }: Dependencies): readonly SeenCall[] {
+  const [[earliest] = []] = log.owners.byReference.values();
+  const idle = new Set(log.calls.filter(({ at, guess }) => !guess && at < (earliest?.beganAt ?? 0)).map(siteOf));
+  return log.calls.filter((call) => {
+    const isAfterwards = call.delayMs !== undefined || plans.isLate(siteOf(call));
+    const isInterrupted = call.followsInterruption && plans.awaited.get(siteOf(call)) === true;
+    const isOwn = call.guess !== null || !idle.has(siteOf(call));
+    return call.noun !== null && call.result !== "undeclared" && isAfterwards && isOwn && !isInterrupted;
+  });
+}
+
+class Rounds {
+  readonly #traits: LateTraits = { delayMs: 0, unnamed: new Set(), background: new Set() };
+  readonly #stage: Stage;
+  readonly #dependencies: Dependencies;
+  readonly #builder: AttemptBuilder;
+  readonly #callers: readonly string[];
+  #operations = 0;
+
+  constructor(stage: Stage, dependencies: Dependencies, scenario: string) {
+    this.#stage = stage;
+    this.#dependencies = dependencies;
+    this.#builder = new AttemptBuilder(stage, scenario);
+    this.#callers = Object.keys(stage.target.file.callers).slice(0, CALLERS_MAX);
+    dependencies.plans.late = this.#traits;
+  }
+
+  /** Waits until no more calls come. `expectsCall`: the first of them gets more time. */
+  async drain(expectsCall = false): Promise<void> {
+    const { late, log } = this.#dependencies;
+    const from = log.calls.length;
+    const idleMs = (): number => {
+      const delays = lateWrites(this.#dependencies).map(({ delayMs = 0 }) => delayMs);
+      this.#traits.delayMs = Math.max(this.#traits.delayMs, ...delays);
+      const hasCall = log.calls.slice(from).some(({ delayMs }) => delayMs !== undefined);
+      return expectsCall && !hasCall ? 2 * late.quietMs + 1_000 : late.quietMs;
+    };
+    if (await late.wait({ idleMs, backlogMs: BACKLOG_MS, signal: this.#stage.signal })) return;
+    this.#stage.signal.throwIfAborted();
+    const endless = this.#unnamedWrites().filter(({ at }) => performance.now() - at < late.quietMs);
+    for (const call of endless) this.#traits.background.add(siteOf(call));
+  }
+
+  /** Calls with a name need no operation that runs alone, so all endpoints share one wait. */
+  async named(endpoints: readonly string[]): Promise<Map<string, LateLesson>> {
+    const lessons = new Map<string, LateLesson>(endpoints.map((one) => [one, { samples: [], due: new Map() }]));
+    if (this.#unnamedWrites().length === lateWrites(this.#dependencies).length) return lessons;
+    const plans = endpoints.flatMap((endpoint) => this.#plans(endpoint, SAMPLES * this.#callers.length));
+    const sent = await this.#send(plans);
+    for (const [endpoint, samples] of grouped(sent, (one) => one.endpoint)) {
+      const counts = samples.map(({ reference }) => this.#countsOf(reference, true));
+      const due = [...new Set(counts.flatMap((one) => [...one.keys()]))].map((site) => {
+        const at = (caller: string) => samples.flatMap((one, index) => (one.caller === caller ? index : []));
+        const most = (caller: string) => Math.max(0, ...at(caller).map((index) => counts[index]?.get(site) ?? 0));
+        return [site, Math.min(...this.#callers.map(most))] as const;
+      });
+      const references = samples.map(({ reference }) => reference);
+      lessons.set(endpoint, { samples: references, due: new Map(due.filter(([, count]) => count > 0)) });
+    }
+    return lessons;
+  }
+
+  /** A second try follows if the crowd disagrees: the calls of an earlier operation may have come into the first. */
+  async unnamed(endpoint: string, lesson: LateLesson, tries = 2): Promise<LateLesson> {
+    const { log } = this.#dependencies;
+    if (tries === 0 || this.#unnamedWrites().length === 0) return lesson;
+    const [alone] = await this.#send(this.#plans(endpoint, 1), true);
+    const counts = this.#countsOf(alone?.reference ?? "", false);
+    if (alone === undefined || counts.size === 0) return this.unnamed(endpoint, lesson, this.#isOnlyEndpoint ? tries - 1 : 0);
+    const crowd = await this.#send(this.#plans(endpoint, CROWD));
+    const from = Math.min(...crowd.map(({ reference }) => log.owners.byReference.get(reference)?.at(-1)?.beganAt ?? 0));
+    const calls = grouped(
+      this.#unnamedWrites().filter(({ at, result }) => at >= from && result === "executed"),
+      siteOf,
+    );
+    const agrees = ([site, count]: readonly [string, number]): boolean => {
+      const share = (calls.get(site)?.length ?? 0) / count / crowd.length;
+      return share > 0.5 && share <= 1;
+    };
+    if (tries > 1 && ![...counts].every(agrees)) return this.unnamed(endpoint, lesson, tries - 1);
+    const due = [...counts].filter(agrees);
+    const isStray = (call: SeenCall): boolean => call.noun !== null && !due.some(([site]) => site === siteOf(call));
+    for (const call of log.calls) if (call.alone === alone.reference && isStray(call)) call.alone = undefined;
+    return { samples: [...lesson.samples, alone.reference], due: new Map([...lesson.due, ...due]) };
+  }
+
+  /** Sorts the routes without names into those of operations and those of the background. */
+  end(lessons: ReadonlyMap<string, LateLesson>): void {
+    const due = new Set([...lessons.values()].flatMap((lesson) => [...lesson.due.keys()]));
+    for (const site of new Set(this.#unnamedWrites().map(siteOf)))
+      this.#traits[due.has(site) ? "unnamed" : "background"].add(site);
+    for (const call of this.#dependencies.log.calls)
+      if (call.noun === null && call.guess?.by === "flight" && !call.isAwaited) this.#traits.unnamed.add(siteOf(call));
+  }
+
+  get #isOnlyEndpoint(): boolean {
+    return Object.keys(this.#stage.target.file.operations).length === 1;
+  }
+
+  #plans(endpoint: string, count: number): readonly AttemptPlan[] {
+    return Array.from({ length: count }, (_, index) => {
+      this.#operations += 1;
+      const caller = this.#callers[index % this.#callers.length] ?? "";
+      return { operation: `${endpoint}-${this.#operations}`, endpoint, caller };
+    });
+  }
+
+  /** Returns the attempts that succeeded, when their work has ended. */
+  async #send(plans: readonly AttemptPlan[], isAlone = false) {
+    const { owners } = this.#dependencies.log;
+    if (isAlone) owners.expectAlone();
+    await this.#builder.prepare(plans);
+    // The calls of a setup must not count for its operation.
+    if (plans.some((plan) => this.#builder.hasSetup(plan))) await this.drain();
+    const sent = [];
+    for (const plan of plans) sent.push(await sendPlain(this.#stage, this.#builder, plan));
+    await this.drain(true);
+    return sent.filter((one) => isSuccess(this.#stage, one)).map(({ attempt }) => attempt);
+  }
+
+  /** The effects of an operation after its response, by route. */
+  #countsOf(reference: string, isNamed: boolean): ReadonlyMap<string, number> {
+    const { log, plans } = this.#dependencies;
+    const late = new Set(lateWrites(this.#dependencies).map(siteOf));
+    const unnamed = new Set(this.#unnamedWrites().map(siteOf));
+    const own = settledCalls(log, plans.awaited).filter(
+      ({ call, tie }) =>
+        tie?.owner.reference === reference &&
+        !tie.owner.isSetup &&
+        call.result === "executed" &&
+        late.has(siteOf(call)) &&
+        unnamed.has(siteOf(call)) !== isNamed,
+    );
+    return new Map([...grouped(own, ({ call }) => siteOf(call))].map(([site, { length }]) => [site, length]));
+  }
+
+  /** At routes whose calls mostly name no operation, and that are not known as background. */
+  #unnamedWrites(): readonly SeenCall[] {
+    const { log, plans } = this.#dependencies;
+    const late = new Set(lateWrites(this.#dependencies));
+    const calls = settledCalls(log, plans.awaited).filter(({ call }) => late.has(call));
+    return [...grouped(calls, ({ call }) => siteOf(call))].flatMap(([site, all]) => {
+      const unnamed = all.filter(({ tie }) => tie === null || tie.by === "flight");
+      return 2 * unnamed.length > all.length && !log.isBackground(site) ? all.map(({ call }) => call) : [];
+    });
+  }
+}
