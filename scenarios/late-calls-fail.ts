@@ -7,7 +7,8 @@ import { need } from "../harness/plan/need.ts";
 const scenario: Scenario = {
   id: "late-calls-fail",
   title: "Each call after the response fails",
-  requirement: "If a call of a background job fails, the job's next try repeats no other call, and moves no money twice",
+  requirement:
+    "If a call of a background job fails, the job's next try repeats no other call, and moves no money twice",
   exercises: ["one-downstream-operation"],
   runsFirst: true,
   faulty: true,

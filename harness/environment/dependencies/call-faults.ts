@@ -141,7 +141,9 @@ export class CallFaults {
     const { outage, cutAt } = instruction;
     if (outage === undefined) return false;
     const isSame = call.digest === outage.call.digest && call.key === outage.call.key;
-    const isSameTry = this.plans.isLate(siteOf(call)) || call.flights.some((one) => outage.call.flights.includes(one) && one.owner === call.guess?.owner);
+    const isSameTry =
+      this.plans.isLate(siteOf(call)) ||
+      call.flights.some((one) => outage.call.flights.includes(one) && one.owner === call.guess?.owner);
     if (isSame && isSameTry && outage.left > 0 && call.at - cutAt < SDK_RETRIES.withinMs) {
       outage.left -= 1;
       return true;

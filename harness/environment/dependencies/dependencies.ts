@@ -88,7 +88,11 @@ export class Dependencies implements Disposable {
     const { certificates, bundle } = this.#tls ?? {};
     const hasHosts = this.#standIns.some(({ file }) => file.host !== undefined);
     const proxy = certificates && hasHosts && { proxy: await this.#openProxy(certificates, caller) };
-    const names = { ...(await this.#openStandIns(caller, certificates)), ...proxy, ...(bundle && { "proxy.ca": bundle }) };
+    const names = {
+      ...(await this.#openStandIns(caller, certificates)),
+      ...proxy,
+      ...(bundle && { "proxy.ca": bundle }),
+    };
     this.#names.set(caller, names);
     return names;
   }

@@ -98,4 +98,3 @@ function planOf(
   const main: MainCall = { dependency, route, isRequired: movesMoney(usual) && mayBeRequired(usual) };
   return { sites, usual: siteOf(usual), phases, ...(keyed.includes(usual) && count === 1 && { main }) };
 }
-

@@ -123,7 +123,8 @@ class Rounds {
     if (tries === 0 || this.#unnamedWrites().length === 0) return lesson;
     const [alone] = await this.#send(this.#plans(endpoint, 1), true);
     const counts = this.#countsOf(alone?.reference ?? "", false);
-    if (alone === undefined || counts.size === 0) return this.unnamed(endpoint, lesson, this.#isOnlyEndpoint ? tries - 1 : 0);
+    if (alone === undefined || counts.size === 0)
+      return this.unnamed(endpoint, lesson, this.#isOnlyEndpoint ? tries - 1 : 0);
     const crowd = await this.#send(this.#plans(endpoint, CROWD));
     const from = Math.min(...crowd.map(({ reference }) => log.owners.byReference.get(reference)?.at(-1)?.beganAt ?? 0));
     const calls = grouped(
