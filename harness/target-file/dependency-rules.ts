@@ -1,6 +1,6 @@
 /** Rules for `dependencies`: each must have responses, and an address that the target gets. */
 import { namesIn, URL_PARTS, withoutParts } from "../core/placeholder.ts";
-import { sharedPortIn } from "../model/target/target-dependencies.ts";
+import { STRIPE_EVENTS, sharedPortIn } from "../model/target/target-dependencies.ts";
 import { isMap, type Json, mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";
@@ -8,7 +8,13 @@ import { startTexts } from "./start-texts.ts";
 
 const NAME = /^[A-Za-z]\w*$/;
 /** The keys that only one preset has. */
-const PRESET_OF = { searchLagMs: "stripe", oneAccount: "stripe", ignoredParameters: "stripe", starttls: "smtp" };
+const PRESET_OF = {
+  searchLagMs: "stripe",
+  oneAccount: "stripe",
+  ignoredParameters: "stripe",
+  webhook: "stripe",
+  starttls: "smtp",
+};
 
 export function dependencyRules(file: Json): readonly Mistake[] {
   const entries = Object.entries(mapIn(file, ["dependencies"]));
@@ -23,7 +29,7 @@ export function dependencyRules(file: Json): readonly Mistake[] {
     const problem = isMap(one)
       ? (badName(name) ?? badKeys(one, earlier) ?? badRoutes(one) ?? badPort(one, used) ?? unused(name, one, used))
       : null;
-    return problem === null ? [] : { path: ["dependencies", name], isName: true, problem };
+    return problem === null ? unknownEvents(file, name) : { path: ["dependencies", name], isName: true, problem };
   });
 }
 
@@ -41,6 +47,19 @@ export function dependencyNameProblem(name: string, file: Json): string | null |
   if (Object.hasOwn(all, which) && (part === undefined || part === "host" || part === "port")) return null;
   if (Object.hasOwn(all, which)) return `expected \${dependency.${which}}, or its host or port`;
   return `expected the name of an entry in \`dependencies\`${suggestion(which, Object.keys(all))}`;
+}
+
+/** A type with a typing error would stay untested. */
+function unknownEvents(file: Json, name: string): readonly Mistake[] {
+  const path = ["dependencies", name, "webhook"];
+  return [mapIn(file, path)["events"] ?? []].flat().flatMap((type, index) => {
+    if (typeof type !== "string" || STRIPE_EVENTS.includes(type)) return [];
+    const hint = suggestion(type, STRIPE_EVENTS) || `: ${STRIPE_EVENTS.join(", ")}`;
+    return {
+      path: [...path, "events", index],
+      problem: `found ${type}, expected an event that the preset makes${hint}`,
+    };
+  });
 }
 
 function badName(name: string): string | null {

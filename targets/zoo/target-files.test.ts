@@ -149,7 +149,8 @@ const hasDependencies = ({ file }: (typeof zooFiles)[number]): boolean => file.d
 test.each(zooFiles.filter(hasDependencies))(
   "the file of $id differs from the example only in its name",
   async ({ id, file }) => {
-    expect(file).toEqual({ ...(await readTarget(join(TARGETS, "examples", "payments"))).file, name: id });
+    const example = file.dependencies?.["stripe"]?.webhook === undefined ? "payments" : "checkout";
+    expect(file).toEqual({ ...(await readTarget(join(TARGETS, "examples", example))).file, name: id });
   },
 );
 

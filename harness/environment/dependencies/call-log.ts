@@ -2,6 +2,7 @@
 
 import { siteOf } from "../../model/run/outbound.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import { NewsFeed } from "./news-feed.ts";
 import { Owners } from "./owners.ts";
 import type { Arrival, SeenCall } from "./seen-call.ts";
 import { Ties } from "./ties.ts";
@@ -15,6 +16,7 @@ export interface CallObserver {
 export class CallLog {
   observer: CallObserver | undefined;
   readonly owners = new Owners();
+  readonly news = new NewsFeed();
   readonly calls: SeenCall[] = [];
   readonly refusedHosts = new Set<string>();
   readonly #guesses: Ties;

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import { type Incoming, jsonReply, type Reaction, type Reply } from "../processor/processor-server.ts";
+import type { News } from "./news-feed.ts";
 
 export interface Executed {
   readonly reply: Reply;
@@ -34,6 +35,8 @@ export interface Handler {
   readonly unmodelled?: string;
   /** An injected decline, if it is more than the preset's error. */
   decline?(): Executed;
+  /** What its execution has caused, for a dependency that sends webhooks. */
+  news?(): News;
   execute(lookup: KeyLookup): Executed | Promise<Executed>;
 }
 

@@ -91,6 +91,7 @@ export class StandIn {
       };
       const isStep = proxy?.isScheduled && this.#log.isOfRequest(call);
       const reaction = await (isStep ? asStep(proxy, { call, left: request.left, execute }) : execute());
+      if (handler.news !== undefined) await this.#log.news.publish(handler.news(), call);
       if (call.result === "executed" && ["PUT", "DELETE"].includes(method))
         this.#noteWrite(call, path + query, payload);
       return { call, reaction };

@@ -11,6 +11,7 @@ import type { Login } from "./caller.ts";
 import type { Headers, Outcome } from "./operation.ts";
 import { withHashesAt, withoutSeen } from "./personal-data.ts";
 import type { TargetFile } from "./target.ts";
+import { webhooksOf } from "./target-dependencies.ts";
 import { noteTokenNews, withoutTokens } from "./tokens.ts";
 
 /** Shorter texts also occur by chance, and would be replaced everywhere. */
@@ -122,6 +123,7 @@ function rawSecrets(file: TargetFile): readonly string[] {
       valuesOf(request.headers, (name) => SECRET_HEADER.test(name)),
     ),
     ...Object.values(operations).flatMap(({ sign }) => (sign === undefined ? [] : [sign.secret])),
+    ...webhooksOf(file).map(({ secret }) => secret),
     ...sources.flatMap((source) => {
       if ("http" in source) return valuesOf(source.headers, (name) => !PUBLIC_HEADER.test(name));
       return "on" in source ? [source.on].flat().flatMap(passwordIn) : [];

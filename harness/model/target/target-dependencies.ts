@@ -1,7 +1,7 @@
 /** `dependencies` in a target file: the services that the target calls, and how Idemproof stands in for each. */
 import { z } from "zod";
 import { status } from "./contract.ts";
-import { headers, json, pointer, route, text } from "./schema-text.ts";
+import { headers, json, jsonObject, path, pointer, route, text } from "./schema-text.ts";
 
 export const PRESET_IDS = ["stripe", "smtp", "processor"] as const;
 /** Stripe's "under 1 minute" (https://docs.stripe.com/search). */
@@ -24,6 +24,46 @@ const keyPlace = z
     z.strictObject({ query: z.string().min(1).describe("The query parameter with the key") }),
   ])
   .meta({ title: "a place such as { header: Idempotency-Key }, { body: /key }, or { query: key }" });
+
+/** The events that the preset stripe makes. */
+export const STRIPE_EVENTS = Object.entries({
+  payment_intent: "created requires_action amount_capturable_updated succeeded payment_failed canceled",
+  charge: "succeeded failed captured refunded updated",
+  refund: "created updated",
+  transfer: "created updated reversed",
+  customer: "created updated",
+  "checkout.session": "completed expired",
+  "customer.subscription": "created updated deleted",
+  invoice: "created finalized paid payment_succeeded payment_failed payment_action_required",
+}).flatMap(([kind, names]) => names.split(" ").map((name) => `${kind}.${name}`));
+
+const webhook = z
+  .strictObject({
+    route: text(/^POST \/[!-~]*$/, "POST and a path of the target, such as POST /webhooks/stripe").describe(
+      "Where the target receives Stripe's events",
+    ),
+    secret: z.string().min(1).describe("The signing secret of that endpoint. It appears in no output"),
+    events: z
+      .array(text(/^[a-z_]+(\.[a-z_]+)+$/, "an event type such as invoice.paid"))
+      .min(1)
+      .optional()
+      .describe("The event types that the endpoint subscribes to. Default: all"),
+    customerPays: z
+      .boolean()
+      .default(true)
+      .describe("`false`: no customer pays the Checkout Sessions and payment intents that the target creates"),
+    return: z
+      .strictObject({
+        method: z.enum(["GET", "POST", "PUT", "PATCH"]).default("GET").describe("The method of the request"),
+        path: path.describe("The path of the request"),
+        body: jsonObject.optional().describe("Its body, as JSON"),
+      })
+      .optional()
+      .describe(
+        "What the browser sends after the payment. It can contain {CHECKOUT_SESSION_ID} and {PAYMENT_INTENT_ID}. Default: a GET of `success_url`",
+      ),
+  })
+  .meta({ title: "a map with route and secret" });
 
 const dependency = z.strictObject({
   preset: z.enum(PRESET_IDS).optional().describe("A stand-in that Idemproof ships"),
@@ -77,6 +117,9 @@ const dependency = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe("For the preset stripe: parameters that it does not model, and may ignore. It refuses any other"),
+  webhook: webhook
+    .optional()
+    .describe("For the preset stripe: it sends signed events for its objects to this endpoint of the target"),
   starttls: z
     .boolean()
     .optional()
@@ -104,6 +147,12 @@ export function usesTls({ host, starttls }: DependencyFile): boolean {
   return host !== undefined || starttls === true;
 }
 
+export function webhooksOf(file: { readonly dependencies?: Dependencies | undefined }): readonly Webhook[] {
+  return Object.values(file.dependencies ?? {}).flatMap((one) => one.webhook ?? []);
+}
+
+type Dependencies = z.output<typeof dependencies>;
 export type DependencyFile = z.output<typeof dependency>;
+export type Webhook = z.output<typeof webhook>;
 export type KeyPlace = z.output<typeof keyPlace>;
 export type PresetId = (typeof PRESET_IDS)[number];

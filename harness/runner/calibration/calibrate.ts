@@ -30,6 +30,7 @@ import { teachCalls, teachSetups, teachStatements } from "./lessons.ts";
 import { measureSpeed, warmUpReplicas } from "./measure-speed.ts";
 import { checkPlainRequests, type Found } from "./readiness.ts";
 import { sizingOf } from "./sizing.ts";
+import { webhookNotes } from "./webhook-notes.ts";
 
 /** How long to watch for statements that the target sends on a timer. */
 const BACKGROUND_MS = 600;
@@ -76,7 +77,7 @@ export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): 
   const stages = changed(given, ({ target }) => ({ target: { ...target, contract } }));
   teachSetups(stages, await learnSetups(stages[0]));
   const plain = await checkPlainRequests(stages[0]);
-  const found = { ...plain, notes: [...notes, ...plain.notes] };
+  const found = { ...plain, notes: [...notes, ...plain.notes, ...webhookNotes(stages[0])] };
   for (const stage of stages) endBackground(stage);
   if (run === undefined) return { ...found, stages, [Symbol.asyncDispose]: async () => undefined };
   teachCalls(stages, await learnCalls(stages[0]));

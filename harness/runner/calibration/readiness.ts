@@ -22,6 +22,7 @@ import { isSuccess, readUntil, type Sent, sendPlain } from "./plain-request.ts";
 import { plainTotals } from "./plain-totals.ts";
 import { refusedCallAdvice } from "./refused-calls.ts";
 import { learnSecret } from "./signing-secret.ts";
+import { webhookHint } from "./webhook-notes.ts";
 
 const SCENARIO = "plain-request";
 /** Like its effect, the record of a key may be written a moment after the response. */
@@ -274,7 +275,7 @@ async function checkEffect(stage: Stage, endpoint: string, reference: string): P
   throw new Failure(
     "not-ready",
     last.failure === null
-      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the ground truth shows no effect whose \`operation\` is its marker ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges`
+      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the ground truth shows no effect whose \`operation\` is its marker ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges${webhookHint(stage.target.file)}`
       : `${name}: the ground truth cannot be read: ${last.failure}`,
   );
 }

@@ -10,9 +10,11 @@ import type { Headers, HttpRequest, Outcome } from "../../model/target/operation
 import type { Values } from "../../model/target/payload-format.ts";
 import type { Setup } from "../../model/target/setup.ts";
 import type { Target } from "../../model/target/target.ts";
+import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import { CallerLogin } from "./caller-login.ts";
 import type { AskOptions } from "./caller-request.ts";
 import { OperationSetups } from "./operation-setups.ts";
+import { SetupEvents } from "./setup-events.ts";
 import { runSteps, type SetupCall } from "./setup-steps.ts";
 
 /** How often one request is sent again with a new token. A short-lived one may expire in flight. */
@@ -31,10 +33,14 @@ export class CallerSessions {
   /** Grows with each new token. */
   version = 0;
   readonly setups: OperationSetups;
+  /** Undefined: no dependency sends webhooks. */
+  readonly events: SetupEvents | undefined;
 
   constructor(options: SessionOptions) {
     this.#options = options;
     const { target, signal, running, url } = options;
+    const { log, thread } = running?.dependencies ?? {};
+    this.events = log && !thread && webhooksOf(target.file).length > 0 ? new SetupEvents(log.news) : undefined;
     this.setups = new OperationSetups({
       target,
       signal,
@@ -66,7 +72,11 @@ export class CallerSessions {
       ...how,
       given: { ...this.valuesOf(caller), ...given },
       callerHeaders: () => this.headersOf(caller),
-      senderFor: (headers) => (this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null),
+      senderFor: (headers) => {
+        const send = this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null;
+        if (this.events === undefined || how.place.startsWith("related")) return send;
+        return this.events.after(send ?? sendOnce, () => this.headersOf(caller));
+      },
     });
   }
 

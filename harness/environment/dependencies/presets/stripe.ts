@@ -5,14 +5,16 @@ import { type Executed, type Handler, PROBLEMS, type Preset, type Problem } from
 import { accountOf } from "../stripe/account.ts";
 import { cardError, type Decline, GENERIC_DECLINE } from "../stripe/cards.ts";
 import { notFound, StripeError } from "../stripe/errors.ts";
+import { causeOf } from "../stripe/events.ts";
 import { expanded } from "../stripe/expand.ts";
 import { type Made, PREFIXES } from "../stripe/kinds.ts";
+import { newsOf } from "../stripe/news.ts";
 import { ObjectStore, StripeObjects } from "../stripe/objects.ts";
 import { listOf, type Params, paramsIn, typed } from "../stripe/params.ts";
 import { ROUTES, type StripeRoute } from "../stripe/routes.ts";
 import { unmodelledIn } from "../stripe/unmodelled.ts";
 
-const PATH = /^(\/v1\/\w+)(?:\/([^/]+)(\/\w+)?)?\/?$/;
+const PATH = /^(\/v1\/(?:checkout\/)?\w+)(?:\/([^/]+)(\/\w+)?)?\/?$/;
 /** https://docs.stripe.com/api/idempotent_requests */
 const KEY_LENGTH_MAX = 255;
 
@@ -22,6 +24,7 @@ const KEY_LENGTH_MAX = 255;
  */
 export function stripePreset(file?: DependencyFile): Preset {
   const searchLagMs = file === undefined ? 0 : (file.searchLagMs ?? SEARCH_LAG_MS);
+  const webhook = file?.webhook;
   const store = new ObjectStore(searchLagMs);
   const accountIn: Preset["accountOf"] = ({ headers }) => accountOf(headers, file === undefined || !!file.oneAccount);
   return {
@@ -37,10 +40,10 @@ export function stripePreset(file?: DependencyFile): Preset {
       const [, resource, id = "", verb = ""] = PATH.exec(request.path) ?? [];
       const route = `${request.method} ${resource}${id === "" ? "" : id === "search" ? "/search" : "/{id}"}${verb}`;
       const known = ROUTES.get(route);
-      if (known === undefined) return null;
+      if (known === undefined || (known.kind === "event" && webhook === undefined)) return null;
       const given = paramsIn(request.query, text);
       const parameter = file && unmodelledIn(known, given).find((name) => !file.ignoredParameters?.includes(name));
-      const objects = new StripeObjects(store, accountIn(request));
+      const objects = new StripeObjects(store, accountIn(request), webhook && causeOf(request.headers));
       const isRetrieval = route === `GET ${resource}/{id}`;
       const run = (injected?: Decline): Made => {
         if (isRetrieval && !objects.has(id) && !mayBeSeeded(known, id, file)) throw notFound(known.kind, id);
@@ -51,13 +54,15 @@ export function stripePreset(file?: DependencyFile): Preset {
         ...{ route, ...effect, execute: () => executed(run) },
         ...(usesCard(effect.noun) && { decline: () => executed(() => run(GENERIC_DECLINE)) }),
         ...(parameter !== undefined && { unmodelled: parameter }),
+        ...(webhook && { news: () => newsOf(objects, webhook) }),
       };
     },
   };
 }
 
 function mayBeSeeded({ kind }: StripeRoute, id: string, file: DependencyFile | undefined): boolean {
-  return kind === "customer" || (file !== undefined && id.startsWith(`${PREFIXES[kind]}_`));
+  if (kind === "event") return false;
+  return ["customer", "price", "product"].includes(kind) || (file !== undefined && id.startsWith(`${PREFIXES[kind]}_`));
 }
 
 function usesCard(noun: string | null): boolean {

@@ -36,6 +36,9 @@ export function cardError(decline: Decline, more: Fields = {}): StripeError {
   return new StripeError(402, DECLINED, { type: "card_error", ...decline, ...more }, true);
 }
 
+/** The card with which a customer pays. */
+export const GOOD_CARD = "pm_card_visa";
+
 export const CARD = { brand: "visa", country: "US", exp_month: 12, exp_year: 2099, funding: "credit", last4: "4242" };
 
 export function paymentMethodOf(id: unknown): Fields {

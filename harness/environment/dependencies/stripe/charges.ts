@@ -5,7 +5,7 @@ import { missing, refused } from "./errors.ts";
 import { type Fields, fieldsFrom, type Made, type StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
 import { moneyIn, type Params, partOf, valueAt } from "./params.ts";
-import { createTransfer, reverseTransfer } from "./transfers.ts";
+import { newTransfer, reverseTransfer } from "./transfers.ts";
 
 export const UNCAPTURED = { captured: false, amount_captured: 0, balance_transaction: null };
 
@@ -18,7 +18,8 @@ export function createCharge(objects: StripeObjects, params: Params, _: string, 
   const decline = injected ?? declineOf(card) ?? (needsAuthentication(card) ? NOT_AUTHENTICATED : undefined);
   const charge = attempted(objects, fields, decline);
   if (decline !== undefined) throw cardError(decline, { charge: charge.id });
-  return { object: params["capture"] === false ? charge : captured(objects, charge, Number(charge["amount"])) };
+  if (params["capture"] !== false) captured(objects, charge, Number(charge["amount"]));
+  return { object: objects.announce("charge.succeeded", charge) };
 }
 
 /** A charge that is authorized and not yet captured, or one that failed. */
@@ -28,7 +29,8 @@ export function attempted(objects: StripeObjects, fields: Fields, decline?: Decl
     ...{ status: "failed", paid: false, failure_code: decline.code, failure_message: DECLINED, receipt_url: null },
     outcome: { network_status: "declined_by_network", reason: decline.decline_code, type: "issuer_declined" },
   };
-  return objects.create("charge", { ...fields, payment_method_details: details, ...failure });
+  const charge = objects.create("charge", { ...fields, payment_method_details: details, ...failure });
+  return decline === undefined ? charge : objects.announce("charge.failed", charge);
 }
 
 /** Adds this amount to what is captured. With `transfer_data`, the money goes on to a connected account. */
@@ -37,9 +39,9 @@ export function captured(objects: StripeObjects, charge: StripeObject, amount: n
   const { destination, amount: share = amount } = Object(charge["transfer_data"]);
   if (destination !== undefined && share > 0) {
     const { currency, transfer_group } = charge;
-    const { object } = createTransfer(objects, { destination, amount: share, currency, transfer_group });
-    objects.change(object as StripeObject, { source_transaction: charge.id });
-    objects.change(charge, { transfer: object["id"] });
+    const transfer = newTransfer(objects, { destination, amount: share, currency, transfer_group });
+    objects.announce("transfer.created", objects.change(transfer, { source_transaction: charge.id }));
+    objects.change(charge, { transfer: transfer.id });
   }
   return booked(objects, charge, amount);
 }
@@ -52,7 +54,8 @@ export function captureCharge(objects: StripeObjects, params: Params, id: string
   if (charge["payment_intent"]) throw refused(`${ofIntent(charge)} You must capture the PaymentIntent instead.`);
   const amount = partOf(Number(charge["amount"]), params["amount"]);
   if (injected !== undefined) throw cardError(injected, { charge: id });
-  return { object: captured(objects, objects.change(charge, fieldsFrom("charge", params, charge)), amount) };
+  captured(objects, objects.change(charge, fieldsFrom("charge", params, charge)), amount);
+  return { object: objects.announce("charge.captured", charge) };
 }
 
 export function createRefund(objects: StripeObjects, params: Params): Made {
@@ -68,6 +71,8 @@ export function createRefund(objects: StripeObjects, params: Params): Made {
   const fields = { amount, currency, charge: id, payment_intent, transfer_reversal: reversal };
   const object = objects.create("refund", { ...fieldsFrom("refund", params), ...fields });
   if (charge["captured"]) booked(objects, object, -amount);
+  objects.announce("refund.created", object);
+  objects.announce("charge.refunded", charge);
   return amount === left ? { object, undoes: String(payment_intent ?? id) } : { object };
 }
 

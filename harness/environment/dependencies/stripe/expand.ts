@@ -1,6 +1,7 @@
 /** `expand` replaces an id in a response by its object (https://docs.stripe.com/expand). */
 import { CARD, paymentMethodOf } from "./cards.ts";
-import { type Fields, LINKS } from "./kinds.ts";
+import { lineItemsOf } from "./checkout.ts";
+import { type Fields, LINKS, type StripeObject } from "./kinds.ts";
 import { listOfKind } from "./lists.ts";
 import type { StripeObjects } from "./objects.ts";
 
@@ -16,11 +17,13 @@ const OUTLINES: Readonly<Record<string, (id: string) => Fields>> = {
 const INLINE = [
   ...["data", "invoice_settings", "last_payment_error", "payment_method_details"],
   ...["reversals", "transfer_data", "outcome", "billing_details"],
+  ...["items", "lines", "line_items", "plan", "parent", "subscription_details", "payments", "payment"],
+  ...["confirmation_secret", "customer_details", "total_details"],
 ];
 /** The preset never makes these, so there is nothing to expand. */
 const ABSENT = [
-  ...["application", "discount", "dispute", "failure_balance_transaction", "invoice", "review"],
-  ...["source_transfer", "source_transfer_reversal", "test_clock"],
+  ...["application", "discount", "dispute", "failure_balance_transaction", "review", "discounts"],
+  ...["source_transfer", "source_transfer_reversal", "test_clock", "setup_intent", "pending_setup_intent", "schedule"],
 ];
 
 export function canExpand(path: string): boolean {
@@ -43,6 +46,8 @@ function innerOf(objects: StripeObjects, object: Fields, name: string): unknown 
   const value = object[name];
   if (name === "refunds" && object["object"] === "charge")
     return value ?? listOfKind(objects, "refund", { charge: object["id"] });
+  if (name === "line_items" && object["object"] === "checkout.session")
+    return value ?? lineItemsOf(objects.get("checkout.session", (object as StripeObject).id));
   if (typeof value !== "string") return value;
   const kind = LINKS[name];
   return kind === undefined ? (OUTLINES[name]?.(value) ?? value) : objects.get(kind, value);

@@ -10,7 +10,7 @@ import {
 } from "./cards.ts";
 import { attempted, captured, UNCAPTURED } from "./charges.ts";
 import { refused } from "./errors.ts";
-import { AMOUNT_MAX, type Fields, fieldsFrom, type Made, OF_PAYMENT, type StripeObject } from "./kinds.ts";
+import { AMOUNT_MAX, type Fields, fieldsFrom, type Made, nowSeconds, OF_PAYMENT, type StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
 import { booleanOf, moneyIn, type Params, partOf, valueAt } from "./params.ts";
 
@@ -20,6 +20,11 @@ const UNEXPECTED = "payment_intent_unexpected_state";
 const TERMS = ["amount", "currency", "payment_method", "payment_method_data", "capture_method"];
 const CHALLENGE = "https://hooks.stripe.invalid/3d_secure";
 const MULTICAPTURE = { card: { request_multicapture: "if_available" } };
+/** Any other status has an event of its own name. */
+const EVENT_OF_STATUS: Readonly<Record<string, string>> = {
+  requires_capture: "amount_capturable_updated",
+  requires_payment_method: "payment_failed",
+};
 
 /** What an intent from seed data is taken to be when a call needs it in this state. */
 const SEEDED = {
@@ -31,7 +36,7 @@ const SEEDED = {
 export function createIntent(objects: StripeObjects, params: Params, _: string, injected?: Decline): Made {
   const id = newId("pi");
   const fields = { ...termsIn(params, {}), ...moneyIn(params), client_secret: `${id}_secret_test` };
-  const intent = objects.create("payment_intent", fields, id);
+  const intent = objects.announce("payment_intent.created", objects.create("payment_intent", fields, id));
   return params["confirm"] ? paid(objects, intent, params, injected) : { object: intent };
 }
 
@@ -65,11 +70,14 @@ export function captureIntent(objects: StripeObjects, params: Params, id: string
   if (injected !== undefined) throw cardError(injected, { charge: charge.id, payment_intent: intent });
   const transfer_data = params["transfer_data"] && { ...Object(intent["transfer_data"]), ...params["transfer_data"] };
   const given = { ...params, ...(transfer_data !== undefined && { transfer_data }) };
-  if (amount > 0) captured(objects, objects.change(charge, fieldsFrom("charge", given, charge)), amount);
+  if (amount > 0) {
+    captured(objects, objects.change(charge, fieldsFrom("charge", given, charge)), amount);
+    objects.announce("charge.captured", charge);
+  }
   const rest = isFinal ? 0 : left - amount;
   const state = { status: rest > 0 ? "requires_capture" : "succeeded", amount_capturable: rest };
   const fields = { ...fieldsFrom("payment_intent", given, intent), amount_received: received + amount };
-  return { object: objects.change(intent, { ...fields, ...state }) };
+  return { object: announced(objects, objects.change(intent, { ...fields, ...state })) };
 }
 
 export function cancelIntent(objects: StripeObjects, params: Params, id: string): Made {
@@ -77,8 +85,8 @@ export function cancelIntent(objects: StripeObjects, params: Params, id: string)
   const isUnpaid = intent["amount_received"] === 0;
   if (intent["status"] === "requires_capture") authorizationOf(objects, intent);
   const state = { status: "canceled", amount_capturable: 0, next_action: null };
-  const canceled_at = Math.floor(Date.now() / 1000);
-  const object = objects.change(intent, { ...fieldsFrom("payment_intent", params), ...state, canceled_at });
+  objects.change(intent, { ...fieldsFrom("payment_intent", params), ...state, canceled_at: nowSeconds() });
+  const object = announced(objects, intent);
   return isUnpaid ? { object, undoes: id } : { object };
 }
 
@@ -98,7 +106,7 @@ function paid(objects: StripeObjects, intent: StripeObject, params: Params, inje
   const isAbsent = Boolean(params["off_session"]) && booleanOf(params["off_session"]) !== false;
   if (isChallenged && !isAbsent && !params["error_on_requires_action"]) {
     const state = { status: "requires_action", next_action: nextActionFor(params), last_payment_error: null };
-    return { object: objects.change(intent, state), isUnpaid: true };
+    return { object: announced(objects, objects.change(intent, state)), isUnpaid: true };
   }
   const decline = isChallenged ? NOT_AUTHENTICATED : (injected ?? declineOf(card));
   const handedOn = Object.fromEntries(Object.keys(OF_PAYMENT).map((name) => [name, intent[name]]));
@@ -110,12 +118,21 @@ function paid(objects: StripeObjects, intent: StripeObject, params: Params, inje
     const failed = { charge: charge.id, payment_method: paymentMethodOf(card) };
     const state = { status: "requires_payment_method", payment_method: null };
     objects.change(intent, { ...attempt, ...state, last_payment_error: cardError(decline, failed).fields });
-    throw cardError(decline, { ...failed, payment_intent: intent });
+    throw cardError(decline, { ...failed, payment_intent: announced(objects, intent) });
   }
-  if ((valueAt(intent, "payment_method_options.card.capture_method") || intent["capture_method"]) === "manual")
-    return { object: objects.change(intent, { ...attempt, status: "requires_capture", amount_capturable: amount }) };
-  captured(objects, charge, Number(amount));
-  return { object: objects.change(intent, { ...attempt, status: "succeeded", amount_received: amount }) };
+  const isHeld =
+    (valueAt(intent, "payment_method_options.card.capture_method") || intent["capture_method"]) === "manual";
+  objects.announce("charge.succeeded", isHeld ? charge : captured(objects, charge, Number(amount)));
+  const state = isHeld
+    ? { status: "requires_capture", amount_capturable: amount }
+    : { status: "succeeded", amount_received: amount };
+  return { object: announced(objects, objects.change(intent, { ...attempt, ...state })) };
+}
+
+/** Makes the event of the intent's new status. */
+function announced(objects: StripeObjects, intent: StripeObject): StripeObject {
+  const status = String(intent["status"]);
+  return objects.announce(`payment_intent.${EVENT_OF_STATUS[status] ?? status}`, intent);
 }
 
 function nextActionFor({ return_url }: Params): Fields {

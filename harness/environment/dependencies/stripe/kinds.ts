@@ -22,6 +22,12 @@ export const PREFIXES = {
   transfer: "tr",
   transfer_reversal: "trr",
   balance_transaction: "txn",
+  "checkout.session": "cs",
+  subscription: "sub",
+  invoice: "in",
+  price: "price",
+  product: "prod",
+  event: "evt",
 } as const;
 
 /** The fields that hold the id of another object. */
@@ -34,13 +40,27 @@ export const LINKS: Readonly<Record<string, Kind>> = {
   transfer: "transfer",
   transfer_reversal: "transfer_reversal",
   balance_transaction: "balance_transaction",
+  subscription: "subscription",
+  invoice: "invoice",
+  latest_invoice: "invoice",
+  price: "price",
+  product: "product",
 };
+
+/** Such as `/v1/checkout/sessions`. */
+export function pathOf(kind: Kind): string {
+  return `/v1/${kind.replace(".", "/")}s`;
+}
+
+export function nowSeconds(): number {
+  return Math.floor(Date.now() / 1000);
+}
 
 const nulls = (names: string): Fields => Object.fromEntries(names.split(/\s+/).map((name) => [name, null]));
 
 /** An intent hands these on to its charge. */
-export const OF_PAYMENT = nulls(`application_fee_amount customer description on_behalf_of payment_method receipt_email
-  shipping source statement_descriptor statement_descriptor_suffix transfer_data transfer_group`);
+export const OF_PAYMENT = nulls(`application_fee_amount customer description invoice on_behalf_of payment_method
+  receipt_email shipping source statement_descriptor statement_descriptor_suffix transfer_data transfer_group`);
 
 export const DEFAULTS: Readonly<Record<Kind, Fields>> = {
   payment_intent: {
@@ -81,6 +101,35 @@ export const DEFAULTS: Readonly<Record<Kind, Fields>> = {
   },
   transfer_reversal: nulls("balance_transaction destination_payment_refund source_refund"),
   balance_transaction: { ...nulls("description exchange_rate"), fee_details: [], status: "pending" },
+  "checkout.session": {
+    ...nulls(`allow_promotion_codes billing_address_collection cancel_url client_reference_id client_secret
+      collected_information consent customer customer_creation customer_details customer_email invoice locale
+      payment_intent payment_link recovered_from return_url setup_intent shipping_cost submit_type subscription
+      success_url url`),
+    ...{ mode: "payment", status: "open", payment_status: "unpaid", payment_method_types: ["card"], ui_mode: "hosted" },
+    ...{ custom_fields: [], discounts: [], shipping_options: [], automatic_tax: { enabled: false, status: null } },
+    total_details: { amount_discount: 0, amount_shipping: 0, amount_tax: 0 },
+  },
+  subscription: {
+    ...nulls(`application cancel_at canceled_at customer days_until_due default_payment_method default_source
+      description ended_at latest_invoice pause_collection payment_settings pending_setup_intent pending_update schedule
+      test_clock trial_end trial_settings trial_start`),
+    ...{ status: "active", cancel_at_period_end: false, collection_method: "charge_automatically", discounts: [] },
+    ...{ automatic_tax: { enabled: false }, cancellation_details: nulls("comment feedback reason") },
+    items: { object: "list", data: [], has_more: false },
+  },
+  invoice: {
+    ...nulls(`application charge confirmation_secret customer customer_email customer_name default_payment_method
+      description due_date next_payment_attempt number parent payment_intent subscription test_clock`),
+    ...{ status: "draft", paid: false, attempted: false, attempt_count: 0, amount_paid: 0, starting_balance: 0 },
+    ...{ billing_reason: "subscription_create", collection_method: "charge_automatically", discounts: [] },
+    ...{ hosted_invoice_url: "https://invoice.stripe.invalid/i/test", invoice_pdf: "https://pay.stripe.invalid/pdf" },
+    ...{ lines: { object: "list", data: [], has_more: false }, default_tax_rates: [] },
+    status_transitions: nulls("finalized_at marked_uncollectible_at paid_at voided_at"),
+  },
+  price: { ...nulls("lookup_key nickname recurring"), active: true, billing_scheme: "per_unit", type: "one_time" },
+  product: { ...nulls("default_price description"), active: true, images: [], name: "Product", type: "service" },
+  event: { metadata: undefined },
 };
 
 /** The parameters that an object of this kind repeats as its fields. */
@@ -95,12 +144,26 @@ export function fieldsFrom(kind: Kind, params: Params, before: Fields = {}): Fie
 /** Stripe's largest amount. A payment from seed data has it, so that any capture or refund fits. */
 export const AMOUNT_MAX = 99_999_999;
 
+/** What a price from seed data costs. */
+const PRICE = 1_000;
+
 /** Until a call shows its state, a payment from seed data is taken to have succeeded. */
 export function assumedFields(kind: Kind, id: string): Fields {
   const money = { amount: AMOUNT_MAX, currency: "usd" };
   switch (kind) {
     case "customer":
+    case "product":
       return {};
+    case "price":
+      return { currency: "usd", unit_amount: PRICE, unit_amount_decimal: `${PRICE}`, product: `prod_of_${id}` };
+    case "checkout.session": {
+      const paid = { status: "complete", payment_status: "paid", payment_intent: `pi_of_${id}` };
+      return { currency: "usd", amount_subtotal: AMOUNT_MAX, amount_total: AMOUNT_MAX, ...paid };
+    }
+    case "subscription":
+      return { currency: "usd" };
+    case "invoice":
+      return { currency: "usd", status: "paid", paid: true, amount_due: AMOUNT_MAX, amount_paid: AMOUNT_MAX };
     case "payment_intent": {
       const paid = { status: "succeeded", amount_received: AMOUNT_MAX, latest_charge: `ch_of_${id}` };
       return { ...money, ...paid, client_secret: `${id}_secret_test` };

@@ -1,17 +1,23 @@
 /** Stripe's lists: newest first, in pages, and without the lag of a search (https://docs.stripe.com/api/pagination). */
 import { invalid } from "./errors.ts";
-import type { Fields, Kind, StripeObject } from "./kinds.ts";
+import { type Fields, type Kind, pathOf, type StripeObject } from "./kinds.ts";
 import type { StripeObjects, Term } from "./objects.ts";
 import type { Params } from "./params.ts";
 
 const PAGE = { usual: 10, most: 100 };
 /** The shape of a call says which of these its kind has. */
-const FILTERS = ["customer", "payment_intent", "charge", "email", "transfer_group", "destination"];
+const FILTERS = [
+  ...["customer", "payment_intent", "charge", "email", "transfer_group", "destination"],
+  ...["subscription", "status", "type"],
+];
 
 export function listOfKind(objects: StripeObjects, kind: Kind, params: Params): Fields {
   const { starting_after: after, ending_before: before } = params;
   if (after && before) throw invalid("ending_before", "You may only specify one of: starting_after, ending_before.");
-  const terms = FILTERS.flatMap((name): Term[] => (params[name] ? [[name, params[name]]] : []));
+  const terms = FILTERS.flatMap((name): Term[] =>
+    params[name] && params[name] !== "all" ? [[name, params[name]]] : [],
+  );
+  const hidesCanceled = kind === "subscription" && params["status"] === undefined;
   const [from, until] = spanIn(params["created"]);
   const limit = limitIn(params);
   const found: StripeObject[] = [];
@@ -19,11 +25,12 @@ export function listOfKind(objects: StripeObjects, kind: Kind, params: Params): 
   for (const object of objects.listed(kind, terms, cursor, Boolean(before))) {
     const created = Number(object["created"]);
     if (found.length > limit || (before ? created > until : created < from)) break;
+    if (hidesCanceled && object["status"] === "canceled") continue;
     if (created >= from && created <= until && terms.every(([name, value]) => object[name] === value))
       found.push(object);
   }
   const data = found.slice(0, limit);
-  return { object: "list", url: `/v1/${kind}s`, has_more: found.length > limit, data: before ? data.reverse() : data };
+  return { object: "list", url: pathOf(kind), has_more: found.length > limit, data: before ? data.reverse() : data };
 }
 
 export function limitIn({ limit }: Params): number {

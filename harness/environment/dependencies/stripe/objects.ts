@@ -2,16 +2,36 @@
  * The objects of the Stripe preset, as one account sees them. Only `create` and `change` write, and each change keeps the
  * earlier values of its fields. They are what a search sees for a while, and what an event calls `previous_attributes`.
  */
+import { isDeepStrictEqual } from "node:util";
 import { newId } from "../preset.ts";
 import { notFound } from "./errors.ts";
-import { assumedFields, DEFAULTS, type Fields, type Kind, LINKS, PREFIXES, type StripeObject } from "./kinds.ts";
+import { eventFields, withoutRequest } from "./events.ts";
+import {
+  assumedFields,
+  DEFAULTS,
+  type Fields,
+  type Kind,
+  LINKS,
+  nowSeconds,
+  PREFIXES,
+  type StripeObject,
+} from "./kinds.ts";
 import { TermIndex } from "./term-index.ts";
 
 /** The fields by which lists and searches usually select. */
 const INDEXED = [
-  ...["customer", "payment_intent", "charge", "email"],
+  ...["customer", "payment_intent", "charge", "email", "subscription"],
   ...["transfer", "transfer_group", "destination", "source_transaction"],
 ];
+
+/** The event of an update, for the kinds that have one. */
+const UPDATED: Partial<Record<Kind, string>> = {
+  charge: "charge.updated",
+  refund: "refund.updated",
+  customer: "customer.updated",
+  transfer: "transfer.updated",
+  subscription: "customer.subscription.updated",
+};
 
 const OF_OTHER_ACCOUNT =
   ". It belongs to another account. If both API keys are of one account, add `oneAccount: true` to this dependency.";
@@ -27,6 +47,10 @@ interface Entry {
   usedAt: number;
   /** Oldest first, and only as far back as a search lags. */
   readonly changes: { readonly at: number; readonly previous: Fields }[];
+  /** The earlier values of what has changed since its last event. */
+  unannounced?: Fields;
+  /** `created` of the last event about it, or about an object that names it. */
+  announcedAt?: number;
 }
 
 /** The objects of all accounts. */
@@ -59,27 +83,71 @@ export class ObjectStore {
 export type Term = readonly [field: string, value: unknown];
 
 export class StripeObjects {
+  /** What was created through this view, oldest first. */
+  readonly made: StripeObject[] = [];
   readonly #store: ObjectStore;
   readonly #account: string;
+  readonly #cause: Fields | undefined;
+  #announcedAt = 0;
 
-  constructor(store: ObjectStore, account: string) {
+  /** `cause`: the fields that its events share. Without it, it makes no events. */
+  constructor(store: ObjectStore, account: string, cause?: Fields) {
     this.#store = store;
     this.#account = account;
+    this.#cause = cause;
+  }
+
+  /** The same objects, for what a customer does later. */
+  ofCustomer(): StripeObjects {
+    const later = new StripeObjects(this.#store, this.#account, this.#cause && withoutRequest(this.#cause));
+    later.#announcedAt = this.#announcedAt;
+    return later;
   }
 
   create(kind: Kind, fields: Fields, id = newId(PREFIXES[kind])): StripeObject {
-    return this.#written(this.#add(kind, id, fields, "made"));
+    const object = this.#written(this.#add(kind, id, fields, "made"));
+    this.made.push(object);
+    return object;
   }
 
   change(object: StripeObject, fields: Fields): StripeObject {
     const entry = this.#entry(object.object, object.id);
     const [at, { changes }] = [performance.now(), entry];
-    changes.push({ at, previous: Object.fromEntries(Object.keys(fields).map((name) => [name, object[name]])) });
+    const changed = Object.keys(fields).filter((name) => !isDeepStrictEqual(fields[name], object[name]));
+    const previous = Object.fromEntries(changed.map((name) => [name, object[name]]));
+    changes.push({ at, previous });
+    if (this.#cause !== undefined) entry.unannounced = { ...previous, ...entry.unannounced };
     while ((changes[0]?.at ?? Infinity) <= at - this.#store.searchLagMs) changes.shift();
     Object.assign(object, fields);
     const hasNewTerms =
       !entry.isWritten || Object.keys(fields).some((name) => name === "metadata" || INDEXED.includes(name));
     return hasNewTerms ? this.#written(entry) : object;
+  }
+
+  /** As `change`, with an event if a value differs. */
+  update(object: StripeObject, fields: Fields): StripeObject {
+    const entry = this.#entry(object.object, object.id);
+    const type = UPDATED[object.object];
+    entry.unannounced = {};
+    this.change(object, fields);
+    return type === undefined || Object.keys(entry.unannounced).length === 0 ? object : this.announce(type, object);
+  }
+
+  /**
+   * Makes an event with the object as it is now. Related events are a second apart, even if that puts them into the
+   * future: a receiver that skips stale events by `created` could not order them otherwise.
+   */
+  announce(type: string, object: StripeObject): StripeObject {
+    if (this.#cause === undefined) return object;
+    const entry = this.#entry(object.object, object.id);
+    const related = [entry, ...Object.keys(LINKS).flatMap((name) => this.#store.byId.get(String(object[name])) ?? [])];
+    const last = Math.max(this.#announcedAt, ...related.map(({ announcedAt = 0 }) => announcedAt));
+    const created = Math.max(nowSeconds(), last + 1);
+    this.#announcedAt = created;
+    for (const one of related) one.announcedAt = created;
+    this.create("event", { ...this.#cause, ...eventFields(type, object, entry.unannounced ?? {}), created });
+    entry.unannounced = {};
+    return object;
   }
 
   has(id: string): boolean {
@@ -121,7 +189,7 @@ export class StripeObjects {
 
   #add(kind: Kind, id: string, fields: Fields, origin: Entry["origin"]): Entry {
     const store = this.#store;
-    const created = Math.floor(Date.now() / 1000);
+    const created = nowSeconds();
     const object = { id, object: kind, created, livemode: false, metadata: {}, ...DEFAULTS[kind], ...fields };
     const usedAt = performance.now();
     store.lastNumber = Math.max(usedAt, store.lastNumber + 1e-6);

@@ -5,15 +5,23 @@ import { invalid, missing, refused } from "./errors.ts";
 
 export type Params = Readonly<Record<string, unknown>>;
 
-const BOOLEANS = ["confirm", "capture", "final_capture", "error_on_requires_action", "reverse_transfer", "enabled"];
-const INTEGERS = ["amount", "amount_to_capture", "application_fee_amount", "balance", "limit"];
+const BOOLEANS = [
+  ...["confirm", "capture", "final_capture", "error_on_requires_action", "reverse_transfer", "enabled"],
+  ...["cancel_at_period_end", "allow_promotion_codes"],
+];
+const INTEGERS = [
+  ...["amount", "amount_to_capture", "application_fee_amount", "balance", "limit"],
+  ...["quantity", "unit_amount", "interval_count", "trial_period_days", "expires_at"],
+];
 const LISTS = /^(expand|preferred_locales|\w*payment_method_types)$/;
 /** Their members have types too. Those of `metadata` do not. */
 const NESTED = ["automatic_payment_methods", "transfer_data"];
+/** As deep as `line_items[0][price_data][product_data][metadata][name]`, with room to spare. */
+const DEPTH_MAX = 8;
 
 export function paramsIn(query: string, body: string): Params {
   // As an array, `metadata[7]` would lose its name.
-  const parsed = (text: string) => qs.parse(text, { parseArrays: false });
+  const parsed = (text: string) => qs.parse(text, { parseArrays: false, depth: DEPTH_MAX });
   return { ...(query !== "" && parsed(query.slice(1))), ...Object(parseJson(body) ?? parsed(body)) };
 }
 

@@ -5,12 +5,14 @@
 import type { Handler } from "../preset.ts";
 import type { Decline } from "./cards.ts";
 import { captureCharge, createCharge, createRefund } from "./charges.ts";
+import { createSession, expireSession, lineItemsOf } from "./checkout.ts";
 import { cancelIntent, captureIntent, confirmIntent, createIntent, updateIntent } from "./intents.ts";
-import { type Fields, fieldsFrom, type Kind, type Made } from "./kinds.ts";
+import { type Fields, fieldsFrom, type Kind, type Made, pathOf } from "./kinds.ts";
 import { listOfKind } from "./lists.ts";
 import type { StripeObjects } from "./objects.ts";
 import { booleanOf, type Params } from "./params.ts";
 import { searchOfKind } from "./search.ts";
+import { cancelSubscription, createSubscription, updateSubscription } from "./subscriptions.ts";
 import { createTransfer, reverseTransfer } from "./transfers.ts";
 
 export interface StripeRoute {
@@ -40,6 +42,14 @@ const CUSTOMER = `${NOTES} address balance business_name cash_balance default_so
   invoice_settings name next_invoice_sequence payment_method phone preferred_locales shipping source tax tax_exempt
   tax_id_data validate`;
 const TRANSFER = `${NOTES} amount currency destination source_transaction source_type transfer_group`;
+const SESSION = `mode line_items success_url cancel_url return_url ui_mode redirect_on_completion client_reference_id metadata
+  customer customer_email customer_creation customer_update payment_intent_data subscription_data invoice_creation
+  expires_at after_expiration locale submit_type payment_method_types allowed_payment_method_types
+  excluded_payment_method_types payment_method_options payment_method_collection payment_method_configuration
+  saved_payment_method_options allow_promotion_codes automatic_tax billing_address_collection consent_collection
+  name_collection phone_number_collection shipping_address_collection tax_id_collection custom_text branding_settings`;
+const SUBSCRIPTION = `${NOTES} items default_payment_method default_source cancel_at_period_end collection_method
+  payment_behavior payment_settings proration_behavior off_session automatic_tax trial_settings`;
 
 const SAFE = () => ({ noun: null });
 const makes = (noun: string) => () => ({ noun });
@@ -87,13 +97,31 @@ const ROWS: Partial<Record<Kind, readonly Row[]>> = {
     ...reads("transfer", "destination transfer_group"),
   ],
   balance_transaction: reads("balance_transaction", ""),
+  "checkout.session": [
+    ["POST *", SESSION, makes("Checkout Session"), createSession],
+    ["POST */{id}/expire", "", once("cancellation"), expireSession],
+    ["GET */{id}/line_items", "limit", SAFE, listLineItems],
+    update("checkout.session", "metadata"),
+    ...reads("checkout.session", "customer payment_intent subscription status"),
+  ],
+  subscription: [
+    ["POST *", `${SUBSCRIPTION} customer trial_end trial_period_days`, makes("subscription"), createSubscription],
+    ["POST */{id}", `${SUBSCRIPTION} cancellation_details`, SAFE, updateSubscription],
+    ["DELETE */{id}", "cancellation_details", once("cancellation"), cancelSubscription],
+    ...reads("subscription", "customer status"),
+  ],
+  invoice: reads("invoice", "customer subscription status"),
+  // A list would lack the catalogue, which is seed data.
+  price: [retrieve("price")],
+  product: [retrieve("product")],
+  event: reads("event", "type"),
 };
 
 /** By routes such as `POST /v1/charges/{id}/capture`. */
 export const ROUTES: ReadonlyMap<string, StripeRoute> = new Map(
   Object.entries(ROWS).flatMap(([kind, rows]) =>
     rows.map(([route, names, effectOf, run]): [string, StripeRoute] => [
-      route.replace("*", `/v1/${kind}s`),
+      route.replace("*", pathOf(kind as Kind)),
       { kind: kind as Kind, accepted: new Set(names.split(/\s+/)), effectOf, run },
     ]),
   ),
@@ -101,10 +129,15 @@ export const ROUTES: ReadonlyMap<string, StripeRoute> = new Map(
 
 function reads(kind: Kind, filters: string): readonly Row[] {
   const names = `${filters} created limit starting_after ending_before`;
-  return [
-    ["GET */{id}", "client_secret", SAFE, (objects, _, id) => ({ object: objects.get(kind, id) })],
-    ["GET *", names, SAFE, (objects, params) => ({ object: listOfKind(objects, kind, params) })],
-  ];
+  return [retrieve(kind), ["GET *", names, SAFE, (objects, params) => ({ object: listOfKind(objects, kind, params) })]];
+}
+
+function retrieve(kind: Kind): Row {
+  return ["GET */{id}", "client_secret", SAFE, (objects, _, id) => ({ object: objects.get(kind, id) })];
+}
+
+function listLineItems(objects: StripeObjects, _: Params, id: string): Made {
+  return { object: lineItemsOf(objects.get("checkout.session", id)) };
 }
 
 function search(kind: Kind): Row {
@@ -120,18 +153,18 @@ function search(kind: Kind): Row {
 function update(kind: Kind, names: string): Row {
   const run: StripeRoute["run"] = (objects, params, id) => {
     const object = objects.get(kind, id);
-    return { object: objects.change(object, fieldsFrom(kind, params, object)) };
+    return { object: objects.update(object, fieldsFrom(kind, params, object)) };
   };
   return ["POST */{id}", names, SAFE, run];
 }
 
 function createCustomer(objects: StripeObjects, params: Params): Made {
-  return { object: objects.create("customer", customerFields(params, {})) };
+  return { object: objects.announce("customer.created", objects.create("customer", customerFields(params, {}))) };
 }
 
 function updateCustomer(objects: StripeObjects, params: Params, id: string): Made {
   const customer = objects.get("customer", id);
-  return { object: objects.change(customer, customerFields(params, customer)) };
+  return { object: objects.update(customer, customerFields(params, customer)) };
 }
 
 function customerFields(params: Params, before: Fields): Fields {

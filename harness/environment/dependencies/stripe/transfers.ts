@@ -1,11 +1,16 @@
 /** Transfers to connected accounts, and their reversals. */
 import { booked } from "./balance.ts";
 import { missing, refused } from "./errors.ts";
-import { fieldsFrom, type Made } from "./kinds.ts";
+import { fieldsFrom, type Made, type StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
 import { moneyIn, type Params, partOf } from "./params.ts";
 
 export function createTransfer(objects: StripeObjects, params: Params): Made {
+  return { object: objects.announce("transfer.created", newTransfer(objects, params)) };
+}
+
+/** It has no event yet. */
+export function newTransfer(objects: StripeObjects, params: Params): StripeObject {
   const { destination, source_transaction: source } = params;
   if (typeof destination !== "string") throw missing("destination");
   const left = typeof source === "string" ? leftToTransfer(objects, source) : undefined;
@@ -13,7 +18,7 @@ export function createTransfer(objects: StripeObjects, params: Params): Made {
   const money = moneyIn({ amount: left, ...params });
   if (left !== undefined) partOf(left, money.amount);
   const transfer = objects.create("transfer", { ...fieldsFrom("transfer", params), ...money });
-  return { object: booked(objects, transfer, -money.amount) };
+  return booked(objects, transfer, -money.amount);
 }
 
 export function reverseTransfer(objects: StripeObjects, params: Params, id: string): Made {
@@ -27,6 +32,7 @@ export function reverseTransfer(objects: StripeObjects, params: Params, id: stri
   const data = [object, ...Object(transfer["reversals"]).data];
   const reversals = { object: "list", data: data.slice(0, 10), has_more: data.length > 10 };
   objects.change(transfer, { amount_reversed: before + amount, reversed: amount === left, reversals });
+  objects.announce("transfer.reversed", transfer);
   return amount === left ? { object, undoes: id } : { object };
 }
 

@@ -12,6 +12,12 @@ const VALUES: Readonly<Record<string, RegExp>> = {
   // These are the test numbers with a special outcome.
   "payment_method_data.card.number": /^4[01]00 ?0/,
   "source.number": /^4[01]00 ?0/,
+  mode: /^(?!payment$|subscription$)/,
+  // These make an invoice that the preset does not make.
+  "invoice_creation.enabled": /^true$/i,
+  proration_behavior: /^always_invoice$/,
+  collection_method: /^send_invoice$/,
+  payment_behavior: /^pending_if_incomplete$/,
 };
 
 /** As a form names them, such as `payment_method_data[type]`, and likewise `expand[sources]` and `query[disputed]`. */

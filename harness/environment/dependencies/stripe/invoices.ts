@@ -1,0 +1,70 @@
+/**
+ * The first invoice of a subscription. It has the fields of the API versions before and after 2025-03-31, such as
+ * `subscription` beside `parent`.
+ */
+import { newId } from "../preset.ts";
+import { StripeError } from "./errors.ts";
+import { confirmIntent, createIntent } from "./intents.ts";
+import { nowSeconds, type StripeObject } from "./kinds.ts";
+import type { StripeObjects } from "./objects.ts";
+import { type Item, inlineList, totalOf } from "./prices.ts";
+
+/** It is open, and has a payment intent unless it is free. `period` is in seconds since 1970. */
+export function openInvoice(
+  objects: StripeObjects,
+  subscription: StripeObject,
+  items: readonly Item[],
+  period: { readonly start: number; readonly end: number },
+): StripeObject {
+  const { customer, metadata, currency, latest_invoice } = subscription;
+  const id = String(latest_invoice);
+  const amountOf = (some: readonly Item[]): number => (subscription["trial_end"] === null ? totalOf(some).amount : 0);
+  const amount = amountOf(items);
+  const lines = items.map((item) => ({
+    ...{ id: newId("il"), object: "line_item", invoice: id, subscription: subscription.id, ...item },
+    ...{ amount: amountOf([item]), currency, metadata, period, description: null, livemode: false },
+    parent: { type: "subscription_item_details", subscription_item_details: { subscription: subscription.id } },
+    pricing: { type: "price_details", price_details: { price: item.price.id, product: item.price["product"] } },
+  }));
+  const details = { subscription: subscription.id, metadata };
+  const fields = {
+    ...{ customer, currency, customer_email: objects.get("customer", String(customer))["email"] },
+    ...{ amount_due: amount, amount_remaining: amount, subtotal: amount, total: amount },
+    ...{ period_start: period.start, period_end: period.start, lines: inlineList(lines, `/v1/invoices/${id}/lines`) },
+    ...{ subscription: subscription.id, subscription_details: { metadata } },
+    parent: { type: "subscription_details", quote_details: null, subscription_details: details },
+  };
+  const invoice = objects.announce("invoice.created", objects.create("invoice", fields, id));
+  if (amount > 0) {
+    const params = { amount, currency, customer, invoice: id, description: "Subscription creation" };
+    const { id: payment_intent, client_secret } = createIntent(objects, params, "").object;
+    const payment = { id: newId("inpay"), object: "invoice_payment", invoice: id, is_default: true };
+    const payments = inlineList([{ ...payment, payment: { type: "payment_intent", payment_intent } }], "");
+    const confirmation_secret = { type: "payment_intent", client_secret };
+    objects.change(invoice, { payment_intent, payments, confirmation_secret });
+  }
+  return objects.announce("invoice.finalized", objects.change(invoice, { status: "open", number: id.slice(-8) }));
+}
+
+/** The error of the card, or null. The invoice also stays open if the card asks the customer to authenticate. */
+export function payInvoice(objects: StripeObjects, invoice: StripeObject, card: unknown): StripeError | null {
+  const intent = invoice["payment_intent"];
+  objects.change(invoice, { attempted: true, attempt_count: Number(invoice["attempt_count"]) + Number(!!intent) });
+  try {
+    const made = intent ? confirmIntent(objects, { payment_method: card }, String(intent)) : null;
+    if (made?.isUnpaid) {
+      objects.announce("invoice.payment_action_required", invoice);
+      return null;
+    }
+    const money = { amount_paid: invoice["amount_due"], amount_remaining: 0, charge: made?.object["latest_charge"] };
+    const status_transitions = { ...Object(invoice["status_transitions"]), paid_at: nowSeconds() };
+    objects.change(invoice, { ...money, status: "paid", paid: true, status_transitions });
+    objects.announce("invoice.paid", invoice);
+    objects.announce("invoice.payment_succeeded", invoice);
+    return null;
+  } catch (error) {
+    if (!(error instanceof StripeError)) throw error;
+    objects.announce("invoice.payment_failed", invoice);
+    return error;
+  }
+}

@@ -1,0 +1,65 @@
+/** What follows from a call, beside its response: events for the target's webhook, and payments that wait for a customer. */
+import { signatureOf } from "../../../model/target/delivery.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import type { Webhook } from "../../../model/target/target-dependencies.ts";
+import type { News, Paid, StripeEvent } from "../news-feed.ts";
+import { GOOD_CARD } from "./cards.ts";
+import { completeSession } from "./checkout.ts";
+import { confirmIntent } from "./intents.ts";
+import { nowSeconds, type StripeObject } from "./kinds.ts";
+import type { StripeObjects } from "./objects.ts";
+import { activate } from "./subscriptions.ts";
+
+export function newsOf(objects: StripeObjects, webhook: Webhook): News {
+  const open = webhook.customerPays ? objects.made.filter(isOpen) : [];
+  const payments = open.map((object) => ({
+    clientSecret: object.object === "payment_intent" ? String(object["client_secret"]) : null,
+    pay: () => (isOpen(object) ? paid(objects.ofCustomer(), object, webhook) : null),
+  }));
+  return { events: eventsIn(objects, webhook), payments };
+}
+
+function isOpen({ object: kind, status, last_payment_error: error }: StripeObject): boolean {
+  if (kind === "checkout.session") return status === "open";
+  return kind === "payment_intent" && status === "requires_payment_method" && error === null;
+}
+
+function paid(objects: StripeObjects, object: StripeObject, webhook: Webhook): Paid {
+  const invoice = typeof object["invoice"] === "string" ? objects.get("invoice", object["invoice"]) : null;
+  if (object.object === "checkout.session") completeSession(objects, object, GOOD_CARD);
+  else if (invoice === null) confirmIntent(objects, { payment_method: GOOD_CARD }, object.id);
+  else activate(objects, objects.get("subscription", String(invoice["subscription"])), GOOD_CARD);
+  return { events: eventsIn(objects, webhook), back: returnOf(object, webhook) };
+}
+
+/** Only the path and the query of a URL are used, so the browser never leaves the target. */
+function returnOf(object: StripeObject, { return: given }: Webhook): HttpRequest | null {
+  const intent = object.object === "payment_intent" ? object.id : String(object["payment_intent"]);
+  const filled = (text: string): string =>
+    text.replaceAll("{CHECKOUT_SESSION_ID}", object.id).replaceAll("{PAYMENT_INTENT_ID}", intent);
+  if (given !== undefined) {
+    const { method, path, body } = given;
+    const headers = body === undefined ? {} : { "content-type": "application/json" };
+    return { method, path: filled(path), headers, body: body === undefined ? "" : filled(JSON.stringify(body)) };
+  }
+  const url = object["success_url"] ?? object["return_url"];
+  const parsed = typeof url === "string" ? URL.parse(filled(url), "http://target.invalid") : null;
+  return (
+    parsed && { method: "GET", path: `${parsed.pathname.replace(/^\/*/, "/")}${parsed.search}`, headers: {}, body: "" }
+  );
+}
+
+function eventsIn({ made }: StripeObjects, { route, secret, events: types }: Webhook): readonly StripeEvent[] {
+  const [method = "", path = ""] = route.split(" ");
+  const isWanted = ({ object, type }: StripeObject): boolean =>
+    object === "event" && (types?.some((one) => one === type) ?? true);
+  return made.filter(isWanted).map((event) => {
+    const request = (): HttpRequest => {
+      // Stripe indents its events, so a receiver that checks the signature of parsed JSON fails here too.
+      const body = JSON.stringify(event, null, 2);
+      const signature = signatureOf({ scheme: "stripe", secret }, event.id, body, nowSeconds());
+      return { method, path, headers: { "content-type": "application/json; charset=utf-8", ...signature }, body };
+    };
+    return { id: event.id, type: String(event["type"]), request };
+  });
+}

@@ -1,0 +1,65 @@
+/**
+ * What follows each request of a `setup` at Stripe: the customer pays, and the events arrive in their order. So the next
+ * step, and the operation, find a paid order.
+ */
+import { type SendOptions, sendOnce } from "../../burst/send-once.ts";
+import type { News, NewsFeed, StripeEvent } from "../../environment/dependencies/news-feed.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { paidAfter } from "./customer.ts";
+import { EventSender } from "./event-sender.ts";
+
+/** A receiver may call Stripe, which makes further events. This limit ends a loop. */
+export const EVENTS_MAX = 60;
+
+export class SetupEvents {
+  /** Keeps an event from the target, if it returns true. */
+  takes: (event: StripeEvent) => boolean = () => false;
+  /** As `EventSender` keeps them. */
+  readonly unwanted = new Set<string>();
+  readonly #feed: NewsFeed;
+
+  constructor(feed: NewsFeed) {
+    this.#feed = feed;
+  }
+
+  /** `browser`: the headers of the customer. */
+  after(send: typeof sendOnce, browser: () => Headers): typeof sendOnce {
+    return (url, request, options) => {
+      const news: News[] = [];
+      const collect = (one: News, call: SeenCall): void => void (isOfSetup(call) && news.push(one));
+      return this.#feed.during(collect, async () => {
+        const outcome = await send(url, request, options);
+        if (outcome.kind !== "responded" || outcome.status >= 300) return outcome;
+        const paid = paidAfter(
+          outcome.body.text,
+          news.flatMap(({ payments }) => payments),
+        );
+        news.push(...paid.map(({ events }) => ({ events, payments: [] })));
+        await this.#deliver(news, url, options);
+        for (const { back } of paid)
+          if (back !== null) await sendOnce(url, { ...back, headers: { ...browser(), ...back.headers } }, options);
+        await this.#deliver(news, url, options);
+        return outcome;
+      });
+    };
+  }
+
+  async #deliver(news: News[], url: URL, options: SendOptions): Promise<void> {
+    const sender = new EventSender([url], options, this.unwanted);
+    let [sent, isClean] = [0, true];
+    for (let next = news.shift(); next !== undefined && sent < EVENTS_MAX; next = news.shift()) {
+      for (const event of next.events) {
+        sent += 1;
+        if (this.takes(event)) isClean = false;
+        else await sender.send(event);
+      }
+    }
+    await sender.sendRefused(isClean);
+  }
+}
+
+/** Another scenario may have a request in flight meanwhile. */
+function isOfSetup({ guess }: SeenCall): boolean {
+  return guess?.owner.isSetup ?? true;
+}
