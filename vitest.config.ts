@@ -34,7 +34,8 @@ export default defineConfig(({ mode }) => ({
   test: {
     ...SUITES[suiteOf(mode)],
     // Tests read the lists and the progress of the commands that they start. A test of the brief form sets "0".
-    env: { IDEMPROOF_TEST_SUITE: suiteOf(mode), IDEMPROOF_VERBOSE: "1" },
+    // Most failing runs are about something else than their recipes. A test of those sets "".
+    env: { IDEMPROOF_TEST_SUITE: suiteOf(mode), IDEMPROOF_VERBOSE: "1", IDEMPROOF_NO_MINIMISE: "1" },
     tags: Object.keys(NEEDS).map((name) => (missing.has(name) ? { name, skip: true } : { name })),
     setupFiles: [join(import.meta.dirname, "dist/harness/dev/ci/retry-guard.js")],
     reporters: ["default", closingReporter(missing)],

@@ -1,6 +1,6 @@
 /**
  * One run, from a target to its judged history: start the environments, calibrate, run every scenario, read
- * the ground truth when the system is quiet, stop everything, and judge the history.
+ * the ground truth when the system is quiet, judge the history, minimise its failures, and stop everything.
  */
 
 import { join } from "node:path";
@@ -30,6 +30,7 @@ import { runAll, type Stages } from "../runner/running-order.ts";
 import { type CheckUndisturbed, withSecondTry } from "../runner/second-try/second-try.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
+import { minimise } from "./minimise/minimise.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
 
 export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures"> {
@@ -40,6 +41,8 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   /** Runs instead of the scenarios, which then only say what to start. */
   readonly play?: typeof runAll;
   readonly onEvent?: (event: Event) => void;
+  /** Should the failures of this judgement be minimised? Default: no. */
+  readonly minimises?: (judgement: Judgement) => boolean;
   /** Called with the verdict while everything still runs. The environments stop when it has resolved. */
   readonly whileUp?: (judgement: Judgement, copies: RunningEnvironments) => Promise<void>;
 }
@@ -120,7 +123,12 @@ async function record(
     await journal.written();
     const judgement = judge(await readHistory(path), invariants);
     const next = repeats.after(judgement);
-    if (next === null) return judgement;
+    if (next === null) {
+      const isDue =
+        judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
+      const minimising = { stages, progress: options.progress, until: size.scenariosUntil };
+      return isDue ? await minimise(judgement, minimising) : judgement;
+    }
     work = next;
   }
 }

@@ -65,6 +65,8 @@ export interface RunOptions extends ExploreOptions {
   readonly quick?: boolean | undefined;
   /** Ends the run at the first failure. */
   readonly bail?: boolean | undefined;
+  /** After a failure, finds the smallest recipe that still fails, for up to five causes. Default: true. */
+  readonly minimise?: boolean | undefined;
   /** The seed for all random choices. Default: a new one, which the report names. */
   readonly seed?: number | undefined;
   /** How many times each race is repeated. */

@@ -37,6 +37,8 @@ export interface RunChoices extends EngineChoices, ShardChoices {
   /** Counts from the start of the process. Each command, and each call of the API, has its own. */
   readonly budgetMs?: number | undefined;
   readonly bail?: boolean;
+  /** Default: true, unless `IDEMPROOF_NO_MINIMISE` is set. */
+  readonly minimise?: boolean | undefined;
   readonly known?: readonly string[];
   readonly failOnLimits?: boolean;
   readonly reportDir: string;
@@ -185,6 +187,9 @@ async function runOnce(
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
     knowsFailures: Boolean(choices.known?.length),
+    minimises: (judged) =>
+      (choices.minimise ?? !process.env["IDEMPROOF_NO_MINIMISE"]) &&
+      (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
     shard,
     onEvent: watch.onEvent,
     // A shard starts and learns all that the whole run would, so that its scenarios get the same plans.

@@ -1,7 +1,7 @@
 /** `idemproof run [target.yaml]`: runs the scenarios, judges what happened, and writes the reports. */
 
 import { join } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import type { DirectOptions } from "../api/direct-target.ts";
 import { worstOf } from "../api/finished-run.ts";
 import { TIMEOUT_MS_MAX } from "../api/run-size.ts";
@@ -25,6 +25,7 @@ interface Options extends RunChoices, DirectOptions {
   readonly dryRun?: boolean;
   readonly keep?: boolean;
   readonly json?: boolean;
+  readonly minimize?: boolean;
   readonly open?: boolean;
   readonly timeout?: number;
 }
@@ -39,6 +40,8 @@ export function runCommand(): Command {
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)
     .option("--bail", "end the run at the first failure, and write its reports")
+    .option("--no-minimise", "after a failure, do not search for the smallest recipe that still fails")
+    .addOption(new Option("--no-minimize").hideHelp())
     .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)
     .option("--dry-run", "send nothing, and say how many requests and which faults a run would have")
     .option(
@@ -78,7 +81,8 @@ export function runCommand(): Command {
 async function runAndPrint(path: string | undefined, options: Options): Promise<number> {
   const { json = false } = options;
   const parts = await partsAt(path, options);
-  const choices = { ...options, budgetMs: options.budget, timeoutMs: options.timeout };
+  const minimise = options.minimise && options.minimize ? undefined : false;
+  const choices = { ...options, minimise, budgetMs: options.budget, timeoutMs: options.timeout };
   if (options.dryRun) {
     for (const outline of await outlinesOf(parts, choices)) process.stdout.write(outlineText(outline, json));
     return exitCodes.pass;

@@ -6,6 +6,7 @@ import { type Judgement, overall, type ScenarioVerdict } from "./judge.ts";
 import { joinedQuestions } from "./ledger/questions.ts";
 import { runReasons } from "./run-reasons.ts";
 import { concludeSearch } from "./search.ts";
+import { joinedExperiments } from "./trials.ts";
 
 export interface Joining {
   /** The first one gives the facts of the run. */
@@ -56,6 +57,7 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     run: first === undefined ? null : { ...(facts as typeof first), startedAt },
     scenarios,
     ...(watched.length > 0 && { watchedTables: joinedTables(watched) }),
+    ...joinedExperiments(histories),
     // Shards run at the same time.
     durationMs: Math.max(0, ...histories.map(({ durationMs }) => durationMs)),
     attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),

@@ -35,6 +35,7 @@ import { reasonTexts, repeatFor } from "./repeat.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
 import { concludeSearch } from "./search.ts";
+import { withTrials } from "./trials.ts";
 import { unlessUnmodelled } from "./undeclared-calls.ts";
 
 /** One invariant's verdict on one scenario. */
@@ -96,7 +97,7 @@ export interface Judgement {
 }
 
 export function judge(recorded: RunHistory, invariants: readonly Invariant[]): Judgement {
-  const tallied = withFootprints(recorded);
+  const tallied = withFootprints(withTrials(recorded));
   const { scenarios, reasons: ofSearch } = concludeSearch(judgeScenarios(tallied, invariants));
   const history = withQuestions(
     tallied,

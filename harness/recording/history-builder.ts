@@ -2,6 +2,7 @@
 
 import type { Event, RunFacts, StageName } from "../model/run/event.ts";
 import type { History, InterleavingStep, RunHistory } from "../model/run/history.ts";
+import type { Minimised } from "../model/run/minimised.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
@@ -34,6 +35,7 @@ export class HistoryBuilder {
   #orphans = 0;
   /** How many events of each unknown type there are. */
   readonly #unknown = new Map<string, number>();
+  #experiments: { readonly trials: HistoryBuilder; readonly results: Minimised[] } | null = null;
 
   /** Adds the event of a line that need not be parsed. False: nothing was added, so parse the line and call `add`. */
   addLine(line: Line): boolean {
@@ -44,6 +46,9 @@ export class HistoryBuilder {
   }
 
   add(event: Event): void {
+    if (event.type === "trial" || event.type === "minimised") this.#addExperiment(event);
+    // After the first trial, what the watchers of the run still notice comes from the trials.
+    if (this.#experiments !== null) return;
     this.#lastAt = Math.max(this.#lastAt, event.at);
     switch (event.type) {
       case "run":
@@ -130,6 +135,7 @@ export class HistoryBuilder {
       run: this.#run,
       scenarios,
       ...(this.#tables.size > 0 && { tables: new Map(this.#tables) }),
+      ...(this.#experiments && { experiments: { ...this.#experiments, trials: this.#experiments.trials.build() } }),
       durationMs: Math.round(this.#lastAt / 1000),
       attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),
       ending: this.#end?.ending ?? "cut",
@@ -142,6 +148,15 @@ export class HistoryBuilder {
         ([type, count]) => `ignored events of the unknown type ${JSON.stringify(type)}: ${count}`,
       ),
     };
+  }
+
+  #addExperiment(event: Extract<Event, { type: "trial" | "minimised" }>): void {
+    if (this.#experiments === null) {
+      this.#experiments = { trials: new HistoryBuilder(), results: [] };
+      if (this.#run !== null) this.#experiments.trials.add({ type: "run", format: 1, at: 0, run: this.#run });
+    }
+    if (event.type === "trial") this.#experiments.trials.add(event.event);
+    else this.#experiments.results.push(event.result);
   }
 
   /** What was read before a repeat lacks its operations, so it would show them as lost. */

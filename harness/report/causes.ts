@@ -4,12 +4,17 @@ import { grouped } from "../core/grouped.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { History } from "../model/run/history.ts";
 import { diagnoser } from "./advice/diagnosis.ts";
-import { causesOf, type Finding } from "./advice/grouping.ts";
+import type { Finding } from "./advice/finding.ts";
+import { type Cause, causesOf } from "./advice/grouping.ts";
+import { keyLayerOf } from "./advice/key-layers.ts";
+import { withExperiment } from "./advice/minimised.ts";
+import { recipeFor } from "./make-recipe.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
 import { orderOf } from "./reported-interleaving.ts";
 import { reportedViolation } from "./reported-violation.ts";
 
 type ReportedLimit = NonNullable<Report["limits"]>[number];
+type ReportedCause = NonNullable<Report["causes"]>[number];
 type Found = Judgement["invariants"][number]["violations"][number];
 
 /** The limit of keys to diagnose for each invariant, scenario, and operation. A grid of faults has fewer cells. */
@@ -18,7 +23,7 @@ const KEYS_DIAGNOSED_MAX = 50;
 interface Failures {
   /** The first violations of each invariant, then those that lead a cause. */
   readonly violations: readonly ReportedViolation[];
-  readonly causes: NonNullable<Report["causes"]>;
+  readonly causes: ReportedCause[];
 }
 
 export function failuresOf(judgement: Judgement): Failures {
@@ -33,16 +38,46 @@ export function failuresOf(judgement: Judgement): Failures {
         .map((one, index) => [one, `${one.invariant}.${index + 1}`] as const),
     ),
   );
+  const violations = [...ids].map(([one, id]) =>
+    reportedViolation(id, one, histories.get(one.scenario), leads.has(one)),
+  );
   return {
-    violations: [...ids].map(([one, id]) => reportedViolation(id, one, histories.get(one.scenario), leads.has(one))),
+    violations,
     causes: causes.map(({ lead, members }) => ({
       ...(lead.violation.harm && { harm: lead.violation.harm }),
       ...(lead.repair && { repair: lead.repair.id }),
       violation: ids.get(lead) ?? "",
       consequences: members.filter((one) => one !== lead).flatMap((one) => ids.get(one) ?? []),
       scenarios: [...new Set(members.map(({ scenario }) => scenario))],
+      ...operationsOf({ lead, members }),
+      ...minimisingOf(
+        lead,
+        violations.find(({ id }) => id === ids.get(lead)),
+      ),
     })),
   };
+}
+
+/** The lead of the first cause that fails the run and has had no experiment. */
+export function nextToMinimise(judgement: Judgement): Finding | undefined {
+  const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
+  const leads = causesOf(findingsOf(judgement, histories)).map(({ lead }) => lead);
+  return leads.find((one) => one.isMust && one.experiment === undefined && one.notMinimised === undefined);
+}
+
+function operationsOf({ members }: Cause): Pick<ReportedCause, "operations"> {
+  const operations = [...new Set(members.map(({ operation }) => operation))].filter((name) => name !== "");
+  return operations.length > 1 ? { operations } : {};
+}
+
+function minimisingOf(
+  { experiment, notMinimised }: Finding,
+  lead: ReportedViolation | undefined,
+): Pick<ReportedCause, "recipe" | "notMinimised"> {
+  if (experiment === undefined || lead === undefined) return notMinimised === undefined ? {} : { notMinimised };
+  const { recipe, trial, shown } = experiment;
+  const failure = { ...reportedViolation(lead.id, shown, trial, true), repeat: lead.repeat, replay: lead.replay };
+  return { recipe: recipeFor(recipe, trial, failure) };
 }
 
 function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History>): readonly Finding[] {
@@ -60,14 +95,19 @@ function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History
       .map(({ scenario, violation }): Finding => {
         const history = histories.get(scenario);
         const switches = (history && orderOf(history, violation))?.switches ?? null;
-        return {
-          ...diagnose(scenario, id, violation),
+        const diagnosis = diagnose(history, { invariant: id, violation });
+        const operation = diagnosis.attempts.at(-1)?.attempt.endpoint ?? "";
+        const finding = {
+          ...diagnosis,
+          operation,
+          keyLayer: history === undefined ? "" : keyLayerOf(history.run, operation),
           invariant: id,
           isMust: level === "must",
           scenario,
           violation,
           switches,
         };
+        return withExperiment(finding, judgement.history, diagnose);
       });
   });
 }

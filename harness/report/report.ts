@@ -9,6 +9,7 @@ import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
+import { reportedRecipe } from "./reported-recipe.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { mergedShards } from "./shard-report.ts";
 import { summarySchema } from "./summary.ts";
@@ -114,6 +115,11 @@ const violation = z.strictObject({
   /** The command that runs it several times and counts how often it fails again. Empty without replay settings. */
   replay: z.string(),
 });
+
+/** `failure`: the violation in the trial that is shown. It has the id of the violation that leads its cause. */
+const causeRecipe = reportedRecipe.extend({ failure: violation });
+
+export type ReportedRecipe = z.output<typeof causeRecipe>;
 
 const race = z.strictObject({
   bursts: z.int(),
@@ -263,6 +269,12 @@ export const reportSchema = z.strictObject({
         consequences: z.array(z.string()),
         /** Every scenario that shows it. Left out by older releases. */
         scenarios: z.array(z.string()).optional(),
+        /** The operations of the target file that show it. Left out if it is only one. */
+        operations: z.array(z.string()).optional(),
+        /** The smallest recipe that still fails. */
+        recipe: causeRecipe.optional(),
+        /** Why it has no recipe. Left out if it was not tried. */
+        notMinimised: z.string().optional(),
       }),
     )
     .optional(),

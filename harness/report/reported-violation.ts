@@ -3,7 +3,7 @@ import type { History, Recorded } from "../model/run/history.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { describe } from "../model/target/operation.ts";
 import { faultWords } from "./advice/faults.ts";
-import type { Finding } from "./advice/grouping.ts";
+import type { Finding } from "./advice/finding.ts";
 import { curlOf } from "./curl.ts";
 import type { ReportedViolation } from "./report.ts";
 import { reportedInterleaving } from "./reported-interleaving.ts";

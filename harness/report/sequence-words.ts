@@ -2,7 +2,7 @@
 import { grouped } from "../core/grouped.ts";
 import type { Sequence, SequenceFault, SequenceRequest, SequenceStep } from "../model/run/sequence.ts";
 
-const PHASES: Readonly<Record<string, string>> = {
+export const PHASES: Readonly<Record<string, string>> = {
   "before-claim": "before the claim",
   "taking-over": "before the takeover",
   claimed: "after the claim",
@@ -27,7 +27,7 @@ const AT_PHASE = {
   kill: "the replica is killed, and starts again",
 };
 
-const CALLS = {
+export const CALLS = {
   "fail-before": "fails without acting",
   "fail-after": "acts, and then responds with an error",
   "stall-before": "neither acts nor responds",

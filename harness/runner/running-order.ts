@@ -119,6 +119,7 @@ async function runWaiting(
 async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budget): Promise<void> {
   if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip, kind: plan.kind ?? "other" });
   if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, kind: "other", isLacking: true });
+  stage.state.plans.set(scenario.id, { steps: plan, running: stage.running });
   try {
     stage.state.played.set(scenario.id, await play(stage, scenario, plan));
     // Requests of its last step may have been aborted.

@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import type { Repeat } from "../model/run/repeat.ts";
+import type { Step } from "../model/run/scenario.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import { sqlAt } from "../stores/list.ts";
@@ -35,6 +36,8 @@ interface StageState {
   isBroken: boolean;
   /** By id: the scenarios that have run to their end here. */
   readonly played: Map<string, Again>;
+  /** By id: the steps of each scenario that has begun here, and the target with the links that they use. */
+  readonly plans: Map<string, { readonly steps: readonly Step[]; readonly running: StageParts["running"] }>;
   /** A clean request failed while the tables were watched. */
   hasFailedSample?: true;
   /** Left out until the tables are watched, and if there is no database to watch. */
@@ -72,7 +75,7 @@ export function openStage(
     background: new BackgroundClients(),
     jobs: new Jobs(),
     habits: new RequestHabits(),
-    state: { respondedAt: -Infinity, isBroken: false, played: new Map() },
+    state: { respondedAt: -Infinity, isBroken: false, played: new Map(), plans: new Map() },
   };
 }
 

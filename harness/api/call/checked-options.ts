@@ -41,6 +41,7 @@ const run: Record<keyof RunOptions, Rule> = {
   ...explore,
   quick: BOOLEAN,
   bail: BOOLEAN,
+  minimise: BOOLEAN,
   seed: wholeNumber(0, SEED_MAX),
   rounds: wholeNumber(1, ROUNDS_MAX),
   concurrency: wholeNumber(2, CONCURRENCY_MAX),

@@ -10,6 +10,7 @@ import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { Account } from "./account.ts";
 import type { InterleavingStart, Side } from "./interleaving.ts";
 import type { Block } from "./lock-wait.ts";
+import type { Minimised } from "./minimised.ts";
 import type { DependencyFacts, MainCall, Outbound } from "./outbound.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { RecoveryCheck } from "./recovery.ts";
@@ -336,6 +337,9 @@ export type Event =
       readonly books: GroundTruthReading;
     }
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
+  /** An event of a trial. Trials come after the end of the run, and have no part in its verdict. */
+  | { readonly type: "trial"; readonly at: Micros; readonly event: Event }
+  | { readonly type: "minimised"; readonly at: Micros; readonly result: Minimised }
   | {
       readonly type: "ended";
       readonly at: Micros;

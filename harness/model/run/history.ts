@@ -9,6 +9,7 @@ import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
 import type { Footprints, WatchedTables } from "./footprint.ts";
 import type { Block } from "./lock-wait.ts";
+import type { Minimised } from "./minimised.ts";
 import type { Outbound, OutboundCall } from "./outbound.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { Remedy } from "./repeat.ts";
@@ -206,6 +207,8 @@ export interface RunHistory {
   readonly tables?: ReadonlyMap<StageName, TableReading>;
   /** Set by `withFootprints`. */
   readonly watchedTables?: WatchedTables;
+  /** What minimised its failures. Left out if nothing did. */
+  readonly experiments?: { readonly trials: RunHistory; readonly results: readonly Minimised[] };
   readonly durationMs: number;
   readonly attempts: number;
   /** `cut`: the history ends before the run does. */

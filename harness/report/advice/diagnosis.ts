@@ -1,12 +1,14 @@
 /** What the history proves about a violation: its attempts, its trigger, and perhaps its repair. */
 import type { Judgement } from "../../judge/judge.ts";
-import type { FaultWindow, Recorded } from "../../model/run/history.ts";
-import type { Violation } from "../../model/run/invariant.ts";
+import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
+import type { BrokenInvariant, Ingredient, Recipe } from "../../model/run/recipe.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import type { Trigger } from "../trigger.ts";
 import { controlsOf } from "./controls.ts";
+import { fits } from "./experiment.ts";
 import { faultsAround } from "./faults.ts";
 import { type Incident, type IncidentReader, incidentReader, inOrder } from "./incident.ts";
+import { ingredientsIn, triggerOfRecipe } from "./ingredients.ts";
 import { provingAttempts, triggerOf } from "./proof.ts";
 import type { Evidence, Repair } from "./repair.ts";
 import { repairsFor } from "./repairs/list.ts";
@@ -15,34 +17,40 @@ export interface Diagnosis extends Evidence {
   readonly repair: Repair | null;
   readonly trigger: Trigger;
   readonly faults: readonly FaultWindow[];
+  /** What its recipe needs. Without a recipe: all that may have had a part in it. */
+  readonly ingredients: readonly Ingredient[];
 }
 
-type Diagnose = (scenario: string, invariant: string, violation: Violation) => Diagnosis;
+/** With a `recipe`, only a repair that fits it is chosen. */
+export type Diagnose = (history: History | undefined, broken: BrokenInvariant, recipe?: Recipe) => Diagnosis;
 
-const NONE: Diagnosis = { repair: null, facts: [], attempts: [], trigger: "plain", faults: [] };
+const NONE: Diagnosis = { repair: null, facts: [], attempts: [], trigger: "plain", faults: [], ingredients: [] };
 
 export function diagnoser(judgement: Judgement): Diagnose {
   const controls = controlsOf(judgement);
-  const readers = new Map<string, IncidentReader>();
-  return (scenario, invariant, violation) => {
-    const history = judgement.history.scenarios.find((one) => one.scenario.id === scenario);
+  const readers = new Map<History, IncidentReader>();
+  return (history, { invariant, violation }, recipe) => {
     if (history === undefined) return NONE;
-    const read = readers.get(scenario) ?? incidentReader(history, controls);
-    readers.set(scenario, read);
-    const incident = read(invariant, violation);
+    const read = readers.get(history) ?? incidentReader(history, controls);
+    readers.set(history, read);
+    const incident = read(invariant, violation, recipe ?? null);
     return incident === null ? NONE : diagnosisOf(incident);
   };
 }
 
 function diagnosisOf(incident: Incident): Diagnosis {
+  const { history, recipe } = incident;
   const found = provenRepair(incident) ?? { repair: null, facts: [], attempts: provingAttempts(incident) };
   const attempts = inOrder([...found.attempts, ...interleaved(incident)]);
-  const faults = found.repair === null ? incident.faults : faultsAround(incident.history, attempts);
-  return { ...found, attempts, faults, trigger: triggerOf(incident, attempts, faults) };
+  if (recipe !== null) return { ...found, attempts, faults: history.faults, ...triggerOfRecipe(recipe, history) };
+  const faults = found.repair === null ? incident.faults : faultsAround(history, attempts);
+  const trigger = triggerOf(incident, attempts, faults);
+  return { ...found, attempts, faults, trigger, ingredients: ingredientsIn(incident) };
 }
 
 function provenRepair(incident: Incident): (Evidence & { readonly repair: Repair }) | null {
   for (const repair of repairsFor(incident.invariant)) {
+    if (incident.recipe !== null && !fits(incident.recipe, repair.recipe)) continue;
     const evidence = repair.evidence(incident);
     if (evidence !== null) return { ...evidence, repair };
   }

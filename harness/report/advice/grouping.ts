@@ -1,26 +1,17 @@
 /**
  * Groups violations into causes. One defect can break several invariants in several scenarios, and two defects can do
- * the same harm. So violations have the same cause if they need the same repair. A violation without a repair joins a
- * cause that explains it, or becomes a cause of its own.
+ * the same harm. So violations have the same cause if one recipe covers them, or if they need the same repair in the same
+ * code. A violation without a repair joins a cause that explains it, or becomes a cause of its own.
  */
 
 import { grouped } from "../../core/grouped.ts";
-import { INVARIANT_IDS, type Violation } from "../../model/run/invariant.ts";
+import { INVARIANT_IDS } from "../../model/run/invariant.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { withoutIds } from "../../model/target/operation.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
-import type { Diagnosis } from "./diagnosis.ts";
+import type { Finding } from "./finding.ts";
+import { covers } from "./minimised.ts";
 import type { Repair } from "./repair.ts";
-
-export interface Finding extends Diagnosis {
-  readonly invariant: string;
-  /** A violation of this invariant fails the run. */
-  readonly isMust: boolean;
-  readonly scenario: string;
-  readonly violation: Violation;
-  /** The number of switches in the interleaving that shows it. Null: no interleaving shows it. */
-  readonly switches: number | null;
-}
 
 export interface Cause {
   /** The violation that shows it best. */
@@ -42,17 +33,33 @@ const INTERRUPTIONS: readonly Trigger[] = ["error", "crash", "stall"];
 
 /** Sorts harm before broken promises, and the most common trigger first. */
 export function causesOf(findings: readonly Finding[]): readonly Cause[] {
-  const clusters = yieldingToRivals(byKey(findings)).sort((one, other) => byTrigger(one.lead, other.lead));
-  const proven = [...grouped(clusters, ({ lead }) => lead.repair).values()].map(([{ lead }]) => lead);
-  const roots = proven.filter((lead) => lead.repair !== null && !proven.some((other) => explains(other, lead)));
-  const causes = roots.map((lead): { lead: Finding; members: Finding[] } => ({ lead, members: [] }));
-  const diagnosedFirst = clusters.toSorted((one, other) => Number(!one.lead.repair) - Number(!other.lead.repair));
-  for (const { lead, members } of diagnosedFirst) {
-    const cause = causes.find((one) => accountsFor(one, lead));
-    if (cause === undefined) causes.push({ lead, members: [...members] });
-    else cause.members.push(...members);
+  const clusters = yieldingToRivals(underRecipes(byKey(findings))).sort(byLead);
+  const withRepair = clusters.filter(({ lead }) => lead.repair !== null);
+  const groups = [...grouped(withRepair, ({ lead }) => `${lead.repair?.id} ${lead.keyLayer}`).values()].map((same) => ({
+    lead: same[0].lead,
+    members: same.flatMap(({ members }) => members),
+  }));
+  const causes = groups.filter((one) => !groups.some((other) => explains(other, one)));
+  const explained = groups.filter((one) => !causes.includes(one));
+  for (const cluster of [...explained, ...clusters.filter(({ lead }) => lead.repair === null)]) {
+    const cause = causes.find((one) => (cluster.lead.repair ? explains(one, cluster) : accountsFor(one, cluster.lead)));
+    if (cause === undefined) causes.push({ lead: cluster.lead, members: [...cluster.members] });
+    else cause.members.push(...cluster.members);
   }
-  return causes.sort((one, other) => byTrigger(one.lead, other.lead));
+  return causes.sort(byLead);
+}
+
+function byLead(one: Cause, other: Cause): number {
+  return byTrigger(one.lead, other.lead);
+}
+
+/** A violation that a recipe covers takes its diagnosis from that recipe. */
+function underRecipes(clusters: readonly Cause[]): Cause[] {
+  const proved = clusters.flatMap(({ lead }) => (lead.experiment ? lead : [])).sort(byTrigger);
+  return clusters.map(({ lead, members }) => ({
+    lead: proved.find((one) => one === lead || (weightOf(one) <= weightOf(lead) && covers(one, lead))) ?? lead,
+    members,
+  }));
 }
 
 /** The worst violation of a key represents it. The others are its symptoms, so their repairs are ignored. */
@@ -68,15 +75,18 @@ function yieldingToRivals(clusters: readonly Cause[]): Cause[] {
   });
 }
 
-function explains(one: Finding, other: Finding): boolean {
+/** A defect explains other failures only in the operations in which it was seen. */
+function explains({ lead, members }: Cause, other: Cause): boolean {
   const reaches = ({ explains = [] }: Repair): boolean =>
-    explains.some((next) => next === other.repair || reaches(next));
-  return one.repair !== null && weightOf(one) <= weightOf(other) && reaches(one.repair);
+    explains.some((next) => next === other.lead.repair || reaches(next));
+  if (lead.repair === null || weightOf(lead) > weightOf(other.lead) || !reaches(lead.repair)) return false;
+  return members.some(({ operation }) => operation === other.lead.operation);
 }
 
+/** `other` has no repair. */
 function accountsFor({ lead, members }: Cause, other: Finding): boolean {
-  if (weightOf(lead) > weightOf(other)) return false;
-  if (other.repair !== null) return lead.repair === other.repair || explains(lead, other);
+  if (lead === other) return true;
+  if (weightOf(lead) > weightOf(other) || lead.keyLayer !== other.keyLayer) return false;
   const { harm } = other.violation;
   const areUnavailable = AVAILABILITY.includes(lead.invariant) && AVAILABILITY.includes(other.invariant);
   if (harm === undefined)
@@ -96,12 +106,13 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
 }
 
 /**
- * Prefers an interleaving, because it is reproducible and shows what raced. The one with the fewest switches is the
+ * Prefers what was minimised. Then an interleaving, because it is reproducible and shows what raced. The one with the fewest switches is the
  * easiest to read.
  */
 function byTrigger(one: Finding, other: Finding): number {
   return (
     weightOf(one) - weightOf(other) ||
+    Number(!one.experiment) - Number(!other.experiment) ||
     TRIGGERS.indexOf(one.trigger) - TRIGGERS.indexOf(other.trigger) ||
     byHarm(one, other) ||
     Number(!one.repair) - Number(!other.repair) ||

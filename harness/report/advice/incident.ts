@@ -8,6 +8,7 @@ import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { OutboundCall } from "../../model/run/outbound.ts";
+import type { Recipe } from "../../model/run/recipe.ts";
 import { shownEffects } from "../shown-effects.ts";
 import type { Controls } from "./controls.ts";
 import { faultsAround } from "./faults.ts";
@@ -17,6 +18,8 @@ export interface Incident {
   readonly violation: Violation;
   readonly history: History;
   readonly controls: Controls;
+  /** Then `history` is a trial of it. Null: the violation was not minimised. */
+  readonly recipe: Recipe | null;
   /** The attempts that the violation names. All lists of attempts are in order of invocation. */
   readonly witnesses: readonly Recorded[];
   /** The last witness. */
@@ -34,13 +37,13 @@ export interface Incident {
 }
 
 /** Null: the violation names no attempt of its scenario. */
-export type IncidentReader = (invariant: string, violation: Violation) => Incident | null;
+export type IncidentReader = (invariant: string, violation: Violation, recipe: Recipe | null) => Incident | null;
 
 /** Indexes a scenario once, for all of its violations. */
 export function incidentReader(history: History, controls: Controls): IncidentReader {
   const byId = new Map(history.attempts.map((one) => [one.attempt.id, one]));
   const byKey = grouped(history.attempts, subjectOf);
-  return (invariant, violation) => {
+  return (invariant, violation, recipe) => {
     const witnesses = inOrder(violation.attempts.map((id) => byId.get(id)));
     const last = witnesses.at(-1);
     if (last === undefined) return null;
@@ -51,6 +54,7 @@ export function incidentReader(history: History, controls: Controls): IncidentRe
       violation,
       history,
       controls,
+      recipe,
       witnesses,
       last,
       attempts,

@@ -3,6 +3,7 @@
  * requires.
  */
 import type { Recorded } from "../../model/run/history.ts";
+import type { RecipeNeeds } from "./experiment.ts";
 import type { Incident } from "./incident.ts";
 
 export interface Repair {
@@ -15,6 +16,8 @@ export interface Repair {
   readonly text: string;
   /** The facts that `evidence` looks for, in words. */
   readonly requires: string;
+  /** A failure that was minimised gets this repair only with such a recipe. Default: with any. */
+  readonly recipe?: RecipeNeeds;
   /** This defect also produces the facts of these repairs, so their violations join its cause. */
   readonly explains?: readonly Repair[];
   /** Null: the history lacks one of the facts. */

@@ -2,7 +2,9 @@
 import { HARMS } from "../../model/target/harm.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 
-export interface ToldCause {
+type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
+
+export interface ToldCause extends Minimising {
   /** The harm, or the promise that was broken. */
   readonly title: string;
   readonly lead: ReportedViolation;
@@ -20,7 +22,7 @@ export function toldCauses(report: Report): readonly ToldCause[] {
   const byId = new Map(report.invariants.flatMap(({ violations }) => violations.map((one) => [one.id, one] as const)));
   const invariants = new Map(report.invariants.map((one) => [one.id, one]));
   const causes = report.causes ?? byInvariant(report);
-  const told = causes.flatMap(({ harm, violation, consequences, scenarios }): ToldCause[] => {
+  const told = causes.flatMap(({ harm, violation, consequences, scenarios, repair: _, ...minimising }): ToldCause[] => {
     const lead = byId.get(violation);
     const invariant = lead && invariants.get(lead.invariant);
     if (lead === undefined || invariant === undefined) return [];
@@ -28,6 +30,7 @@ export function toldCauses(report: Report): readonly ToldCause[] {
     return [
       {
         title: harm === undefined ? invariant.statement : sentence(HARMS[harm]),
+        ...minimising,
         lead,
         others,
         scenarios: scenarios ?? [...new Set([lead, ...others].map(({ scenario }) => scenario))],

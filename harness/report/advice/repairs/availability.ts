@@ -10,6 +10,7 @@ export const endIdleSessions: Repair = {
   code: "set idle_in_transaction_session_timeout = '…'   -- MariaDB: idle_transaction_timeout",
   text: "A frozen process cannot release a lock. Choose a timeout no longer than the lease. A lock that outlives transactions needs idle_session_timeout (MySQL: wait_timeout).",
   requires: "the database reported that a lock of a frozen request blocked others for longer than the lease",
+  recipe: { with: ["fault"] },
   evidence({ violation: { kind, message }, witnesses }) {
     return kind === "lock-outlasts-lease" ? { facts: [`${message}.`], attempts: witnesses } : null;
   },
@@ -21,6 +22,7 @@ export const recoverFromLostConnections: Repair = {
   code: "on a connection error: discard the connection, and open a new one",
   text: "The error must not make later requests fail. Check the pool, and every connection or flag that lives outside it.",
   requires: "the last fault cut connections to the store, and new operations still failed after the time to recover",
+  recipe: { with: ["fault"] },
   evidence({ history, last }) {
     const fault = history.faults.findLast(({ until }) => until < last.invokedAt);
     if (fault === undefined || !(fault.link === "database" || natureOf(fault.fault)?.cutsConnections)) return null;

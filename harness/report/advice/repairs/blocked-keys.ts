@@ -30,6 +30,7 @@ export const expireClaims: Repair = {
   code: "update idempotency_keys set token = … where key = $1 and leased_until < now()",
   text: "A request that died cannot free its key. Set the expiry in the same command as the claim, and measure it by the clock of the store.",
   requires: "a fault interrupted the first request, and a retry was still told to wait after the lease",
+  recipe: { with: ["fault"] },
   explains: [sendRetryAfter],
   evidence(incident) {
     const {
@@ -97,6 +98,7 @@ export const doNotReplayFailures: Repair = {
   code: "failed before any effect: free the key",
   text: "A stored 5xx makes every retry fail, although the request is valid.",
   requires: "there is no effect, and a retry got the first 5xx again, marked as a replay",
+  recipe: { with: ["fault"] },
   evidence(incident) {
     const { first, last, effects, history, calls } = incident;
     if (effects?.length !== 0 || calls.length > 0 || !isServerError(last) || !isBefore(first, last)) return null;
@@ -114,6 +116,7 @@ export const resumeAfterFailure: Repair = {
   code: "retry: find what exists for this key, do the rest, and respond with the result",
   text: "Data that a failed request leaves behind must not cause its retry to be refused. Resume from that data, or remove it when the request fails.",
   requires: "a valid request failed under a fault, and its retry got a final refusal",
+  recipe: { with: ["fault"] },
   evidence(incident) {
     const { witnesses, last, history, faults, successes } = incident;
     const failed = witnesses.find((one) => hasUnknownOutcome(one) && isBefore(one, last));

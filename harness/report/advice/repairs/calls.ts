@@ -55,6 +55,7 @@ export const noCallOnReplay: Repair = {
   text: "A dependency without keys executes every call. Make the call in the branch that executes the operation, or write it to an outbox in the same transaction as the effect.",
   requires:
     "a dependency without keys was called again for retries that began after the success, and the database has no second effect",
+  recipe: { without: ["fault", "overlap"] },
   evidence(incident) {
     const finding = withoutKeys(incident);
     const [success] = incident.successes.toSorted((one, other) => one.completedAt - other.completedAt);
@@ -81,6 +82,7 @@ export const callAfterClaim: Repair = {
   text: "A dependency without keys executes every call. Claim the key first. A duplicate that loses the claim or waits for it must make no call.",
   requires:
     "a dependency without keys was called several times while duplicates were in flight together, without a fault",
+  recipe: { without: ["fault"], fineWithout: "overlap" },
   evidence(incident) {
     const finding = withoutKeys(incident);
     const [one, other] = finding?.effects ?? [];
@@ -103,6 +105,7 @@ export const recordBeforeCall: Repair = {
   code: "update outbox set state = 'sent' where id = $1 and state = 'new';   commit;   send",
   text: "The target file demands at most one call. A call that fails or is cut off may have arrived, so it must count as made. Switch off the retries of your client too.",
   requires: "a dependency with `atMostOnce` was called again, and only a fault explains the repeat",
+  recipe: { with: ["fault"] },
   evidence(incident) {
     const finding = withoutKeys(incident);
     if (finding === undefined || !finding.followsFault) return null;

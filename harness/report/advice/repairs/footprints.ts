@@ -10,6 +10,7 @@ export const commitWritesTogether: Repair = {
   code: "begin; complete the key; insert the effect; write every other table; commit",
   text: "A retry skips the work once the key is completed. So a write that comes after that commit is lost if it fails.",
   requires: "a request got a 5xx or no response, its retry got a success, and the effect lacks one of its writes",
+  recipe: { with: ["fault"] },
   evidence(incident) {
     const { violation, first, successes, effects } = incident;
     const [retry] = successes;

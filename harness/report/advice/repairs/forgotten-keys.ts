@@ -21,6 +21,7 @@ export const stripInternalHeaders: Repair = {
   code: "delete each header of contract.internalHeaders at the edge",
   text: "A client must not be able to switch the key check off.",
   requires: "a retry with an internal header executed again, although other retries are replayed",
+  recipe: { with: ["other-request"], without: ["fault", "overlap"] },
   evidence(incident) {
     const pair = faultFreeRepeat(incident);
     if (pair === null || !pair[1].attempt.forged || executions(incident).length === 0) return null;
@@ -36,6 +37,7 @@ export const scopeByAccount: Repair = {
   code: "unique (account, endpoint, key)",
   text: "A client may renew its token between two attempts. Look the key up with the account that the token proves.",
   requires: "a retry with another credential executed again, although retries with the same one are replayed",
+  recipe: { with: ["other-request"], without: ["fault", "overlap"] },
   evidence(incident) {
     const pair = faultFreeRepeat(incident);
     if (pair === null || !hasOtherCredential(...pair)) return null;
@@ -49,6 +51,7 @@ export const keysSurviveDeployment: Repair = {
   code: "select … from idempotency_keys where key = $1",
   text: "Clients retry across a deployment. Both versions must look a key up in the same place and under the same name.",
   requires: "a retry executed again after another version was deployed",
+  recipe: { with: ["fault"] },
   evidence: (incident) => afterFault(incident, ({ fault }) => fault === "redeploy"),
 };
 
@@ -58,6 +61,7 @@ export const durableKeys: Repair = {
   code: "a unique key in a logged table of the database that holds the effects",
   text: "Memory, a cache, an unlogged table, or an asynchronous replica can lose a key while its effect stays. A key that is missing there must not start the work again.",
   requires: "a retry of a success executed again after an eviction, a failover, or a restart",
+  recipe: { with: ["fault"] },
   explains: [keysSurviveDeployment],
   evidence: (incident) => afterFault(incident, (fault) => destroysState(fault) && fault.fault !== "skewed-clock"),
 };
@@ -68,6 +72,7 @@ export const keepKeysLonger: Repair = {
   code: "delete from idempotency_keys where expires_at < now()",
   text: "Remove a key only when its retention ends, not when its job ends or when newer keys arrive.",
   requires: "without a fault, an early retry was replayed, and a later identical one executed again",
+  recipe: { without: ["fault", "other-request"] },
   evidence(incident) {
     const pair = plainRepeat(incident);
     if (pair === null) return null;
@@ -121,6 +126,7 @@ export const shareKeys: Repair = {
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "A retry can reach any replica or region. One store must decide about a key for all of them.",
   requires: "sequential retries made exactly one effect for each replica, and no retry to another replica was replayed",
+  recipe: { without: ["fault", "overlap", "other-key"], fineWithout: "second-replica" },
   explains: [...SYMPTOMS],
   evidence(incident) {
     const { successes, effects, controls, first } = incident;
@@ -146,6 +152,7 @@ export const recogniseRetries: Repair = {
   text: "Check that the service reads the key where the client sends it, and that nothing in its lookup changes between attempts. For a completed key, send the first response and skip the work.",
   requires:
     "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed; or a retry added to a total and got a new response, and no write has the key",
+  recipe: { without: ["fault", "overlap", "other-request", "other-key", "second-replica", "wait"] },
   explains: [...SYMPTOMS],
   evidence(incident) {
     if (incident.invariant === "totals-count-once") return addedWithoutKey(incident);

@@ -15,6 +15,7 @@ export const compareExactNumbers: Repair = {
   code: "fingerprint = sha256(method, path, canonical body)",
   text: "Compare the digits of a number, or a decimal. A float or a rounded value loses the difference.",
   requires: "a used key was accepted with numbers that differ only before rounding",
+  recipe: { with: ["other-request"], without: ["fault"] },
   evidence(incident) {
     const pair = changedPayload(incident);
     const fields = pair && changedFields(pair[0].attempt.request, pair[1].attempt.request);
@@ -28,6 +29,7 @@ export const comparePayloads: Repair = {
   code: "fingerprint = sha256(method, path, canonical body)",
   text: "Compare every field that affects the outcome with the first request of the key. Refuse a difference, and change nothing.",
   requires: "after a success, the same key with another payload got a success",
+  recipe: { with: ["other-request"], without: ["fault"] },
   explains: [compareExactNumbers],
   evidence(incident) {
     const pair = changedPayload(incident);
@@ -42,6 +44,7 @@ export const compareBeforeTakeover: Repair = {
   text: "The first request may have done a part of its work. Another payload must not continue it.",
   requires:
     "a request called the provider and was interrupted, and another payload got a success for its key without a call",
+  recipe: { with: ["fault"] },
   evidence({ attempts, successes, faults, history }) {
     if (!history.calls.known) return null;
     const hasCalled = ({ attempt }: Recorded): boolean => mainWritesOf(history, attempt.reference).length > 0;
@@ -74,6 +77,7 @@ export const canonicalPayloads: Repair = {
   text: "Parse the body, fill in defaults, sort the fields, and write each number in one way before you compare.",
   requires:
     "an equal payload in another serialization was refused or executed, although identical retries are replayed",
+  recipe: { with: ["other-request"], without: ["fault", "overlap"] },
   evidence(incident) {
     const { first, last, history, controls, violation } = incident;
     const retry = violation.harm === "twice" ? executions(incident)[1] : isRejected(history, last) ? last : undefined;
@@ -97,6 +101,7 @@ export const scopeByCaller: Repair = {
   text: "Two customers may choose the same key. Look it up together with the account that the credentials prove.",
   requires:
     "a request with the key of another caller got that caller’s response or a mismatch, or a success without an effect",
+  recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) => sharedScope(incident, ({ attempt }) => `from ${attempt.caller}`),
 };
 
@@ -107,6 +112,7 @@ export const scopeByEndpoint: Repair = {
   text: "One key or event id can reach several endpoints. Each endpoint must process it, even if another one has already seen it.",
   requires:
     "a request with a key from another endpoint or query got that response or a mismatch, or a success without an effect",
+  recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) =>
     sharedScope(incident, ({ attempt: { endpoint, query } }) =>
       query === "" || query === OTHER_RESOURCE ? `to ${endpoint}` : `to ${endpoint} with ${query}`,
@@ -119,6 +125,7 @@ export const scopeByResource: Repair = {
   code: "fingerprint = sha256(method, path with its ids, canonical body)",
   text: "A route such as /payments/:id/capture is the same for every payment. Put the id into the fingerprint or into the scope of the key.",
   requires: "a used key on another resource got a success, with the first response or without an effect",
+  recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) =>
     sharedScope(incident, ({ attempt }) =>
       attempt.query === OTHER_RESOURCE ? "on the second resource" : "on the first resource",

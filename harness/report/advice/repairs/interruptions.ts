@@ -16,6 +16,7 @@ export const repeatSafeWrite: Repair = {
   code: "insert into … (operation_id, …) values ($1, …) on conflict (operation_id) do nothing",
   text: "A commit can succeed although its caller sees an error or dies. Anything that then repeats the write, such as a retry loop or a worker, must find the first one. Give the effect a unique id that is derived from the key.",
   requires: "under a fault, there are more effects than requests that can have executed",
+  recipe: { with: ["fault"] },
   evidence(incident) {
     const { attempts, successes, effects, faults, history, first } = incident;
     const fresh = freshSuccesses(incident);
@@ -47,6 +48,7 @@ export const findEarlierEffect: Repair = {
   text: "An error or a lost connection does not prove a rollback. Give the effect a unique id that is derived from the key, and respond with the effect that exists. Never treat a key as unused only because its request failed.",
   requires:
     "a request got a 5xx or no response, one retry succeeded, and there are more effects than successful executions",
+  recipe: { with: ["fault"] },
   evidence: (incident) => failedAndRepeated(incident),
 };
 
@@ -56,6 +58,7 @@ export const finishFailedWork: Repair = {
   code: "retry of an unfinished key: do the work, then respond",
   text: "A stored key or message id does not prove that its work was committed.",
   requires: "a request got an error or no response, its retry got a success, and there is no effect",
+  recipe: { with: ["fault"] },
   evidence: (incident) => failedAndSkipped(incident),
 };
 
@@ -98,6 +101,7 @@ export const confirmAfterCommit: Repair = {
   code: "await commit; then respond",
   text: "Respond with an error if a write or the commit fails. If a worker does the work later, keep its task stored until the effect is committed.",
   requires: "the first request got a success while a write or its process failed, and there is no effect",
+  recipe: { with: ["fault"] },
   evidence(incident) {
     const { first, successes, effects, faults } = incident;
     const fault = faults.find(
@@ -124,6 +128,7 @@ export const refusalLeavesNothing: Repair = {
   text: "The client corrects a refused request and sends all of it again. Check the whole request first, or roll back on a refusal.",
   requires:
     "an invalid request was refused without a fault, and there are more effects than the valid requests can have made",
+  recipe: { with: ["other-request"], without: ["fault", "overlap"] },
   evidence(incident) {
     const { attempts, history, effects, faults } = incident;
     const refused = attempts.find(

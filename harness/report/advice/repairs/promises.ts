@@ -9,6 +9,7 @@ export const countOnce: Repair = {
   code: "update the total only where the key is completed for the first time",
   text: "A duplicate must skip every write of the operation, not only the main one. That includes a concurrent duplicate: decide by a unique key, or read the state after you get a lock.",
   requires: "a total differs after retries from that of one request",
+  recipe: { without: ["fault"] },
   evidence: (incident) =>
     incident.violation.harm === "twice" && incident.attempts.length > 1
       ? { ...stated(incident), attempts: possibleExecutions(incident) }

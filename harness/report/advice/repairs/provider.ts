@@ -18,6 +18,7 @@ export const askTheProvider: Repair = {
   text: "A call without a clear response may have charged. Record the call before you make it. A retry that finds this record asks the provider, and charges only if nothing was charged.",
   requires:
     "after a fault, the provider was called again with the same key, and this charged twice or came without a status query",
+  recipe: { with: ["fault"] },
   explains: [surviveDisconnect],
   evidence(incident) {
     const { calls, faults } = incident;

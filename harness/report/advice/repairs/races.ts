@@ -16,6 +16,7 @@ export const handleDuplicateCollision: Repair = {
   text: "The service’s log names the error. Check how the losing request handles a unique violation or a lock conflict.",
   requires:
     "without a fault, only requests with a concurrent duplicate got a 500, and one of the duplicates got a final response",
+  recipe: { without: ["fault"], fineWithout: "overlap" },
   evidence(incident) {
     const { history, witnesses, attempts } = incident;
     const failed = witnesses.find((one) => statusOf(one) === 500 && attempts.includes(one));
@@ -46,6 +47,7 @@ export const releaseOwnClaim: Repair = {
   code: "delete from idempotency_keys where key = $1 and token = $2 and state <> 'completed'",
   text: "Give each claim a new token. A request that fails late must not free the key of the request that took over.",
   requires: "a stalled request failed after its retry had succeeded, and the next retry executed again",
+  recipe: { with: ["fault"] },
   explains: [askTheProvider],
   evidence(incident) {
     const { first, faults } = incident;
@@ -70,6 +72,7 @@ export const fenceStalledWork: Repair = {
   code: "update idempotency_keys set state = 'completed' … where key = $1 and token = $2",
   text: "Give every claim and every takeover a new token, and check it in the transaction of the effect. 0 rows: roll back. No lease is long enough to replace this check.",
   requires: "a retry succeeded while a request or the reconciler was stalled, and both took effect",
+  recipe: { with: ["fault"] },
   explains: [askTheProvider],
   evidence(incident) {
     const { first, faults } = incident;
@@ -101,6 +104,7 @@ export const atomicTakeover: Repair = {
   code: "update idempotency_keys set token = $3, state = 'in_progress' … where key = $1 and token = $2",
   text: "Take the key over in one statement that checks the state that you read. 1 row: do the work. 0 rows: another retry was faster.",
   requires: "after a request failed, two concurrent retries both took effect",
+  recipe: { with: ["fault"] },
   evidence(incident) {
     const { first } = incident;
     const pair = raced(incident);
@@ -117,6 +121,7 @@ export const atomicClaim: Repair = {
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "Decide in one atomic step that all replicas share. Only the request that really inserted the key does the work, and it commits only if it still holds the key. If you use a lock, read the key again after you get it.",
   requires: "without a fault, concurrent requests that began within one lease took effect more than once",
+  recipe: { without: ["fault"], fineWithout: "overlap" },
   explains: [atomicTakeover, fenceStalledWork, handleDuplicateCollision, surviveDisconnect],
   evidence(incident) {
     const { attempts, faults, history } = incident;

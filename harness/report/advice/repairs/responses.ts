@@ -59,6 +59,7 @@ export const keyBeforeBusinessRules: Repair = {
   text: "A business rule cannot tell a duplicate from a second operation. A duplicate gets the first response, or is told to wait while the first request runs.",
   requires:
     "a request succeeded, its duplicate got a final refusal that is not about the key, and no other request used the key",
+  recipe: { without: ["fault", "other-request"] },
   evidence(incident) {
     const {
       history,
@@ -88,6 +89,7 @@ export const refusalKeepsRecord: Repair = {
   text: "Only the request that holds the claim may change the record of a key.",
   requires:
     "after another payload was refused, a retry of the original got that refusal, although other retries are replayed",
+  recipe: { with: ["other-request"], without: ["fault"] },
   evidence(incident) {
     const { history, attempts, first, last, successes, controls } = incident;
     if (!successes.includes(first) || !isSameRequest(first, last) || !isRejected(history, last)) return null;

@@ -11,6 +11,7 @@ export const caseSensitiveKeys: Repair = {
   code: "key varbinary(255)   -- MySQL; in PostgreSQL, text and not citext",
   text: "The column, its index, and the code must tell “ABC” from “abc”.",
   requires: "a new key that differs from a used one only in case was treated as used, and no unlike key was",
+  recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) => confused(incident, "case", "differ only in upper and lower case"),
 };
 
@@ -20,6 +21,7 @@ export const separateKeySuffixes: Repair = {
   code: "primary key (key, kind), not key || ':response'",
   text: "Match whole keys. A client may choose a key that ends like one of your own record names.",
   requires: "of two keys of which one begins with the other, one was treated as used, and no unlike key was",
+  recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) => confused(incident, "suffix", "differ only in a suffix"),
 };
 
@@ -29,6 +31,7 @@ export const storeWholeKeys: Repair = {
   code: "key text not null",
   text: "Refuse a key that is too long before any work. Two keys that differ only at their end are different keys.",
   requires: "two long keys that differ only at their end were confused, or only long keys have no record and no replay",
+  recipe: { with: ["other-request"], without: ["fault"] },
   explains: [separateKeySuffixes],
   evidence: (incident) => missingRecord(incident) ?? confused(incident, "end", "differ only in their last character"),
 };

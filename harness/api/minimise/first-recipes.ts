@@ -1,0 +1,99 @@
+/** The recipes with which the search for a failure begins. */
+import type { History, Recorded } from "../../model/run/history.ts";
+import { type BrokenInvariant, requestsIn } from "../../model/run/recipe.ts";
+import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
+import { isDivisible, sliceOf } from "../../plan/recipe-slice.ts";
+import { overlap } from "../../report/advice/attempts.ts";
+import { faultsAround } from "../../report/advice/faults.ts";
+import { keysAlike } from "../../report/keys-alike.ts";
+import { orderOf } from "../../report/reported-interleaving.ts";
+
+export interface FirstRecipes {
+  /** The name of the operation that suffers the failure. */
+  readonly own: string;
+  /** What nearly every scenario contains. They are the controls of all other recipes too. */
+  readonly plain: readonly (readonly Step[])[];
+  /** Parts of the scenario's plan, the smallest one first. */
+  readonly slices: readonly (readonly Step[])[];
+}
+
+/** These invariants need a reading of the ground truth during the scenario. */
+const OBSERVING: readonly string[] = ["atomic-record-and-effect", "single-takeover", "zombie-is-fenced"];
+/** Two requests miss a short race too often. */
+const RACERS = 4;
+const INTERLEAVING_MS = 10_000;
+
+/** Null: the plan cannot be taken apart. */
+export function firstRecipes(
+  history: History,
+  plan: readonly Step[],
+  failure: BrokenInvariant,
+  replicas: number,
+): FirstRecipes | null {
+  const named = history.attempts.filter(({ attempt }) => failure.violation.attempts.includes(attempt.id));
+  const last = named.at(-1);
+  if (last === undefined) return null;
+  const related = history.attempts.filter(({ attempt }) =>
+    named.some((one) => one.attempt.reference === attempt.reference || (attempt.key ?? 0) === one.attempt.key),
+  );
+  const order = orderOf(history, failure.violation);
+  if (order === null && !isDivisible(plan.filter((step) => step.do !== "interleavings"))) return null;
+  const slices =
+    order === null
+      ? slicesOf(history, plan, related, { replicas, observes: OBSERVING.includes(failure.invariant) })
+      : interleavingOf(plan, order);
+  const own = order === null ? plannedName(last.attempt.operation) : "A";
+  const hasRace = related.some((one) => related.some((other) => overlap(one, other)));
+  return { own, slices, plain: plainRecipes(last, own, replicas, hasRace) };
+}
+
+function plainRecipes({ attempt: { endpoint, caller } }: Recorded, own: string, replicas: number, hasRace: boolean) {
+  const at = (replica: number, operation = own): AttemptPlan => ({ operation, endpoint, caller, replica });
+  const send = (...attempts: readonly AttemptPlan[]): readonly Step[] => [{ do: "send", attempts }];
+  const racers = Array.from({ length: RACERS }, (_, index) => at(index % replicas));
+  const race: readonly Step[] = [{ do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: racers }];
+  return [
+    send(at(0)),
+    send(at(0), at(0)),
+    ...(replicas > 1 ? [send(at(0), at(1))] : []),
+    send(at(0), at(0, `${own}-other`), at(0)),
+    ...(hasRace ? [race] : []),
+  ];
+}
+
+/** The operations of the failure; then also those with a similar key or a shared fault; then all. */
+function slicesOf(
+  history: History,
+  given: readonly Step[],
+  related: readonly Recorded[],
+  slicing: { readonly replicas: number; readonly observes: boolean },
+): readonly (readonly Step[])[] {
+  const plan = given.filter((step) => step.do !== "interleavings");
+  const namesOf = (some: readonly Recorded[]): string[] => some.map(({ attempt }) => plannedName(attempt.operation));
+  const alike = history.attempts.filter(({ attempt }) =>
+    related.slice(0, 1).some((one) => keysAlike(one.attempt.key, attempt.key) !== null),
+  );
+  const hit = faultsAround(history, related).flatMap(({ operation }) => (operation ? plannedName(operation) : []));
+  const planned = requestsIn(plan).map(({ operation }) => operation);
+  const slices = [namesOf(related), [...namesOf([...related, ...alike]), ...hit], planned]
+    .filter((names) => names.some((name) => planned.includes(name)))
+    .map((names) => sliceOf(plan, { ...slicing, operations: new Set(names) }));
+  return [...new Map(slices.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+function interleavingOf(
+  plan: readonly Step[],
+  { endpoint, start, sides, moves }: History["interleavings"][number],
+): readonly (readonly Step[])[] {
+  const cases = plan
+    .flatMap((step) => (step.do === "interleavings" ? step.cases : []))
+    .filter((one) => one.start === start && one.pair[0].endpoint === endpoint);
+  const only = { endpoint, start, sides, moves, times: 1 };
+  const limits = { switchesMax: null, isWhole: true, ms: INTERLEAVING_MS, only };
+  return cases.length === 0 ? [] : [[{ do: "interleavings", cases: cases.slice(0, 1), limits }]];
+}
+
+/** `retry-after-answer/r3~2` is the second try of the planned operation `r3`. */
+function plannedName(operation: string): string {
+  return operation.slice(operation.indexOf("/") + 1).replace(/~\d+$/, "");
+}

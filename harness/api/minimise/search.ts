@@ -1,0 +1,155 @@
+/** Finds the smallest recipe that still fails, by leaving out one ingredient after another. */
+import { counted } from "../../core/counted.ts";
+import {
+  allSteps,
+  type BrokenInvariant,
+  type Control,
+  type Found,
+  INGREDIENTS,
+  ingredientsOf,
+  isSameFailure,
+  requestsIn,
+  type Tried,
+} from "../../model/run/recipe.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import { type Cut, cutOut, cutsOf } from "../../plan/recipe-cuts.ts";
+import type { Stage } from "../../runner/stage.ts";
+import type { FirstRecipes } from "./first-recipes.ts";
+import type { Trials } from "./trials.ts";
+
+type Steps = readonly Step[];
+
+/** The trials of a recipe. A rare failure gets more. */
+const TRIES = { usual: 3, rare: 48 };
+/** While the search goes on, a slow recipe gets one trial. */
+const SEARCH_MS_MAX = 300;
+/** A rare failure gets this long for each recipe. */
+const RARE_MS_MAX = 2_000;
+
+export class Search {
+  readonly #trials: Trials;
+  readonly #stage: Stage;
+  readonly #failure: BrokenInvariant;
+  readonly #first: FirstRecipes;
+  readonly #until: number;
+
+  /** `until`: on the clock of `performance.now`. */
+  constructor(trials: Trials, stage: Stage, failure: BrokenInvariant, first: FirstRecipes, until: number) {
+    this.#trials = trials;
+    this.#stage = stage;
+    this.#failure = failure;
+    this.#first = first;
+    this.#until = until;
+  }
+
+  async result(): Promise<Found> {
+    let best = await this.#repeated();
+    if (best === undefined) return { reason: this.#whyNot() };
+    for (let next: Steps | undefined = best; next !== undefined; next = await this.#smaller(best)) best = next;
+    const controls = this.#cuts(best).map((cut) => ({ without: cut.without, steps: cutOut(best, [cut]) }));
+    const needed = controls.filter(({ without }) => without !== "retry" || ingredientsOf(best).length === 1);
+    await this.#run([best, ...needed.map(({ steps }) => steps)], this.#triesFor(best), RARE_MS_MAX, best);
+    const trial = this.#trials.of(this.#stage, best).find(({ violations }) => violations.some(this.#isIt));
+    const failure = trial?.violations.find(this.#isIt);
+    if (trial === undefined || failure === undefined) throw new Error("a recipe has no failed trial");
+    const others = trial.violations.filter(
+      (one, index, all) => !this.#isIt(one) && index === all.findIndex((other) => isSameFailure(one, other)),
+    );
+    const tried = controls.map(({ without, steps }): Control => ({ without, ...this.#tried(steps) }));
+    return {
+      recipe: {
+        ...this.#tried(best),
+        isFaulty: this.#stage.name !== "calm",
+        controls: tried.filter(({ tries }) => tries > 0),
+        trial: trial.id,
+        violations: [failure, ...others],
+      },
+    };
+  }
+
+  /** The simplest of the first recipes that fails. */
+  async #repeated(): Promise<Steps | undefined> {
+    const { plain, slices } = this.#first;
+    const failing = (): Steps | undefined =>
+      [...plain, ...slices].filter((steps) => this.#tried(steps).failed > 0).sort(this.#byMerit)[0];
+    // The plain recipes take milliseconds, and one of them may make a slow slice unnecessary.
+    const isQuick = !allSteps(slices[0] ?? []).some((step) => step.do === "during" || step.do === "wait");
+    await this.#run([...plain, ...slices.slice(0, isQuick ? 1 : 0)], TRIES.usual, SEARCH_MS_MAX);
+    for (const slice of slices) if (failing() === undefined) await this.#run([slice], TRIES.usual, SEARCH_MS_MAX);
+    if (failing() === undefined) await this.#run([...slices.slice(0, 1), ...plain.slice(1)], TRIES.rare, RARE_MS_MAX);
+    return failing();
+  }
+
+  /** Undefined: the recipe needs all that it has, as far as the time allowed to try. */
+  async #smaller(best: Steps): Promise<Steps | undefined> {
+    const cuts = this.#cuts(best);
+    const tries = this.#triesFor(best);
+    const msMax = tries > TRIES.usual ? RARE_MS_MAX / 2 : SEARCH_MS_MAX;
+    const singles = cuts.map((cut) => cutOut(best, [cut]));
+    await this.#run(singles, tries, msMax, best);
+    // Fewer racers that seldom fail make a worse recipe.
+    const isKept = (steps: Steps, isOfRetry: boolean): boolean =>
+      this.#rate(steps) > 0 && (!isOfRetry || this.#rate(steps) >= this.#rate(best) / 2);
+    const spare = cuts.filter((cut) => !cut.isOnlyControl && isKept(cutOut(best, [cut]), cut.without === "retry"));
+    const [first] = spare;
+    if (first === undefined) return undefined;
+    const together = spare.map((_, index) => cutOut(best, spare.slice(0, spare.length - index))).filter(hasRequest);
+    await this.#run(together, tries, msMax, best);
+    return together.find((steps) => isKept(steps, true)) ?? cutOut(best, [first]);
+  }
+
+  #cuts(best: Steps): readonly Cut[] {
+    const isNew = (steps: Steps): boolean => hasRequest(steps) && JSON.stringify(steps) !== JSON.stringify(best);
+    return cutsOf(best, this.#first.own).filter((cut) => isNew(cutOut(best, [cut])));
+  }
+
+  /** `like`: a recipe whose trials take about as long, if these have its fault too. */
+  #run(recipes: readonly Steps[], tries: number, msMax: number, like: Steps = []): Promise<void> {
+    const ms = this.#trials.of(this.#stage, like).at(-1)?.ms ?? 0;
+    const batch = recipes.map((steps) => {
+      return { steps, tries, msMax, expectedMs: ingredientsOf(steps).includes("fault") ? ms : 0 };
+    });
+    return this.#trials.run(this.#stage, batch, this.#until);
+  }
+
+  /** A control proves something only if the failure would have shown in so many trials. */
+  #triesFor(best: Steps): number {
+    return Math.min(TRIES.rare, Math.ceil(TRIES.usual / this.#rate(best)));
+  }
+
+  /** Fewer and lighter ingredients, then the more reliable, then the shorter one. */
+  readonly #byMerit = (one: Steps, other: Steps): number =>
+    weightOf(one) - weightOf(other) ||
+    this.#rate(other) - this.#rate(one) ||
+    requestsIn(one).length - requestsIn(other).length;
+
+  readonly #isIt = (broken: BrokenInvariant): boolean => isSameFailure(broken, this.#failure);
+
+  #rate(steps: Steps): number {
+    const { failed, tries } = this.#tried(steps);
+    return failed / Math.max(1, tries);
+  }
+
+  #tried(steps: Steps): Tried {
+    const all = this.#trials.of(this.#stage, steps);
+    const failed = all.filter(({ violations }) => violations.some(this.#isIt)).length;
+    return { steps, tries: all.length, failed, fine: all.filter(({ isFine }) => isFine).length };
+  }
+
+  #whyNot(): string {
+    const tries = this.#first.slices.reduce((sum, steps) => sum + this.#tried(steps).tries, 0);
+    if (tries > 0) return `It did not fail again when its requests ran alone (${counted(tries, "trial")}).`;
+    return this.#first.slices.length === 0
+      ? "Plain requests and retries did not fail in this way."
+      : "There was no time to repeat it.";
+  }
+}
+
+function hasRequest(steps: Steps): boolean {
+  return requestsIn(steps).length > 0;
+}
+
+/** Each ingredient outweighs all later ones together. */
+function weightOf(steps: Steps): number {
+  return ingredientsOf(steps).reduce((sum, one) => sum + 2 ** (INGREDIENTS.length - INGREDIENTS.indexOf(one)), 0);
+}

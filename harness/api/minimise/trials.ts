@@ -1,0 +1,135 @@
+/** Runs recipes one at a time, judges them, and writes them into the history apart from the run. */
+import { devNull } from "node:os";
+import { invariants } from "../../judge/invariants/list.ts";
+import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
+import { withTrialFootprints } from "../../judge/trials.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import type { BrokenInvariant } from "../../model/run/recipe.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import { HistoryBuilder } from "../../recording/history-builder.ts";
+import { Journal } from "../../recording/journal.ts";
+import { readGroundTruth } from "../../runner/last-reading.ts";
+import { watchMachine } from "../../runner/machine-watch.ts";
+import { runRecipe } from "../../runner/run-recipe.ts";
+import { manyListeners } from "../../runner/running-order.ts";
+import type { Stage } from "../../runner/stage.ts";
+
+export interface Trial {
+  readonly id: string;
+  readonly ms: number;
+  readonly isFine: boolean;
+  /** Those that fail a run. */
+  readonly violations: readonly BrokenInvariant[];
+}
+
+export interface Wanted {
+  readonly steps: readonly Step[];
+  /** How many trials it should have in all. */
+  readonly tries: number;
+  /** It gets no further trial in this batch once it has taken this long. */
+  readonly msMax: number;
+  /** What one trial probably takes, if it has had none. */
+  readonly expectedMs: number;
+}
+
+export class Trials implements AsyncDisposable {
+  readonly #run: RunHistory;
+  readonly #history: Journal;
+  readonly #journal = new Journal(devNull, (event) => this.#add(event));
+  readonly #builder = new HistoryBuilder();
+  /** Each reading repeats all earlier ones, so only the last of each kind is stored. */
+  readonly #readings = new Map<string, Event>();
+  readonly #done = new Map<string, Trial[]>();
+  readonly #ids = new Set<string>();
+  /** How long the last batch took to read and judge. */
+  #judgingMs = 0;
+
+  constructor(run: RunHistory, history: Journal) {
+    this.#run = run;
+    this.#history = history;
+    if (run.run !== null) this.#builder.add({ type: "run", format: 1, at: 0, run: run.run });
+  }
+
+  /** The trials that these steps have had in this environment. */
+  of({ name }: Stage, steps: readonly Step[]): readonly Trial[] {
+    return this.#done.get(JSON.stringify([name, steps])) ?? [];
+  }
+
+  /** Ends by `until`, on the clock of `performance.now`. A trial that does not fit is left out. */
+  async run(given: Stage, batch: readonly Wanted[], until: number): Promise<void> {
+    const stage = { ...given, journal: this.#journal };
+    const endMachineWatch = watchMachine(stage);
+    const begun = await this.#play(stage, batch, until - this.#judgingMs).finally(endMachineWatch);
+    if (begun.length === 0) return;
+    const from = performance.now();
+    await readGroundTruth(stage);
+    stage.signal.throwIfAborted();
+    const history = this.history();
+    const scenarios = history.scenarios.filter(({ scenario }) => begun.some(({ id }) => id === scenario.id));
+    for (const verdict of judgeScenarios({ ...history, scenarios }, invariants)) {
+      const { steps = [], ms = 0, id = "" } = begun.find((one) => one.id === verdict.history.scenario.id) ?? {};
+      const trial = { id, ms, isFine: verdict.result === "pass", violations: violationsIn(verdict) };
+      this.#done.set(JSON.stringify([stage.name, steps]), [...this.of(stage, steps), trial]);
+    }
+    this.#judgingMs = performance.now() - from;
+  }
+
+  history(): RunHistory {
+    return withTrialFootprints(this.#run, this.#builder.build());
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const event of this.#readings.values()) this.#history.record({ type: "trial", at: event.at, event });
+    await this.#journal[Symbol.asyncDispose]();
+  }
+
+  async #play(stage: Stage, batch: readonly Wanted[], until: number) {
+    const begun: { id: string; steps: readonly Step[]; ms: number }[] = [];
+    const late = AbortSignal.timeout(Math.max(0, Math.round(until - performance.now())));
+    const signal = manyListeners(AbortSignal.any([stage.signal, late]));
+    const distinct = new Map(batch.map((one) => [JSON.stringify(one.steps), one]));
+    for (const { steps, tries, msMax, expectedMs } of distinct.values()) {
+      const earlier = this.of(stage, steps);
+      let lastMs = earlier.at(-1)?.ms ?? expectedMs;
+      for (let count = earlier.length, spentMs = 0; count < tries && spentMs < msMax; count += 1) {
+        const from = performance.now();
+        if (from + lastMs > until || stage.state.isBroken) break;
+        const id = this.#nextId();
+        await runRecipe({ ...stage, signal }, id, steps).catch((error: unknown) => {
+          if (!signal.aborted) throw error;
+        });
+        if (signal.aborted) return begun;
+        lastMs = performance.now() - from;
+        spentMs += lastMs;
+        begun.push({ id, steps, ms: lastMs });
+      }
+    }
+    return begun;
+  }
+
+  /** The trials of different shards have different ids. */
+  #nextId(): string {
+    const { index = 1, count = 1 } = this.#run.run?.shard ?? {};
+    const id = `trial-${this.#ids.size * count + index}`;
+    this.#ids.add(id);
+    return id;
+  }
+
+  #add(event: Event): void {
+    // A reading also reports the jobs of the run.
+    if ("scenario" in event && typeof event.scenario === "string" && !this.#ids.has(event.scenario)) return;
+    this.#builder.add(event);
+    const isReading = "stage" in event && event.type !== "scenario" && !("scenario" in event && event.scenario);
+    if (isReading) this.#readings.set(`${event.type} ${event.stage}`, event);
+    else this.#history.record({ type: "trial", at: event.at, event });
+  }
+}
+
+function violationsIn({ findings }: ScenarioVerdict): readonly BrokenInvariant[] {
+  return findings.flatMap((finding) =>
+    weight(finding) === "fail" && finding.verdict.result === "fail"
+      ? finding.verdict.violations.map((violation) => ({ invariant: finding.invariant.id, violation }))
+      : [],
+  );
+}

@@ -1,0 +1,130 @@
+/**
+ * A recipe is the part of a plan that a failure needs. A trial runs a recipe once, alone. Trials come after the end of a
+ * run, and never change its verdict.
+ */
+import type { RunHistory } from "./history.ts";
+import type { Violation } from "./invariant.ts";
+import type { Minimised } from "./minimised.ts";
+import type { AttemptPlan, Step } from "./scenario.ts";
+
+/** What a recipe has beyond a single plain request. `other-request`: another payload, caller, header, or form of key. */
+export const INGREDIENTS = [
+  "fault",
+  "overlap",
+  "other-request",
+  "other-key",
+  "second-replica",
+  "wait",
+  "retry",
+] as const;
+
+export type Ingredient = (typeof INGREDIENTS)[number];
+
+/** What the trials of some steps showed. */
+export interface Tried {
+  readonly steps: readonly Step[];
+  readonly tries: number;
+  /** The trials with the failure in question. */
+  readonly failed: number;
+  /** The trials that passed. The others failed in another way, or were inconclusive. */
+  readonly fine: number;
+}
+
+/** The recipe without one of its ingredients. */
+export interface Control extends Tried {
+  readonly without: Ingredient;
+}
+
+export interface BrokenInvariant {
+  readonly invariant: string;
+  readonly violation: Violation;
+}
+
+export interface Recipe extends Tried {
+  /** It ran in a faulty environment. */
+  readonly isFaulty: boolean;
+  readonly controls: readonly Control[];
+  /** The id of the trial that shows the failure. */
+  readonly trial: string;
+  /** The failure in that trial, and then one violation of each other kind there. */
+  readonly violations: readonly [BrokenInvariant, ...BrokenInvariant[]];
+}
+
+/** A recipe, or why there is none. */
+export type Found = Pick<Minimised<Recipe>, "recipe" | "reason">;
+
+export function foundFor({ experiments }: RunHistory, { invariant, violation }: BrokenInvariant): Found | undefined {
+  const results = (experiments?.results ?? []) as readonly Minimised<Recipe>[];
+  return results.find(
+    (one) => one.invariant === invariant && one.key === violation.key && one.attempt === violation.attempts[0],
+  );
+}
+
+/** Do both violations find the same thing? */
+export function isSameFailure(one: BrokenInvariant, other: BrokenInvariant): boolean {
+  const nameOf = ({ invariant, violation: { kind, harm, call, header } }: BrokenInvariant): string =>
+    JSON.stringify([invariant, kind, harm, call?.dependency, call?.route, header]);
+  return nameOf(one) === nameOf(other);
+}
+
+/** The steps and all steps within them. */
+export function allSteps(steps: readonly Step[]): readonly Step[] {
+  return steps.flatMap((step) => {
+    if (step.do === "during") return [step, ...allSteps([...step.steps, ...(step.meanwhile ?? [])])];
+    if (step.do === "together") return [step, ...allSteps(step.lanes.flat())];
+    return step.do === "while-fired" ? [step, ...allSteps(step.injections)] : [step];
+  });
+}
+
+/** In the order of the plan. */
+export function requestsIn(steps: readonly Step[]): readonly AttemptPlan[] {
+  return allSteps(steps).flatMap((step) => {
+    if (step.do === "interleavings") return step.cases.flatMap(({ pair }) => pair);
+    return "attempts" in step ? step.attempts : [];
+  });
+}
+
+/** The key that an attempt sends, as its plan names it. */
+export function plannedKey({ key, operation }: AttemptPlan): string | null {
+  return key === undefined ? `\${uuid:${operation}}` : key;
+}
+
+/** Fields that make an attempt differ from a plain one. */
+export const VARIANT_FIELDS = ["payload", "withQuery", "forged", "credential", "signedMsAgo", "large"] as const;
+
+/** Fields that make an attempt fail without a step that injects a fault. */
+export function isFaulted({ condition, abortAfterMs }: AttemptPlan): boolean {
+  return condition === "fails" || abortAfterMs !== undefined;
+}
+
+/** In the order of `INGREDIENTS`. */
+export function ingredientsOf(steps: readonly Step[]): readonly Ingredient[] {
+  const all = allSteps(steps);
+  const requests = requestsIn(steps);
+  const count = (read: (one: AttemptPlan) => unknown): number => new Set(requests.map(read)).size;
+  const pairs = all.flatMap((step) => (step.do === "interleavings" ? step.cases : []));
+  const isUnusual = (one: AttemptPlan): boolean =>
+    VARIANT_FIELDS.some((field) => one[field] !== undefined) || !/^\$\{uuid:[^}]+\}$/.test(plannedKey(one) ?? "");
+  const has: Record<Ingredient, boolean> = {
+    fault:
+      all.some((step) => step.do === "during") ||
+      requests.some(isFaulted) ||
+      pairs.some(({ start }) => start === "orphaned"),
+    overlap: all.some(overlaps),
+    "other-request": requests.some(isUnusual) || count(({ operation }) => operation) > count(plannedKey),
+    "other-key": count(plannedKey) > 1,
+    "second-replica": pairs.length > 0 || count(({ replica }) => replica) > 1,
+    wait: all.some((step) => step.do === "wait"),
+    retry: requests.length > count(({ operation }) => operation),
+  };
+  return INGREDIENTS.filter((one) => has[one]);
+}
+
+function overlaps(step: Step, index: number, all: readonly Step[]): boolean {
+  if (step.do === "interleavings") return step.limits.only?.moves !== undefined;
+  if (step.do === "burst" || step.do === "persist") return step.attempts.length > 1;
+  if (step.do !== "start") return step.do === "together" || (step.do === "during" && step.meanwhile !== undefined);
+  const later = all.slice(index + 1);
+  const end = later.findIndex((one) => one.do === "join");
+  return step.attempts.length > 1 || later.slice(0, end < 0 ? undefined : end).some((one) => "attempts" in one);
+}

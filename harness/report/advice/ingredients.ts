@@ -1,0 +1,39 @@
+/** The ingredients of a violation: those that its scenario had, or those that its recipe needs. */
+import type { History } from "../../model/run/history.ts";
+import { INGREDIENTS, type Ingredient, type Recipe } from "../../model/run/recipe.ts";
+import { TRIGGERS, type Trigger } from "../trigger.ts";
+import { hasOtherCredential, hasUnknownOutcome, isSameRequest, overlap } from "./attempts.ts";
+import { neededIngredients } from "./experiment.ts";
+import { triggerOfFault } from "./faults.ts";
+import type { Incident } from "./incident.ts";
+
+/** Further attempts of a key are not compared in pairs. */
+const COMPARED_MAX = 50;
+
+/** In a run, other keys and some time lie between any two attempts. */
+export function ingredientsIn({ attempts, first, faults, history }: Incident): readonly Ingredient[] {
+  const some = attempts.slice(0, COMPARED_MAX);
+  const has: Record<Ingredient, boolean> = {
+    fault: faults.length + history.faults.length > 0 || attempts.some(hasUnknownOutcome),
+    overlap: some.some((one) => some.some((other) => overlap(one, other))),
+    "other-request":
+      first.attempt.payload.kind !== "original" ||
+      attempts.some((one) => !isSameRequest(first, one) || hasOtherCredential(first, one)),
+    "other-key": true,
+    "second-replica": attempts.some(({ attempt }) => attempt.replica !== first.attempt.replica),
+    wait: true,
+    retry: true,
+  };
+  return INGREDIENTS.filter((one) => has[one]);
+}
+
+export function triggerOfRecipe(
+  recipe: Recipe,
+  { faults }: History,
+): { readonly trigger: Trigger; readonly ingredients: readonly Ingredient[] } {
+  const ingredients = neededIngredients(recipe);
+  const ofFault = TRIGGERS.findLast((trigger) => faults.some((fault) => triggerOfFault(fault) === trigger));
+  if (ingredients.includes("fault")) return { ingredients, trigger: ofFault ?? "error" };
+  if (ingredients.includes("overlap")) return { ingredients, trigger: "concurrent" };
+  return { ingredients, trigger: ingredients.includes("other-request") ? "other-request" : "plain" };
+}

@@ -1,0 +1,36 @@
+/** Replaces what a history suggests about a violation by what its recipe proves. */
+import { historyNamed } from "../../judge/trials.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import { foundFor, isSameFailure } from "../../model/run/recipe.ts";
+import type { Diagnose } from "./diagnosis.ts";
+import { fits } from "./experiment.ts";
+import type { Finding } from "./finding.ts";
+
+export function withExperiment(finding: Finding, history: RunHistory, diagnose: Diagnose): Finding {
+  const result = foundFor(history, finding);
+  if (result === undefined) return finding;
+  const { recipe, reason = "The history lacks its trials." } = result;
+  const trial = recipe && historyNamed(history, recipe.trial);
+  if (recipe === undefined || trial === undefined) return { ...finding, notMinimised: reason };
+  const [failure] = recipe.violations;
+  const found = diagnose(trial, failure, recipe);
+  // Some facts take more requests than the smallest recipe has.
+  const { repair, facts } =
+    found.repair === null && finding.repair !== null && fits(recipe, finding.repair.recipe) ? finding : found;
+  const { rival: _, ...original } = finding;
+  const proved = { ...original, ...found, repair, facts };
+  const shown = { ...proved, ...failure, scenario: recipe.trial };
+  return { ...proved, attempts: finding.attempts, experiment: { recipe, trial, shown } };
+}
+
+/** Did `other` have all that the recipe of `one` needs, and fail as that recipe does? Then it needs no other cause. */
+export function covers(one: Finding, other: Finding): boolean {
+  const recipe = one.experiment?.recipe;
+  if (recipe === undefined || one.operation !== other.operation) return false;
+  if (JSON.stringify(recipe.steps) === JSON.stringify(other.experiment?.recipe.steps)) return true;
+  if (!recipe.violations.some((broken) => isSameFailure(broken, other))) return false;
+  if (!one.ingredients.every((ingredient) => other.ingredients.includes(ingredient))) return false;
+  // Faults differ from each other, and so do the ways in which two requests differ.
+  const isParticular = one.ingredients.includes("fault") || one.ingredients.includes("other-request");
+  return !isParticular || (one.scenario === other.scenario && one.trigger === other.trigger && !other.experiment);
+}

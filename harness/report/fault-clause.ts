@@ -1,0 +1,42 @@
+/** A planned fault as a clause, such as "it gets an error after the commit". */
+import type { FaultStep } from "../model/run/fault.ts";
+import { CALLS, PHASES } from "./sequence-words.ts";
+
+const CALL_WORDS: Readonly<Record<string, string>> = {
+  ...CALLS,
+  "close-before": "closes the connection without acting",
+  "close-after": "acts, and its response is lost",
+  truncate: "acts, and its response is cut short",
+  late: "responds late",
+};
+
+const WORDS: Readonly<Record<string, string>> = {
+  throw: "it gets an error",
+  hang: "it hangs",
+  "kill-replica": "a replica is killed",
+  "stop-replica": "a replica restarts",
+  "pause-replica": "a replica is frozen",
+  redeploy: "another version is deployed",
+  "skewed-clock": "a replica gets a wrong clock",
+  "sessions-ended": "the database ends its sessions",
+  "database-crash": "the database crashes",
+  "store-evicts": "the store evicts keys",
+  "store-restarts": "the store restarts",
+  "store-fails-over": "the store fails over",
+} satisfies Partial<Record<FaultStep["fault"], string>>;
+
+export function faultClause(fault: FaultStep): string {
+  const phase = fault.at?.phase;
+  return `${whatOf(fault)}${phase === undefined ? "" : ` ${PHASES[phase] ?? `at ${phase}`}`}`;
+}
+
+function whatOf(fault: FaultStep): string {
+  if (fault.fault === "delay") return `it is held for ${fault.ms} ms`;
+  if (fault.fault === "write-refused") return `the database refuses write or commit number ${fault.moment}`;
+  if (fault.fault === "processor")
+    return `${fault.call ?? "the provider"} ${fault.behaviours.map((one) => CALL_WORDS[one.do]).join(", then ")}`;
+  if ("link" in fault) return `the ${fault.link} link has the fault ${fault.fault}`;
+  const words = WORDS[fault.fault] ?? `the fault ${fault.fault} fires`;
+  if (fault.at !== undefined) return words.replace("a replica", "its replica");
+  return words.replace("a replica", `replica ${fault.replica ?? 0}`);
+}

@@ -1,0 +1,36 @@
+/** Makes the recipe of a cause for the report. */
+import type { History } from "../model/run/history.ts";
+import { ingredientsOf, type Recipe } from "../model/run/recipe.ts";
+import { neededIngredients, provingControls } from "./advice/experiment.ts";
+import { lettersOf, recipeWords } from "./recipe-words.ts";
+import type { ReportedRecipe, ReportedViolation } from "./report.ts";
+
+export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViolation): ReportedRecipe {
+  const { steps, failed, tries, isFaulty } = recipe;
+  const letters = lettersOf(steps);
+  const fine = provingControls(recipe).filter((one) => one.fine === one.tries);
+  const isOfReplica = trial.faults.some(({ fault }) => fault.endsWith("-replica") || fault === "redeploy");
+  const wording = { letters, namesReplicas: isOfReplica || fine.some(({ without }) => without === "second-replica") };
+  // That a failure needs its retry is worth a line only if it needs nothing else.
+  const telling = fine.filter(({ without }) => without !== "retry" || ingredientsOf(steps).length === 1);
+  const controls = telling.map((one) => {
+    return { without: one.without, words: [...recipeWords(one.steps, wording)], fine: one.fine, tries: one.tries };
+  });
+  const labels = trial.operations.flatMap(({ operation }) => {
+    const name = operation.slice(operation.indexOf("/") + 1).replace(/~\d+$/, "");
+    // An interleaving numbers its operations.
+    const letter = letters.get(name) ?? letters.get(name.replace(/-\d+$/, ""));
+    return letter === undefined ? [] : [[operation, letter] as const];
+  });
+  return {
+    words: [...recipeWords(steps, wording)],
+    failed,
+    tries,
+    controls: [...new Map(controls.map((one) => [one.words.join(), one])).values()],
+    ingredients: [...neededIngredients(recipe)],
+    labels: Object.fromEntries(labels),
+    steps: [...steps],
+    isFaulty,
+    failure,
+  };
+}

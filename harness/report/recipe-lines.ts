@@ -1,0 +1,34 @@
+/** The result of minimising a cause, as labelled lines for every format. */
+import type { ReportedRecipe } from "./report.ts";
+import type { ToldCause } from "./reporters/told-causes.ts";
+
+type Line = readonly [label: string, text: string];
+
+/** Further controls are only in report.json. */
+const CONTROLS_MAX = 3;
+
+export function recipeLines({ recipe, notMinimised, operations = [], lead }: ToldCause): readonly Line[] {
+  const others = operations.filter((name) => name !== lead.operation);
+  const alsoIn: Line[] = others.length === 0 ? [] : [["also in", `the operation ${others.join(", ")}`]];
+  if (recipe === undefined)
+    return notMinimised === undefined ? alsoIn : [["recipe", `none. ${notMinimised} This is the original.`], ...alsoIn];
+  const fine = recipe.controls.slice(0, CONTROLS_MAX);
+  return [
+    ["fails", `${recipe.words.join(", ")} (${recipe.failed} of ${recipe.tries})`],
+    ...fine.map((one): Line => ["is fine", `${one.words.join(", ")} (${one.fine} of ${one.tries})`]),
+    ...needsLines(recipe),
+    ...alsoIn,
+  ];
+}
+
+function needsLines({ ingredients, failure }: ReportedRecipe): readonly Line[] {
+  // A request that is held, or whose client has left, may still run when its retry comes.
+  const mayOverlap =
+    ingredients.includes("overlap") || (ingredients.includes("fault") && failure.trigger !== "store-loss");
+  const spare = [
+    ...(mayOverlap ? [] : ["no concurrency"]),
+    ...(ingredients.includes("fault") ? [] : ["no fault"]),
+    ...(ingredients.includes("overlap") && !ingredients.includes("second-replica") ? ["no second replica"] : []),
+  ];
+  return spare.length === 0 ? [] : [["needs", spare.join(" and ")]];
+}

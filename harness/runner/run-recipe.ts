@@ -1,0 +1,13 @@
+/** Runs one trial of a recipe, until its last client has stopped. */
+import type { Step } from "../model/run/scenario.ts";
+import { recipeScenario } from "../plan/recipe-scenario.ts";
+import { play } from "./scenario-runner.ts";
+import type { Stage } from "./stage.ts";
+
+export async function runRecipe(stage: Stage, id: string, steps: readonly Step[]): Promise<void> {
+  try {
+    await play(stage, recipeScenario({ steps, isFaulty: stage.name !== "calm" }, id), steps);
+  } finally {
+    await stage.background.end(false);
+  }
+}
